@@ -1,10 +1,10 @@
-/** Acknowledgements of alerts, and the escalations that run. */
+/** The API schemas for acknowledgements of alerts, and for running escalations. */
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operation } from './operation.ts';
 import { labels, optionalTime, time } from './words.ts';
 
-/** Alerts that one request may acknowledge. */
+/** The maximum number of alerts that one request may acknowledge. */
 export const ACKS_PER_REQUEST = 100_000;
 
 export const ackSchema = z.object({
@@ -13,17 +13,27 @@ export const ackSchema = z.object({
   author: z.string(),
   comment: z.string(),
   at: time,
-  expiresAt: optionalTime.describe('Null if it lasts until the alert resolves.'),
+  expiresAt: optionalTime.describe('Null if the acknowledgement lasts until the alert resolves.'),
 });
 
 export type AckAnswer = z.infer<typeof ackSchema>;
 
 export const ackRequestSchema = z.object({
-  alerts: z.array(z.string()).readonly().optional().describe('Fingerprints. Give this or filter.'),
-  filter: z.string().optional().describe('Matchers, such as {a="b"}: the alerts that fire now.'),
+  alerts: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('The fingerprints of the alerts to acknowledge. Give either this or `filter`.'),
+  filter: z
+    .string()
+    .optional()
+    .describe('Matchers such as {a="b"}. They select among the alerts that fire now.'),
   author: z.string(),
   comment: z.string().optional(),
-  duration: z.string().optional().describe('Such as 2h; by default ack_timeout.'),
+  duration: z
+    .string()
+    .optional()
+    .describe('How long the acknowledgement lasts, such as 2h. Default: `ack_timeout`.'),
 });
 
 export type AckRequest = z.infer<typeof ackRequestSchema>;
@@ -31,9 +41,9 @@ export type AckRequest = z.infer<typeof ackRequestSchema>;
 export const escalationSchema = z.object({
   group: z.string().describe('The group key, as in a webhook.'),
   groupLabels: labels,
-  escalation: z.string().describe('The name of the policy.'),
+  escalation: z.string().describe('The name of the escalation policy.'),
   round: z.number(),
-  step: z.number().describe('The last step that was taken, from 1.'),
+  step: z.number().describe('The last step that was taken. The first step is 1.'),
   nextAt: time.describe('When the next step is due.'),
   notified: z
     .array(z.string())
@@ -44,13 +54,15 @@ export const escalationSchema = z.object({
     .readonly()
     .optional()
     .describe(
-      'The people and receivers whose notifications have failed or are not confirmed yet; absent without any.',
+      'The people and receivers whose notifications have failed or are not confirmed yet. Absent if there are none.',
     ),
   alerts: z
     .array(z.string())
     .readonly()
     .optional()
-    .describe('Fingerprints of its open alerts; only with `group`.'),
+    .describe(
+      'The fingerprints of the alerts that are being escalated. Present only if the request has `group`.',
+    ),
 });
 
 export type EscalationAnswer = z.infer<typeof escalationSchema>;
@@ -61,7 +73,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     path: '/acks',
     scope: 'read',
     hasPast: true,
-    summary: 'The acknowledgements in force, the latest first.',
+    summary: 'Lists the acknowledgements in force, newest first.',
     answer: json(z.array(ackSchema)),
   },
   {
@@ -69,7 +81,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     path: '/acks',
     scope: 'silence',
     summary:
-      'Acknowledges firing alerts, and returns what is then in force for them: the first author keeps an alert.',
+      'Acknowledges firing alerts, and returns their acknowledgements. An alert that somebody else has acknowledged keeps that author.',
     body: json(ackRequestSchema),
     answer: json(z.array(ackSchema)),
   },
@@ -86,8 +98,13 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     path: '/escalations',
     scope: 'read',
     hasPast: true,
-    summary: 'The escalations that run, by the time of their next step.',
-    parameters: [inQuery('group', 'Only those with this group key, each with its `alerts`.')],
+    summary: 'Lists the running escalations, ordered by the time of their next step.',
+    parameters: [
+      inQuery(
+        'group',
+        'Lists only the escalations with this group key, and includes their `alerts`.',
+      ),
+    ],
     answer: json(z.array(escalationSchema)),
   },
 ];

@@ -1,4 +1,4 @@
-/** Requests and answers of administration: readings, the configuration, members, and the audit. */
+/** The API schemas for pushing readings, and for the configuration, the members and the audit log. */
 
 import { z } from 'zod';
 import {
@@ -19,7 +19,7 @@ const readingSchema = z.object({
   time: z
     .union([z.number(), z.string()])
     .optional()
-    .describe('Seconds since 1970, or RFC 3339; now when it is left out or -1.'),
+    .describe('Seconds since 1970, or RFC 3339. If absent or -1, the time is now.'),
 });
 
 export const accessSchema = z.object({
@@ -40,19 +40,19 @@ export const observationsSchema = z.union([
 export const observedSchema = z.object({
   index: z.number().describe('Log index of the last entry with these readings.'),
   at: z.number().describe('Log time in epoch milliseconds.'),
-  count: z.number().describe('Readings that are evaluated.'),
-  late: z.number().optional().describe('Readings that are too old to be evaluated.'),
+  count: z.number().describe('The number of readings that are evaluated.'),
+  late: z.number().optional().describe('The number of readings that are too old to be evaluated.'),
   otherShard: z
     .number()
     .optional()
-    .describe('Readings that were dropped because other shards own their series.'),
+    .describe('The number of readings that were dropped because other shards own their series.'),
 });
 
 export type ObservedAnswer = z.infer<typeof observedSchema>;
 
 export const configSchema = z.object({
   index: z.number().nullable(),
-  origin: z.string().nullable().describe('The file that it was read from.'),
+  origin: z.string().nullable().describe('The file that the configuration was read from.'),
   original: z.string().describe('The applied configuration as it was written, without secrets.'),
 });
 
@@ -61,10 +61,16 @@ export type ConfigAnswer = z.infer<typeof configSchema>;
 export const configurationsSchema = z
   .array(
     z.object({
-      index: z.number().describe('Log index of its command; `config?at=INDEX` has its text.'),
+      index: z
+        .number()
+        .describe(
+          'The log index at which the configuration was applied. `config?at=INDEX` returns its text.',
+        ),
       at: optionalTime,
-      origin: z.string().describe('The file that it was read from.'),
-      actor: actorSchema.nullable().describe('Who applied it; null where that is not known.'),
+      origin: z.string().describe('The file that the configuration was read from.'),
+      actor: actorSchema
+        .nullable()
+        .describe('Who applied the configuration, or null if that is unknown.'),
       definitions: z
         .array(
           z.object({
@@ -77,7 +83,9 @@ export const configurationsSchema = z
           }),
         )
         .optional()
-        .describe('What the API changed while it was in force, newest first; absent without any.'),
+        .describe(
+          'The definitions that the API changed while this configuration was in force, newest first. Absent if there are none.',
+        ),
     }),
   )
   .readonly();
@@ -85,7 +93,10 @@ export const configurationsSchema = z
 export type ConfigurationsAnswer = z.infer<typeof configurationsSchema>;
 
 export const transferSchema = z.object({
-  to: z.string().nullable().describe('A name or a node id; null leaves the choice to the leader.'),
+  to: z
+    .string()
+    .nullable()
+    .describe('The name or node id of the new leader. With null, the current leader chooses.'),
 });
 
 export type TransferRequest = z.infer<typeof transferSchema>;
@@ -104,7 +115,9 @@ export type FinalizedAnswer = z.infer<typeof finalizedSchema>;
 export const auditSchema = z.object({
   recording: z
     .boolean()
-    .describe('False until the upgrade from a release without an audit is finalized.'),
+    .describe(
+      'Whether actions are being recorded. After an upgrade from a release without an audit log, it is false until the upgrade is finalized.',
+    ),
   events: z
     .array(
       z.object({
@@ -125,7 +138,7 @@ export const auditSchema = z.object({
   next: z
     .number()
     .nullable()
-    .describe('`before` for the events before these; null when no older one is kept.'),
+    .describe('Pass this as `before` to get the next older events. Null if there are none.'),
 });
 
 export type AuditAnswer = z.infer<typeof auditSchema>;
@@ -135,7 +148,8 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: '/observations',
     scope: 'push',
-    summary: 'Commits readings before responding: all of them, or none if one is malformed.',
+    summary:
+      'Pushes readings, and responds once they are committed. If one reading is malformed, none is committed.',
     body: { ...json(observationsSchema), 'text/plain': z.string().describe('Carbon lines.') },
     answer: json(observedSchema),
   },
@@ -182,7 +196,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/backup',
     scope: 'admin',
-    summary: 'The state of this node in one file, for clients on its own machine.',
+    summary: 'Downloads the state of this node as one file. Only for clients on the same machine.',
     parameters: [
       required(
         inHeader(
@@ -201,7 +215,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     summary: 'The audit log of user actions, newest first.',
     parameters: [
       limitParameter('Maximum number of events (default: 100).'),
-      inQuery('before', 'The id of an event: only earlier ones are listed.', z.int().min(1)),
+      inQuery('before', 'Lists only the events before the event with this id.', z.int().min(1)),
     ],
     answer: json(auditSchema),
   },

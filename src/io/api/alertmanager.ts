@@ -1,6 +1,6 @@
 /**
- * Requests and answers of Alertmanager's API v2, as this server gives them and its own clients read
- * them. The contract is Alertmanager's OpenAPI document; these are its names.
+ * The schemas of Alertmanager's API v2, as Tocsin's server writes it and Tocsin's clients read it. The names come from
+ * Alertmanager's OpenAPI document, which is the contract.
  */
 
 import { z } from 'zod';
@@ -42,9 +42,9 @@ export const alertGroupSchema = z.object({
 export interface PostedAlert {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  /** RFC 3339; now when left out. */
+  /** In RFC 3339. Defaults to now. */
   readonly startsAt?: string;
-  /** RFC 3339; after `resolve_timeout` when left out. */
+  /** In RFC 3339. Defaults to `resolve_timeout` from now. */
   readonly endsAt?: string;
   readonly generatorURL?: string;
 }
@@ -78,7 +78,9 @@ export const silenceIdSchema = z.object({
     .array(z.string())
     .readonly()
     .optional()
-    .describe('Only from a cluster that forwards alerts, which no silence stops.'),
+    .describe(
+      'Present only if this cluster forwards alerts, because a silence does not stop forwarding.',
+    ),
 });
 
 export type SilenceIdAnswer = z.infer<typeof silenceIdSchema>;
@@ -104,10 +106,10 @@ export const clusterStatusSchema = z.object({
 
 export type ClusterStatusAnswer = z.infer<typeof clusterStatusSchema>;
 
-/** The most fingerprints in one request: a URL of 4 kB. */
+/** The maximum number of fingerprints in one request, which makes a URL of 4 kB. */
 export const ALERTS_ASKED_MAX = 200;
 
-/** The operation of Tocsin's own API that answers with alerts of API v2. */
+/** The operation of Tocsin's own API that returns alerts in the format of API v2. */
 export const ALERT_OPERATIONS: readonly Operation[] = [
   {
     method: 'GET',
@@ -115,7 +117,7 @@ export const ALERT_OPERATIONS: readonly Operation[] = [
     scope: 'read',
     hasPast: true,
     summary:
-      'Firing alerts in the format of API v2: selected by fingerprint, or the most urgent unmuted ones.',
+      'Firing alerts in the format of API v2: either the alerts with given fingerprints, or the most urgent unmuted alerts.',
     parameters: [
       inQuery('fingerprint', `Repeated for each alert, at most ${ALERTS_ASKED_MAX}.`),
       inQuery(

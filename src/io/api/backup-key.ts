@@ -1,14 +1,15 @@
 /**
- * How a client proves that it runs on the machine of the node, as a user who may read its data.
+ * The backup key, with which a client proves that it runs on the node's machine as a user who may read the data
+ * directory.
  *
- * An address does not prove this: behind a reverse proxy on the same machine every client of the
- * network has a loopback address, and by default nginx adds no header that shows it.
+ * A loopback address would not prove this. Behind a reverse proxy on the same machine, every remote client has a
+ * loopback address, and by default nginx adds no header that reveals the proxy.
  */
 
-/** The request has the content of the key file in it. */
+/** The request header that carries the content of the key file. */
 export const BACKUP_KEY_HEADER = 'Tocsin-Backup-Key';
 
-/** A refusal has the path of the key file in it. */
+/** The response header that gives the path of the key file when a request is refused. */
 export const BACKUP_KEY_FILE_HEADER = 'Tocsin-Backup-Key-File';
 
 /** The name of the key file in the data directory. */

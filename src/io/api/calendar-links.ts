@@ -1,10 +1,10 @@
-/** Secret links to the calendars of schedules. */
+/** The API schemas for secret links to the calendars of on-call schedules. */
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operation } from './operation.ts';
 import { time } from './words.ts';
 
-/** Below the prefix of the server. A link is `EXTERNAL_URL/calendar/TOKEN.ics`. */
+/** The path of calendar links, relative to the server's prefix. A link is `EXTERNAL_URL/calendar/TOKEN.ics`. */
 export const CALENDAR_PATH = '/calendar';
 
 export const postedCalendarLinkSchema = z.object({
@@ -19,7 +19,7 @@ export type PostedCalendarLink = z.infer<typeof postedCalendarLinkSchema>;
 export const calendarLinkIdSchema = z.object({ id: z.string() });
 
 export const createdCalendarLinkSchema = calendarLinkIdSchema.extend({
-  url: z.string().describe('The secret link. No later answer has it.'),
+  url: z.string().describe('The secret link. It is returned only once.'),
 });
 
 export type CreatedCalendarLink = z.infer<typeof createdCalendarLinkSchema>;
@@ -39,7 +39,7 @@ export const CALENDAR_LINK_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/calendar-links',
     scope: 'read',
-    summary: 'The secret links to calendars, the oldest first, without their URLs.',
+    summary: 'Lists the secret links to calendars, oldest first, without their URLs.',
     parameters: [inQuery('schedule', 'Only the links to this schedule.')],
     answer: json(z.array(calendarLinkSchema)),
   },

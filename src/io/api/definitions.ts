@@ -1,4 +1,7 @@
-/** The definitions of the configuration, each with its status, and the changes of those that the API owns. */
+/**
+ * The API schemas for listing definitions (checks, heartbeats, monitors, receivers and time intervals) with their
+ * status, and for changing the definitions that the API owns.
+ */
 
 import { z } from 'zod';
 import { DEFINITION_KINDS, type DefinitionKind } from '../../commands/definitions.ts';
@@ -9,41 +12,49 @@ import { optionalTime } from './words.ts';
 export { DEFINITION_KINDS, type DefinitionKind };
 
 const unmatchedSchema = z.object({
-  input: z.string().describe('`series` for a single pattern.'),
+  input: z
+    .string()
+    .describe('The name of the input. It is `series` if the check has a single pattern.'),
   pattern: z.string(),
   nearest: z
     .array(z.string())
     .readonly()
-    .describe('Up to 3 similar series names; in a list only for the first 20 such patterns.'),
+    .describe(
+      'Up to 3 similar series names. In a list of checks, only the first 20 unmatched patterns get them.',
+    ),
   isExcluded: z
     .literal(true)
     .optional()
-    .describe('The pattern has series, and `exclude` leaves all of them out.'),
+    .describe('Present if the pattern matches series, but `exclude` removes all of them.'),
 });
 
 export type UnmatchedInput = z.infer<typeof unmatchedSchema>;
 
 export const checkStatusSchema = z.object({
-  series: z.number().describe('Series that it matches.'),
-  pending: z.number().describe('Its pending alerts, deferred ones included.'),
+  series: z.number().describe('The number of series that the check matches.'),
+  pending: z.number().describe('The number of pending alerts, including deferred alerts.'),
   firing: z.number(),
   unmatched: z
     .array(unmatchedSchema)
     .readonly()
     .optional()
-    .describe('Its patterns that match no series; absent without any.'),
+    .describe('The patterns that match no series. Absent if there are none.'),
   unknown: unknownSchema
     .extend({
       count: z
         .number()
-        .describe('Instances without an alert that have no value, or were not evaluated.'),
-      of: z.number().describe('All instances of the check.'),
+        .describe(
+          'The number of instances that have no alert and either have no value or were not evaluated.',
+        ),
+      of: z.number().describe('The total number of instances of the check.'),
       instance: z
         .string()
         .describe('The name of the instance that `cause` and `reason` are about.'),
     })
     .optional()
-    .describe('Its unknown instances; absent without any, and if no pattern matches a series.'),
+    .describe(
+      'A summary of the unknown instances. Absent if there are none, or if no pattern matches a series.',
+    ),
 });
 
 export type CheckStatus = z.infer<typeof checkStatusSchema>;
@@ -53,8 +64,13 @@ const pingSchema = z.object({
   kind: z.enum(['success', 'fail', 'start', 'log']),
   exitStatus: z.number().nullable(),
   runId: z.string().nullable().describe('The query parameter `rid`.'),
-  durationMs: z.number().nullable().describe('For a success or a failure whose start is known.'),
-  output: z.string().describe('The end of the body.'),
+  durationMs: z
+    .number()
+    .nullable()
+    .describe(
+      'The duration of the run. Null unless this is a success or failure whose start is known.',
+    ),
+  output: z.string().describe('The end of the request body of the ping.'),
 });
 
 export type PingAnswer = z.infer<typeof pingSchema>;
@@ -63,21 +79,26 @@ export const heartbeatStatusSchema = z.looseObject({
   state: z.enum(['new', 'up', 'down']),
   lastPingAt: optionalTime,
   dueAt: optionalTime,
-  firesAt: optionalTime.optional().describe('When its alert fires unless a ping comes first.'),
-  startedAt: optionalTime.optional().describe('The start of the newest run, until it ends.'),
+  firesAt: optionalTime.optional().describe('When the alert will fire unless a ping comes first.'),
+  startedAt: optionalTime
+    .optional()
+    .describe('When the newest run started. Null once that run has ended.'),
   reason: z.enum(['late', 'failed', 'overrun']).nullable().optional(),
   pings: z
     .array(pingSchema)
     .readonly()
     .optional()
     .describe(
-      'Its last 20 pings, the newest first. Absent without any, and in the list of all heartbeats.',
+      'The last 20 pings, newest first. Absent if there are none, and in the list of all heartbeats.',
     ),
 });
 
 export const monitorStatusSchema = z.looseObject({
-  members: z.array(z.string()).readonly().describe('Names of the members that poll it.'),
-  problem: z.string().nullable().describe('Why the last poll failed; null when it did not.'),
+  members: z
+    .array(z.string())
+    .readonly()
+    .describe('The names of the members that run this monitor.'),
+  problem: z.string().nullable().describe('Why the last poll failed, or null if it succeeded.'),
   lastPollAt: optionalTime.optional(),
   failingSince: optionalTime.optional(),
 });
@@ -86,12 +107,15 @@ const itemOf = <Status extends z.ZodType>(status: Status) =>
   z.object({
     name: z.string(),
     owner: z.enum(['file', 'api']),
-    version: z.number().describe('Log index of the entry that applied it.'),
+    version: z.number().describe('The log index of the entry that applied this definition.'),
     definition: z
       .record(z.string(), z.unknown())
       .describe('The item of the configuration as it was written; secrets are `<secret>`.'),
     status,
-    warnings: z.array(z.string()).optional().describe('Only from `PUT`; absent without any.'),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .describe('Present only in the response to `PUT`, and only if there are warnings.'),
   });
 
 export const ITEM_SCHEMAS = {
@@ -111,13 +135,16 @@ export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.inf
   (typeof ITEM_SCHEMAS)[Kind]
 >;
 
-const NAME = inPath('name', 'Percent-encoded.');
+const NAME = inPath('name', 'The name of the definition, percent-encoded.');
 const IF_MATCH = inHeader(
   'If-Match',
-  'The version that it must have, as its `ETag` gives it; else 412.',
+  'The version that the definition must have, as given by its `ETag`. Otherwise the response is 412.',
 );
 
-/** Receivers and monitors make members call an address. */
+/**
+ * Receivers and monitors need the scope `admin`, because they make members connect to an address that the client
+ * chooses.
+ */
 const scopeOf = (kind: DefinitionKind): Operation['scope'] =>
   kind === 'receivers' || kind === 'monitors' ? 'admin' : 'define';
 
@@ -134,7 +161,9 @@ const operationsOf = (kind: DefinitionKind): readonly Operation[] => [
     path: `/${kind}/{name}`,
     scope: 'read',
     summary:
-      kind === 'checks' ? 'One of them; the first, if several have the name.' : 'One of them.',
+      kind === 'checks'
+        ? 'One definition by name. If several checks have the name, the first.'
+        : 'One definition by name.',
     parameters: [NAME],
     answer: json(ITEM_SCHEMAS[kind]),
   },
@@ -142,12 +171,12 @@ const operationsOf = (kind: DefinitionKind): readonly Operation[] => [
     method: 'PUT',
     path: `/${kind}/{name}`,
     scope: scopeOf(kind),
-    summary: 'Creates or replaces one that the API owns.',
+    summary: 'Creates or replaces a definition that the API owns.',
     parameters: [
       NAME,
       IF_MATCH,
-      inHeader('If-None-Match', '`*`: the name must be free; else 412.'),
-      inQuery('onlyIfChanged', 'Keeps the version if nothing differs.', z.boolean()),
+      inHeader('If-None-Match', 'With `*`, the response is 412 if the name is already in use.'),
+      inQuery('onlyIfChanged', 'If true, an unchanged definition keeps its version.', z.boolean()),
     ],
     body: json(z.record(z.string(), z.unknown())),
     answer: json(ITEM_SCHEMAS[kind]),
@@ -157,7 +186,7 @@ const operationsOf = (kind: DefinitionKind): readonly Operation[] => [
     method: 'DELETE',
     path: `/${kind}/{name}`,
     scope: scopeOf(kind),
-    summary: 'Deletes one that the API owns.',
+    summary: 'Deletes a definition that the API owns.',
     parameters: [NAME, IF_MATCH],
     answer: json(z.object({ ok: z.literal(true) })),
   },
@@ -170,7 +199,7 @@ export const DEFINITION_OPERATIONS: readonly Operation[] = [
     path: '/definitions',
     scope: 'read',
     summary:
-      'All that the API owns, as sections of the configuration file; secrets are `<secret>`.',
+      'All definitions that the API owns, as sections of the configuration file. Secrets are shown as `<secret>`.',
     answer: { 'application/yaml': null },
   },
 ];

@@ -1,4 +1,7 @@
-/** The values behind the state of one instance of a check, as the list of instances and `explain` show them. */
+/**
+ * The API schema for the evaluation of one instance of a check: its state and the values behind it. The list of
+ * instances and `explain` both use it.
+ */
 
 import { z } from 'zod';
 import { labels, optionalTime } from './words.ts';
@@ -6,15 +9,18 @@ import { labels, optionalTime } from './words.ts';
 const value = z.number().nullable();
 
 export const limitsSchema = z.object({
-  low: value.describe('In breach under this.'),
-  high: value.describe('In breach over this.'),
-  recoverLow: value.describe('In breach until the value is at least this.'),
-  recoverHigh: value.describe('In breach until the value is at most this.'),
+  low: value.describe('A value below this starts a breach.'),
+  high: value.describe('A value above this starts a breach.'),
+  recoverLow: value.describe('A breach of `low` lasts until the value is at least this.'),
+  recoverHigh: value.describe('A breach of `high` lasts until the value is at most this.'),
 });
 
 export type Limits = z.infer<typeof limitsSchema>;
 
-/** The most urgent is first. `no-data` is every unknown instance: it has no value, or was not evaluated. */
+/**
+ * The states of an instance, most urgent first. `no-data` covers every unknown instance, whether it has no value or has
+ * not been evaluated.
+ */
 const INSTANCE_STATES = ['firing', 'deferred', 'pending', 'no-data', 'ok'] as const;
 
 const instanceStateSchema = z.enum(INSTANCE_STATES);
@@ -25,55 +31,77 @@ export type InstanceState = z.infer<typeof instanceStateSchema>;
 
 const readingSchema = z.object({
   series: z.string(),
-  value: value.describe('The newest reading, also a stale one; null if none is known.'),
+  value: value.describe('The newest reading, even if it is stale. Null if none is known.'),
   readAt: optionalTime,
-  isStale: z.boolean().describe('Whether it is older than `stale_after`, and so has no value.'),
-  windows: termsSchema.describe('The functions over time of this series.'),
+  isStale: z
+    .boolean()
+    .describe(
+      'Whether the reading is older than `stale_after`. The series then counts as having no value.',
+    ),
+  windows: termsSchema.describe('The values of the window functions over this series.'),
 });
 
 const inputSchema = z.object({
-  name: z.string().describe('`series` for a single pattern.'),
+  name: z
+    .string()
+    .describe('The name of the input. It is `series` if the check has a single pattern.'),
   pattern: z.string(),
-  series: z.number().describe('The number of its series in this instance.'),
+  series: z.number().describe('How many series this input has in this instance.'),
   readings: z
     .array(readingSchema)
     .readonly()
-    .describe('Of the 5 series that were read last, the newest first.'),
+    .describe('The readings of the 5 most recently read series, newest first.'),
 });
 
 const levelSchema = z.object({
   severity: z.string().nullable().describe('Null in a check without levels.'),
-  threshold: z.string().describe('In words, such as `above 0.05`; empty if `when` alone decides.'),
+  threshold: z
+    .string()
+    .describe('The threshold in words, such as `above 0.05`. Empty if only `when` decides.'),
   limits: limitsSchema.nullable(),
-  fingerprint: z.string().describe('Of its alert.'),
+  fingerprint: z.string().describe('The fingerprint of the alert of this level.'),
   labels,
   state: instanceStateSchema,
-  since: optionalTime.describe('When it last became pending; null without a breach.'),
-  firesAt: optionalTime.describe('Of a pending one; null if that depends on further readings.'),
-  text: z.string().describe('Why it has this state.'),
+  since: optionalTime.describe('When the level last became pending. Null if it is not in breach.'),
+  firesAt: optionalTime.describe(
+    'When a pending level will fire. Null if that depends on further readings.',
+  ),
+  text: z.string().describe('The reason for `state`, in words.'),
 });
 
 export const unknownSchema = z.object({
   cause: z
     .enum(['not-evaluated', 'no-value'])
-    .describe('`not-evaluated`: the check has not evaluated it since it was created or edited.'),
+    .describe(
+      '`not-evaluated` means that the instance has not been evaluated since the check was created or edited.',
+    ),
   reason: z.string(),
 });
 
 export const evaluationSchema = z.object({
   check: z.string(),
-  name: z.string().describe('Its series, or its captures as `dc=eu`; empty without captures.'),
-  state: instanceStateSchema.describe('The most urgent one of its levels.'),
-  text: z.string().describe('Why it has this state.'),
-  unknown: unknownSchema.optional().describe('Present exactly if its state is `no-data`.'),
-  value: value.describe('What the threshold judges; null for no value.'),
-  readAt: optionalTime.describe('The newest reading of any input.'),
-  when: z.boolean().nullable().describe('Null without `when`, or if that has no value.'),
+  name: z
+    .string()
+    .describe(
+      'The name of the instance: its series, or its captures such as `dc=eu`. Empty if there are no captures.',
+    ),
+  state: instanceStateSchema.describe('The most urgent state among the levels.'),
+  text: z.string().describe('The reason for `state`, in words.'),
+  unknown: unknownSchema.optional().describe('Present if, and only if, `state` is `no-data`.'),
+  value: value.describe('The value that is compared with the threshold. Null if there is none.'),
+  readAt: optionalTime.describe('The time of the newest reading of any input.'),
+  when: z
+    .boolean()
+    .nullable()
+    .describe('The result of `when`. Null if the check has no `when`, or if it has no value.'),
   terms: termsSchema.describe(
-    'The functions of its expressions, inner ones first, then `value` and `when`.',
+    'The value of each function in the expressions, innermost first, followed by `value` and `when`.',
   ),
   inputs: z.array(inputSchema).readonly(),
-  levels: z.array(levelSchema).readonly().describe('The highest is last.'),
+  levels: z
+    .array(levelSchema)
+    .readonly()
+    .describe('The levels of the check, with the highest last.'),
 });
 
 export type EvaluationAnswer = z.infer<typeof evaluationSchema>;

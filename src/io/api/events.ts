@@ -1,4 +1,4 @@
-/** The events of the event stream: `GET /tocsin/v1/events`. */
+/** The API schemas for the event stream, `GET /tocsin/v1/events`. */
 
 import { z } from 'zod';
 import { inHeader, inQuery, type Operation } from './operation.ts';
@@ -8,7 +8,9 @@ const changedKeys = (what: string) =>
     .array(z.string())
     .readonly()
     .nullable()
-    .describe(`${what} that changed; null where they are too many to name: read the list again.`);
+    .describe(
+      `${what} that changed. Null if there are too many; the client must then fetch the list again.`,
+    );
 
 export const changedSchema = z.object({
   alerts: changedKeys('Fingerprints of alerts'),
@@ -42,20 +44,24 @@ export const appliedEventSchema = z
     clusterId: z.string(),
     leader: z.string().nullable().describe('Null while none is known.'),
     down: z.array(z.string()).readonly().describe('Names of the members that are down.'),
-    alerts: z.number().describe('Rows of the state, as are the next three.'),
+    alerts: z
+      .number()
+      .describe(
+        'The number of alerts in the state. The next three keys count the rows of their tables in the same way.',
+      ),
     groups: z.number(),
     silences: z.number(),
     notifications: z.number(),
-    failing: z.number().describe('Integrations whose last attempts have failed.'),
-    deferred: z.number().describe('Alerts that are deferred for lack of capacity.'),
+    failing: z.number().describe('The number of integrations whose last attempts have failed.'),
+    deferred: z.number().describe('The number of alerts that are deferred for lack of capacity.'),
     shard: z
       .object({ name: z.string(), notifyingUrl: z.string() })
       .optional()
       .describe(
-        'Only on a shard that forwards its alerts: its name, and a member of the notifying cluster.',
+        'Present only on a shard that forwards its alerts. It has the name of the shard, and the URL of a member of the notifying cluster.',
       ),
     changed: changedSchema.describe(
-      'Changes of muting by time or inhibition follow some seconds later, and only on an open stream.',
+      'What has changed. A change of muting that is caused by time or by inhibition is reported a few seconds later, and only on an open stream.',
     ),
     events: z
       .array(eventLineSchema)
@@ -65,7 +71,7 @@ export const appliedEventSchema = z
   })
   .describe('The data of an event `applied` of the event stream.');
 
-/** The data of `event: reload`: the client must read everything again. */
+/** The data of `event: reload`, which tells the client to fetch everything again. */
 export const reloadEventSchema = z
   .object({ index: z.number(), why: z.string() })
   .describe('The data of an event `reload`: the client must fetch its state again.');
@@ -81,13 +87,13 @@ export const EVENT_OPERATIONS: readonly Operation[] = [
     path: '/events',
     scope: 'read',
     summary:
-      'Server-sent events: `applied` with an AppliedEvent when something changed and every five ' +
-      'seconds, `reload` with a ReloadEvent where changes are missing. Their id is the log index.',
+      'A stream of server-sent events, whose ids are log indexes. `applied` has an AppliedEvent, and comes after each ' +
+      'change and every five seconds. `reload` has a ReloadEvent, and comes if the client has missed changes.',
     parameters: [
       inQuery('after', 'The id of the last event received, from any member.', z.int().min(0)),
       inHeader(
         'Last-Event-ID',
-        'The same, as browsers send it when they reconnect.',
+        'The same as `after`. Browsers send this header when they reconnect.',
         z.int().min(0),
       ),
     ],

@@ -1,7 +1,4 @@
-/**
- * Answers about the past that routes for the current state do not give: the time line, and the
- * readings of a series.
- */
+/** The API schemas for history queries: the timeline, and the readings of a series. */
 
 import { z } from 'zod';
 import {
@@ -15,7 +12,7 @@ import {
 } from './operation.ts';
 import { storiesSchema } from './stories.ts';
 
-/** One line of `GET /tocsin/v1/history/timeline`; the last one has `what: "end"`. */
+/** One line of `GET /tocsin/v1/history/timeline`. The last line has `what: "end"`. */
 export const timelineLineSchema = z
   .looseObject({ what: z.string(), index: z.number() })
   .describe(
@@ -28,7 +25,9 @@ const numbers = (text: string) => z.array(z.number()).readonly().describe(text);
 export const readingsSchema = z
   .object({
     series: z.string(),
-    from: z.number().describe('Milliseconds since 1970, as all times here.'),
+    from: z
+      .number()
+      .describe('The start of the range. All times in this object are milliseconds since 1970.'),
     to: z.number(),
     stepMs: z.number(),
     at: numbers('When each step begins; steps without a reading are left out.'),
@@ -47,14 +46,16 @@ export const toolLineSchema = z
     z.object({ err: z.string() }),
     z.object({ exit: z.int() }),
   ])
-  .describe('A piece of what the tool printed to stdout or stderr; at the end its exit code.');
+  .describe(
+    'A piece of what the tool printed to stdout or stderr. The last line has the exit code.',
+  );
 
 export type ToolLine = z.infer<typeof toolLineSchema>;
 
 const point = (name: string, description: string): Parameter =>
   inQuery(name, `${description} An index, a time such as 2026-01-05T03:00:00Z, or -2h.`);
 
-const ALERT_QUERY = 'Its name, its fingerprint, or matchers on labels.';
+const ALERT_QUERY = 'The name of an alert, its fingerprint, or matchers on its labels.';
 
 export const HISTORY_PATHS = {
   readings: `${TOCSIN_API}/readings`,
@@ -63,21 +64,27 @@ export const HISTORY_PATHS = {
   output: `${TOCSIN_API}/history/output`,
 } as const;
 
-/** A query of the node to its own thread, with a {@link RecentQuery} as the parameter `query`. It is no route. */
+/**
+ * The internal path with which the node asks its history thread for recent readings. It is not an HTTP route. The
+ * parameter `query` holds a {@link RecentQuery}.
+ */
 export const RECENT_READINGS_PATH = '/recent-readings';
 
 export interface RecentQuery {
-  /** The id is -1 if the series has none; a reused one belonged to another series before. */
+  /**
+   * The series to read. `id` is -1 if the series has none. `isReused` is true if the id belonged to another series
+   * before.
+   */
   readonly series: readonly {
     readonly name: string;
     readonly id: number;
     readonly isReused: boolean;
   }[];
-  /** `series_expiry`. */
+  /** The setting `series_expiry`, in milliseconds. */
   readonly expiryMs: number;
 }
 
-/** The answer has one for each series. */
+/** The recent readings of one series. The answer to a {@link RecentQuery} is a list of these. */
 export interface RecentReadings {
   readonly series: string;
   readonly last: { readonly at: number; readonly value: number } | null;
@@ -85,7 +92,7 @@ export interface RecentReadings {
   readonly values: readonly number[];
 }
 
-/** Operations that a worker thread answers from the log. */
+/** The operations that the history thread answers from the log. */
 export const HISTORY_OPERATIONS: readonly Operation[] = [
   {
     method: 'GET',
@@ -98,7 +105,7 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
       point('to', 'End of the range (default: now).'),
       inQuery(
         'step',
-        'A duration; at most 5,000 steps. When left out, whole minutes that give about 400.',
+        'The length of one step, as a duration. The range may have at most 5,000 steps. Default: whole minutes that give about 400 steps.',
       ),
     ],
     answer: json(readingsSchema),
@@ -150,7 +157,7 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
       required(
         inQuery(
           'arg',
-          'The arguments, one each: first `replay`, `explain`, `noise` or `config`.',
+          'One parameter for each argument. The first is `replay`, `explain`, `noise` or `config`.',
           z.array(z.string()),
         ),
       ),

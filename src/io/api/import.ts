@@ -1,4 +1,7 @@
-/** `POST /tocsin/v1/import`: what another alerter has stored, so that nothing is notified again. */
+/**
+ * The API schemas for `POST /tocsin/v1/import`. It imports the silences and the notification log of another alerter, so
+ * that Tocsin does not repeat its notifications.
+ */
 
 import { z } from 'zod';
 import { json, type Operation } from './operation.ts';
@@ -6,7 +9,7 @@ import { json, type Operation } from './operation.ts';
 const epochMs = z.int().min(0).max(281_474_976_710_655).describe('Epoch milliseconds.');
 const hashes = z
   .array(z.string().regex(/^[\da-f]{16}$/, 'must be 16 hexadecimal digits'))
-  .describe('Alerts by XXH64 of their labels.');
+  .describe('Alerts, each identified by the XXH64 hash of its labels.');
 
 const silenceSchema = z
   .looseObject({
@@ -19,8 +22,13 @@ const notificationSchema = z
   .object({
     group: z.string().describe('The key of the group: `{}/{team="x"}:{alertname="y"}`.'),
     receiver: z.string(),
-    integration: z.string().min(1).describe('Its type, such as `webhook`.'),
-    index: z.int().min(0).describe('Its position among those of its type in the receiver, from 0.'),
+    integration: z.string().min(1).describe('The type of the integration, such as `webhook`.'),
+    index: z
+      .int()
+      .min(0)
+      .describe(
+        'The index of the integration among the integrations of the same type in the receiver, from 0.',
+      ),
     at: epochMs,
     expiresAt: epochMs,
     firing: hashes,
@@ -38,10 +46,12 @@ export type ImportedNotification = z.infer<typeof notificationSchema>;
 export type ImportRequest = z.infer<typeof importSchema>;
 
 export const importedSchema = z.object({
-  silences: z.number().describe('How many are stored now.'),
-  ended: z.number().describe('How many are left out because they have ended.'),
-  known: z.number().describe('How many are left out because their id is known here.'),
-  groups: z.number().describe('How many groups are stored with what was notified about them.'),
+  silences: z.number().describe('The number of silences that were imported.'),
+  ended: z.number().describe('The number of silences that were skipped because they have ended.'),
+  known: z
+    .number()
+    .describe('The number of silences that were skipped because their id already exists.'),
+  groups: z.number().describe('The number of groups whose last notifications were imported.'),
   refused: z
     .array(z.object({ id: z.string(), reason: z.string() }))
     .describe('Silences that cannot be stored.'),

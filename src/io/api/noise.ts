@@ -1,16 +1,19 @@
-/** How much noise a kind of alerts made: a row of `tocsin noise`, and of reports. */
+/**
+ * The schema of one row of `tocsin noise`, which reports also use: how often a set of alerts fired, flapped and
+ * notified.
+ */
 
 import { z } from 'zod';
 
 export const noiseRow = z.object({
   by: z.record(z.string(), z.string()).describe('The value of each `--by`.'),
   firings: z.number(),
-  medianMs: z.number().nullable().describe('How long half of the firings lasted at most.'),
+  medianMs: z.number().nullable().describe('The median duration of a firing.'),
   flaps: z.number(),
   quietForMs: z
     .number()
     .nullable()
-    .describe('The `for` by which what flapped would not have fired.'),
+    .describe('The `for` with which the alerts that flapped would not have fired.'),
   notified: z.number(),
   failed: z.number(),
   uncertain: z.number(),
@@ -20,7 +23,7 @@ export const noiseRow = z.object({
     .number()
     .optional()
     .describe(
-      'Decisions that told a person of a firing alert. This and the next three are absent in a range without people and acknowledgements.',
+      'The number of decisions that notified a person of a firing alert. This key and the next three are absent if the range has no people and no acknowledgements.',
     ),
   nightPages: z.number().optional(),
   acks: z.number().optional().describe('Firings that were acknowledged.'),

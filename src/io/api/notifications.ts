@@ -1,7 +1,4 @@
-/**
- * Answers about notifications, their recipients and their reasons: `GET notifications` and `GET
- * explain`.
- */
+/** The API schemas for notifications, for the delivery statistics of integrations, and for `GET explain`. */
 
 import { z } from 'zod';
 import { checkStatusSchema } from './definitions.ts';
@@ -25,7 +22,7 @@ export const notificationSchema = z.object({
   status: z
     .enum(NOTIFICATION_STATUSES)
     .describe(
-      '`unconfirmed`: a service has accepted it, and has not reported that it reached somebody.',
+      '`unconfirmed` means that a service has accepted the notification, but has not reported that it reached anybody.',
     ),
   reason: z.string(),
   receiver: z.string(),
@@ -39,7 +36,9 @@ export const notificationSchema = z.object({
   tries: z.number(),
   uncertain: z
     .boolean()
-    .describe('True when an attempt ended unknown: it may have arrived more than once.'),
+    .describe(
+      'True if an attempt had an unknown outcome, so the notification may have arrived more than once.',
+    ),
   node: z.string().describe('The node of the last attempt.'),
   lastResult: z.string(),
   lastAt: optionalTime,
@@ -48,7 +47,7 @@ export const notificationSchema = z.object({
     .array(
       z.object({
         startedAt: optionalTime,
-        tookMs: z.number().describe('What its sender measured; 0 where the outcome is not known.'),
+        tookMs: z.number().describe('The duration of the attempt, or 0 if its outcome is unknown.'),
         node: z.string(),
         result: z.string(),
       }),
@@ -68,7 +67,9 @@ export const notificationSchema = z.object({
       digest: z.object({ groups: z.number(), firing: z.number(), resolved: z.number() }).optional(),
     })
     .optional()
-    .describe('Its step, fallback or digest, as in the key `tocsin` of a webhook.'),
+    .describe(
+      'The escalation step, fallback or digest of the notification, as in the key `tocsin` of a webhook.',
+    ),
 });
 
 export type NotificationAnswer = z.infer<typeof notificationSchema>;
@@ -77,27 +78,31 @@ export const messageSchema = z.object({
   messages: z
     .array(
       z.object({
-        to: z.string().describe('The host, or the addresses.'),
-        text: z.string().describe('The body without secrets, cut where it is long.'),
+        to: z.string().describe('The host that gets the request, or the recipients of a mail.'),
+        text: z.string().describe('The body, without secrets. A long body is truncated.'),
         readable: z
           .object({ title: z.string(), text: z.string() })
           .describe(
-            'What its reader sees; for a body of data, its alerts in words. Either may be empty.',
+            'The title and text that a person sees; either may be empty. If the body is only data, they describe its alerts.',
           ),
       }),
     )
     .readonly(),
   isExact: z
     .boolean()
-    .describe('False when it is made of the alerts as they are now, not as they were notified.'),
-  missing: z.number().describe('Alerts of the notification that are forgotten.'),
-  problem: z.string().nullable().describe('Why there is no message; null when there is one.'),
+    .describe(
+      'False if the message was built from the alerts as they are now, and not as they were notified.',
+    ),
+  missing: z
+    .number()
+    .describe('The number of alerts of the notification that the state no longer holds.'),
+  problem: z.string().nullable().describe('Why no message could be rendered, or null if one was.'),
 });
 
 export type MessageAnswer = z.infer<typeof messageSchema>;
 
 export const integrationSchema = z.object({
-  integration: z.string().describe('Its key, such as team/webhook[0].'),
+  integration: z.string().describe('The key of the integration, such as team/webhook[0].'),
   receiver: z.string(),
   type: z.string(),
   delivered: z.number().describe('Notifications of the last 24 hours that arrived.'),
@@ -106,13 +111,15 @@ export const integrationSchema = z.object({
     .number()
     .optional()
     .describe(
-      'Notifications of the last 24 hours that a service has accepted and not confirmed; absent without any.',
+      'Notifications of the last 24 hours that a service has accepted but not confirmed. Absent if there are none.',
     ),
-  uncertain: z.number().describe('Those that may have arrived more than once.'),
+  uncertain: z.number().describe('Notifications that may have arrived more than once.'),
   owed: z.number().describe('Notifications that are decided and not delivered.'),
   medianMs: z.number().nullable().describe('Median duration of delivered attempts.'),
   slowestMs: z.number().nullable(),
-  failures: z.number().describe('Attempts that failed since the last one that succeeded.'),
+  failures: z
+    .number()
+    .describe('The number of attempts that have failed since the last successful attempt.'),
   failingSince: optionalTime,
   lastResult: z.string().describe('The outcome of the last failed attempt.'),
   nextTryAt: optionalTime,
@@ -122,20 +129,26 @@ export type IntegrationAnswer = z.infer<typeof integrationSchema>;
 
 const originKind = z
   .enum(['check', 'expression', 'heartbeat', 'rule', 'sender'])
-  .describe('What raises it; `check` is a plain check.');
+  .describe('The kind of source that raises the alert. `check` means a plain check.');
 
 const evaluation = evaluationSchema
   .optional()
-  .describe('Of an expression check: the present values of its instance.');
+  .describe('For an expression check, the current values of the instance.');
 
 const groupSchema = z.object({
   group: z.string(),
   receiver: z.string(),
   route: z.number(),
-  routeMatchers: z.string().describe('Those of the routes from the root to this one.'),
+  routeMatchers: z.string().describe('The matchers of all routes from the root to this route.'),
   labels,
-  integrations: z.array(z.string()).readonly().describe('Keys of those of its receiver.'),
-  mutedBy: z.array(z.string()).readonly().describe('Time intervals that mute its route now.'),
+  integrations: z
+    .array(z.string())
+    .readonly()
+    .describe('The keys of the integrations of the receiver.'),
+  mutedBy: z
+    .array(z.string())
+    .readonly()
+    .describe('The time intervals that currently mute the route.'),
   since: optionalTime.describe('When the group was created; a reload may create it anew.'),
   nextFlush: optionalTime,
   last: z
@@ -154,7 +167,9 @@ const groupSchema = z.object({
       z.object({
         integration: z.string(),
         at: optionalTime,
-        repeatsAt: optionalTime.describe('From when it is repeated although nothing is new.'),
+        repeatsAt: optionalTime.describe(
+          'The time from which the notification is repeated even if nothing has changed.',
+        ),
         notification: z.string().nullable(),
         asFiring: z.boolean(),
         asResolved: z.boolean(),
@@ -176,12 +191,14 @@ const groupSchema = z.object({
         .describe(
           '`notified`, or what keeps the alert from the receiver: `muted`, `no integrations`, `withheld`, `group wait`, `queued`, `unconfirmed`, `failed` or `refused`. Later releases may add kinds.',
         ),
-      stage: z.string().describe('As `tocsin explain --why-not` has it.'),
+      stage: z.string().describe('The stage, as `tocsin explain --why-not` names it.'),
       text: z.string(),
       notified: z
         .array(z.string())
         .readonly()
-        .describe('Keys of the integrations of the receiver that have got the alert.'),
+        .describe(
+          'The keys of the integrations of the receiver that have been notified of the alert.',
+        ),
     })
     .optional()
     .describe(
@@ -194,12 +211,12 @@ const groupSchema = z.object({
     .describe(
       'Keys of the integrations of other people and receivers that steps or fallbacks have reached.',
     ),
-  policy: z.string().optional().describe('The `escalation` of its route.'),
+  policy: z.string().optional().describe('The escalation policy of the route.'),
   escalation: z
     .object({
       name: z.string(),
       round: z.number(),
-      step: z.number().describe('The last one taken.'),
+      step: z.number().describe('The last step that was taken.'),
       nextAt: optionalTime,
       notified: z
         .array(z.string())
@@ -220,11 +237,16 @@ const groupSchema = z.object({
             receiver: z.string().describe('The person or receiver.'),
             round: z.number(),
             step: z.number(),
-            schedule: z.string().nullable().describe('Through which the step named the person.'),
+            schedule: z
+              .string()
+              .nullable()
+              .describe('The schedule through which the step named the person, or null.'),
             status: z
               .enum(['waiting', 'notified', 'refused', 'tried'])
-              .describe('`notified` needs a confirmed delivery; until then it is `tried`.'),
-            dueAt: optionalTime.describe('When its `after` has passed.'),
+              .describe(
+                '`notified` requires a confirmed delivery. Until then the status is `tried`.',
+              ),
+            dueAt: optionalTime.describe('When the `after` delay of the integration ends.'),
             isOffCall: z
               .boolean()
               .optional()
@@ -236,18 +258,20 @@ const groupSchema = z.object({
         .readonly(),
     })
     .optional()
-    .describe('Absent while none runs.'),
+    .describe('The running escalation of the group. Absent if there is none.'),
   pausedEscalation: z
     .object({
       name: z.string(),
       round: z.number(),
-      step: z.number().describe('The last one taken.'),
+      step: z.number().describe('The last step that was taken.'),
       cause: z.enum(['resolved', 'inhibited']),
       since: optionalTime,
-      until: optionalTime.describe('It ends unless an alert is open again by then.'),
+      until: optionalTime.describe(
+        'The escalation ends at this time, unless an alert needs escalating again before then.',
+      ),
     })
     .optional()
-    .describe('In place of `escalation` while that is paused.'),
+    .describe('Replaces `escalation` while the escalation is paused.'),
 });
 
 export type ExplainedGroup = z.infer<typeof groupSchema>;
@@ -260,15 +284,18 @@ export const explainedAlertSchema = z.object({
   replacedBy: fingerprints
     .optional()
     .describe(
-      'Present while its problem goes on in these alerts, by which an edit has replaced it.',
+      'The alerts with which an edit has replaced this alert. Present while its problem continues in them.',
     ),
   startsAt: optionalTime,
   endsAt: optionalTime,
   updatedAt: optionalTime,
   clockOffsetMs: z
     .number()
-    .describe('How far the clock by which it starts and ends was ahead of log time.'),
-  stale: z.string().optional().describe('Why nothing confirms this alert of a rule any more.'),
+    .describe('How far the clock of `startsAt` and `endsAt` was ahead of log time.'),
+  stale: z
+    .string()
+    .optional()
+    .describe('For the alert of a Prometheus rule: why no recent evaluation confirms it.'),
   held: z
     .string()
     .optional()
@@ -277,19 +304,21 @@ export const explainedAlertSchema = z.object({
     .object({
       check: z.string(),
       kind: originKind.optional(),
-      series: z.string().describe('Empty if it is not about one series.'),
+      series: z.string().describe('Empty if the alert is not about a single series.'),
       value: z.number(),
       text: z
         .string()
         .optional()
-        .describe('Its present condition in words; absent for a plain check.'),
+        .describe('The current condition in words. Absent for a plain check.'),
       evaluation,
       limits: limitsSchema
         .nullable()
         .describe('Taken from the check as currently configured; null if it was removed.'),
     })
     .nullable()
-    .describe('Its check and its newest reading in breach; null when it was pushed.'),
+    .describe(
+      'The check that raised the alert, and its newest reading in breach. Null for a pushed alert.',
+    ),
   silencedBy: z.array(z.string()).readonly(),
   inhibitedBy: fingerprints,
   inhibitors: z
@@ -300,7 +329,7 @@ export const explainedAlertSchema = z.object({
   ack: z
     .object({ author: z.string(), comment: z.string(), at: optionalTime, expiresAt: optionalTime })
     .optional()
-    .describe('Absent unless it is acknowledged.'),
+    .describe('The acknowledgement of the alert. Absent if there is none.'),
   groups: z.array(groupSchema).readonly(),
   notifications: z.array(notificationSchema).readonly(),
 });
@@ -308,14 +337,17 @@ export const explainedAlertSchema = z.object({
 export type ExplainedAlert = z.infer<typeof explainedAlertSchema>;
 
 export const pendingSchema = z.object({
-  fingerprint: z.string().describe('The fingerprint of the alert that it becomes.'),
-  text: z.string().describe('Its state in words: `pending, fires at …`.'),
+  fingerprint: z.string().describe('The fingerprint that the alert will have when it fires.'),
+  text: z.string().describe('The state in words, such as `pending, fires at …`.'),
   check: z.string(),
   kind: originKind.optional(),
-  series: z.string().describe('Empty if it is not about one series.'),
+  series: z.string().describe('Empty if the alert is not about a single series.'),
   labels,
   evaluation,
-  limits: limitsSchema.nullable().optional().describe('Of a plain check, in an explanation.'),
+  limits: limitsSchema
+    .nullable()
+    .optional()
+    .describe('The thresholds of a plain check. Present only in an explanation.'),
   state: z.enum(['pending', 'deferred']),
   value: z.number(),
   since: optionalTime,
@@ -329,7 +361,7 @@ export const pendingSchema = z.object({
 export type PendingAlert = z.infer<typeof pendingSchema>;
 
 export const explanationSchema = z.object({
-  index: z.number().describe('Log index up to which this is true.'),
+  index: z.number().describe('The log index of the state that this answer describes.'),
   term: z.number(),
   now: optionalTime,
   alerts: z.array(explainedAlertSchema).readonly(),
@@ -344,11 +376,11 @@ export const explanationSchema = z.object({
       z.object({
         name: z.string(),
         status: checkStatusSchema,
-        text: z.string().describe('What it watches, or that it matches nothing.'),
+        text: z.string().describe('What the check watches, or that it matches nothing.'),
         instances: z
           .array(evaluationSchema)
           .readonly()
-          .describe('The first 10 that match and have no pending or firing alert.'),
+          .describe('The first 10 matching instances that have no pending or firing alert.'),
       }),
     )
     .readonly()
@@ -357,8 +389,8 @@ export const explanationSchema = z.object({
   hint: z
     .string()
     .optional()
-    .describe('If nothing was found: what has that name, or that nothing has.'),
-  truncated: z.boolean().describe('True when more matched than are shown.'),
+    .describe('Present if no alert was found. It says what else has that name, if anything.'),
+  truncated: z.boolean().describe('True if more alerts matched than are shown.'),
   memory: z
     .object({
       alertsSince: optionalTime,
@@ -366,7 +398,7 @@ export const explanationSchema = z.object({
       notKnown: z.string(),
       ask: z.string().describe('The command that reads the rest from the log.'),
     })
-    .describe('What may have happened and is not in this answer.'),
+    .describe('How far back the state reaches. Anything earlier is missing from this answer.'),
 });
 
 export type ExplanationAnswer = z.infer<typeof explanationSchema>;
@@ -381,13 +413,13 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     parameters: [
       inQuery(
         'status',
-        `Only those with one of these statuses: ${NOTIFICATION_STATUSES.join(', ')}.`,
+        `Lists only the notifications with one of these statuses: ${NOTIFICATION_STATUSES.join(', ')}.`,
       ),
       inQuery(
         'integration',
-        'Only those for the integration with this key, such as team/webhook[0].',
+        'Lists only the notifications to the integration with this key, such as team/webhook[0].',
       ),
-      limitParameter('Maximum number of events (default: 100).'),
+      limitParameter('Maximum number of notifications (default: 100).'),
     ],
     answer: json(z.array(notificationSchema)),
   },

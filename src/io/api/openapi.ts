@@ -1,8 +1,8 @@
 /**
- * The OpenAPI document of our HTTP API, made of the list of operations and its schemas.
+ * Generates the OpenAPI document of Tocsin's own API from the list of operations and their schemas.
  *
- * Promise: it is as the server behaves, because the server uses the same list, and the types of its
- * answers come from the same schemas. Fields may be added to answers at any time.
+ * The document matches the server, because the server's routes and response types come from the same list and schemas.
+ * Clients must expect new fields in responses at any time.
  */
 
 import { z } from 'zod';
@@ -51,7 +51,7 @@ const NAMED = {
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** `prefix` is that of `--http-prefix`. */
+/** Returns the OpenAPI document. `prefix` is the value of `--http-prefix`. */
 export function openApiDocument(version: string, prefix: string): Json {
   const registry = z.registry<{ id: string }>();
   for (const [id, schema] of Object.entries(NAMED)) registry.add(schema, { id });

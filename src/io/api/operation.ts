@@ -1,8 +1,8 @@
-/** The description of one operation of the HTTP API, and the helpers that write it. */
+/** The type that describes one operation of the HTTP API, and helpers for writing such descriptions. */
 
 import { z } from 'zod';
 
-/** Below the prefix of the server. */
+/** The root of Tocsin's own API, relative to the server's prefix. */
 export const TOCSIN_API = '/tocsin/v1';
 
 export interface Parameter {
@@ -13,23 +13,23 @@ export interface Parameter {
   readonly required?: boolean;
 }
 
-/** A body by its media type; null is a body that has no schema. */
+/** The schema of a body for each media type. Null means that the body has no schema. */
 export type Bodies = Readonly<Record<string, z.ZodType | null>>;
 
 export interface Operation {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** Below {@link TOCSIN_API}, with parameters as `{name}`. */
+  /** The path below {@link TOCSIN_API}, with parameters written as `{name}`. */
   readonly path: string;
-  /** What a credential must allow. */
+  /** The scope that the client's credential must have. */
   readonly scope: 'read' | 'push' | 'silence' | 'define' | 'admin';
   readonly summary: string;
-  /** Whether `at=POINT` shows the state at that point. */
+  /** Whether the operation accepts `at=POINT`, to show the state at an earlier point in the log. */
   readonly hasPast?: boolean;
   readonly parameters?: readonly Parameter[];
   readonly body?: Bodies;
   /** The bodies of a response with status 200. */
   readonly answer: Bodies;
-  /** Whether it answers with the same body and status 201 if the resource is new. */
+  /** True if the status is 201, with the same body, when the request creates the resource. */
   readonly creates?: boolean;
 }
 

@@ -1,8 +1,8 @@
 /**
- * All operations of Tocsin's HTTP API. The file of each resource describes its own beside its schemas.
+ * Lists all operations of Tocsin's own HTTP API. Each is described in the file of its resource, next to its schemas.
  *
- * Promise: the server takes scopes and allowed methods from here, and the OpenAPI document is made of
- * it; a test compares it with the routes of the server and with its answers.
+ * The server takes scopes and allowed methods from this list, and the OpenAPI document is generated from it. A test
+ * compares the list with the server's routes and responses.
  */
 
 import { z } from 'zod';
@@ -45,7 +45,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...WATCHED_OPERATIONS,
 ];
 
-/** Paths of API v2 that take `at=POINT`, too. */
+/** The paths of API v2 that also accept `at=POINT`. */
 export const ALERTMANAGER_PAST: readonly string[] = [
   '/api/v2/receivers',
   '/api/v2/alerts',
@@ -58,12 +58,12 @@ export const AT: Parameter = {
   name: 'at',
   in: 'query',
   description:
-    'Shows it as it was at a point of the log: an index, a time such as 2026-01-05T03:00:00Z, or -2h. The answer ' +
-    'has the headers Tocsin-Index and Tocsin-At; 410 says the earliest point that is known.',
+    'Shows the state at an earlier point of the log: an index, a time such as 2026-01-05T03:00:00Z, or -2h. The answer ' +
+    'has the headers Tocsin-Index and Tocsin-At. If the point is no longer kept, a 410 names the earliest one that is.',
   schema: z.string(),
 };
 
-/** The path as the router of the server writes it: `/members/:node`. */
+/** Converts a path to the router's syntax: `/members/{node}` becomes `/members/:node`. */
 export function routerPath(path: string): string {
   return path.replaceAll(/\{(\w+)\}/g, ':$1');
 }

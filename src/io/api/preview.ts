@@ -1,10 +1,12 @@
-/** The preview of a check: what it would have done with the recorded readings. */
+/**
+ * The API schemas for the preview of a check, which shows what the check would have done with the recorded readings.
+ */
 
 import { z } from 'zod';
 import { json, type Operation } from './operation.ts';
 import { labels, optionalTime, time } from './words.ts';
 
-/** Below the root of the API. */
+/** The path of the preview, relative to the root of the API. */
 export const PREVIEW_PATH = '/preview';
 
 const point = z.union([z.string(), z.int().min(0)]);
@@ -13,7 +15,7 @@ const item = z.record(z.string(), z.unknown());
 const lacking = z
   .array(item)
   .optional()
-  .describe('For routes that name one which does not exist yet.');
+  .describe('Definitions to assume, if the routes of the check name one that does not exist yet.');
 
 export const previewRequestSchema = z.strictObject({
   check: item.describe('One item of the section `checks`. It replaces a check of the same name.'),
@@ -29,19 +31,24 @@ export const previewSchema = z.object({
     .array(
       z.object({
         labels,
-        value: z.number().nullable().describe('When it began to fire; null for `missing`.'),
+        value: z
+          .number()
+          .nullable()
+          .describe('The value at which the alert fired. Null for `missing`.'),
         startsAt: time,
-        endsAt: optionalTime.describe('Null if it fires at the end of the range.'),
+        endsAt: optionalTime.describe('Null if the alert still fires at the end of the range.'),
       }),
     )
     .describe('One item for each time that an alert fired, the oldest first.'),
   notifications: z
     .record(z.string(), z.number())
-    .describe('By receiver or person; those without a notification are left out.'),
+    .describe('The number of notifications for each receiver or person that would have got any.'),
   from: time.describe('The beginning of the range that was covered.'),
-  to: time.describe('Its end.'),
-  truncated: z.boolean().describe('A limit was reached: the answer ends early, at `to`.'),
-  warnings: z.array(z.string()).describe('Sentences about what the answer lacks.'),
+  to: time.describe('The end of the range that was covered.'),
+  truncated: z
+    .boolean()
+    .describe('True if a limit was reached, so that the preview ends early, at `to`.'),
+  warnings: z.array(z.string()).describe('Explanations of what the preview could not cover.'),
 });
 
 export type Preview = z.infer<typeof previewSchema>;

@@ -1,4 +1,7 @@
-/** `POST /tocsin/v1/receivers/{name}/test`: sends a test message and reports whether it arrived. */
+/**
+ * The API schemas for `POST /tocsin/v1/receivers/{name}/test`, which sends a test notification and reports whether it
+ * arrived.
+ */
 
 import { z } from 'zod';
 import { inPath, json, type Operation } from './operation.ts';
@@ -7,7 +10,7 @@ import { labels } from './words.ts';
 export const receiverTestSchema = z.object({
   labels: labels
     .optional()
-    .describe('Labels that are added to those of the test alert, or override them.'),
+    .describe('Labels to add to the test alert. They override its own labels.'),
 });
 
 export const receiverTestedSchema = z.object({
@@ -15,14 +18,14 @@ export const receiverTestedSchema = z.object({
   sent: z
     .array(
       z.object({
-        integration: z.string().describe('Its key, such as `team/webhook[0]`.'),
+        integration: z.string().describe('The key of the integration, such as `team/webhook[0]`.'),
         alert: z.enum(['firing', 'resolved']),
         result: z
           .enum(['delivered', 'retry', 'rejected', 'unknown', 'unconfirmed'])
           .describe(
-            '`unconfirmed`: a service has accepted it, and has not reported its end in time.',
+            '`unconfirmed` means that a service accepted the message, but did not report its delivery in time.',
           ),
-        status: z.number().describe('HTTP status or the like; 0 without an answer.'),
+        status: z.number().describe('The HTTP or SMTP status, or 0 if there was no response.'),
         detail: z.string(),
         tookMs: z.number(),
       }),

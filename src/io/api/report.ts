@@ -1,10 +1,10 @@
-/** An incident as a document: `tocsin report -o json`. */
+/** The schema of the incident report that `tocsin report -o json` prints. */
 
 import { z } from 'zod';
 import { noiseRow } from './noise.ts';
 import { labels, optionalTime, time } from './words.ts';
 
-/** A change of a definition, as reports and the log of configurations list it. */
+/** A change of a definition, as listed in reports and in the history of configurations. */
 export const definitionChangeSchema = z.object({
   index: z.number(),
   at: time,
@@ -17,7 +17,7 @@ export const definitionChangeSchema = z.object({
 
 const span = z.object({
   from: optionalTime,
-  to: optionalTime.describe('Null where it went on behind the range.'),
+  to: optionalTime.describe('Null if it lasted beyond the end of the range.'),
 });
 
 const fingerprints = z.array(z.string()).readonly();
@@ -30,7 +30,7 @@ export const reportSchema = z.object({
     .nullable()
     .optional()
     .describe('What people wrote about the incident, as in the file of --incident.'),
-  build: z.string().describe('The version of Tocsin that wrote it.'),
+  build: z.string().describe('The version of Tocsin that wrote the report.'),
   clusterId: z.string(),
   range: z.object({
     from: optionalTime,
@@ -42,15 +42,15 @@ export const reportSchema = z.object({
   }),
   leaders: z.array(span.extend({ node: z.string() })),
   leaderless: z.array(span),
-  gaps: z.array(span).describe('When no node listened to monitors.'),
+  gaps: z.array(span).describe('The periods in which no node received readings.'),
   lost: z
     .array(span.extend({ node: z.string(), count: z.number() }))
-    .describe('Readings that a member got and that are not in the log.'),
+    .describe('Readings that a member received but that are not in the log.'),
   configurationInForce: z
     .object({ index: z.number(), at: time, origin: z.string() })
     .nullable()
     .optional()
-    .describe('The one that was applied before the range.'),
+    .describe('The configuration that was in force at the start of the range.'),
   configurations: z.array(
     z.object({
       index: z.number(),
@@ -58,21 +58,29 @@ export const reportSchema = z.object({
       by: z.string(),
       origin: z.string(),
       changes: z.array(z.string()).readonly(),
-      diff: z.array(z.string()).readonly().describe('Of the texts, without secrets.'),
+      diff: z
+        .array(z.string())
+        .readonly()
+        .describe('The difference between the old and the new file, without secrets.'),
     }),
   ),
   definitions: z
     .array(definitionChangeSchema)
     .optional()
-    .describe('Changes of the definitions of the API; absent without any.'),
-  moreDefinitions: z.number().optional().describe('Changes beyond the limit of that list.'),
+    .describe('The changes to definitions through the API. Absent if there are none.'),
+  moreDefinitions: z
+    .number()
+    .optional()
+    .describe('The number of further changes that `definitions` leaves out.'),
   silences: z.array(
     span.extend({
       id: z.string(),
       matchers: z.array(z.string()).readonly(),
       createdBy: z.string(),
       comment: z.string(),
-      ending: z.string().describe('Empty where it did not end in the range.'),
+      ending: z
+        .string()
+        .describe('How the silence ended. Empty if it did not end within the range.'),
     }),
   ),
   alerts: z.array(
@@ -82,13 +90,17 @@ export const reportSchema = z.object({
       pending: z.array(span),
       firing: z.array(
         span.extend({
-          replaces: fingerprints.optional().describe('The alerts that it continues after an edit.'),
+          replaces: fingerprints
+            .optional()
+            .describe('The alerts that this alert replaced after an edit.'),
           replacedBy: fingerprints
             .optional()
-            .describe('Its successors, if it ended by an edit and not by a recovery.'),
+            .describe('The successors of the alert, if an edit ended it and not a recovery.'),
         }),
       ),
-      isCarried: z.boolean().describe('It fired when the range began.'),
+      isCarried: z
+        .boolean()
+        .describe('True if the alert was already firing at the start of the range.'),
     }),
   ),
   notifications: z
@@ -105,7 +117,7 @@ export const reportSchema = z.object({
         moreAttempts: z
           .number()
           .optional()
-          .describe('Attempts before the last that `attempts` leaves out.'),
+          .describe('The number of earlier attempts that `attempts` leaves out.'),
         moreAlerts: z
           .number()
           .optional()
@@ -113,10 +125,12 @@ export const reportSchema = z.object({
         result: z.enum(['delivered', 'waiting', 'refused', 'given up', 'unconfirmed']),
         endedAt: optionalTime,
         detail: z.string(),
-        isUncertain: z.boolean().describe('The receiver may have got it more than once.'),
+        isUncertain: z
+          .boolean()
+          .describe('True if the receiver may have got the message more than once.'),
       }),
     )
-    .describe('One for each message that a person got, or was to get.'),
+    .describe('One item for each message that was sent or should have been sent.'),
   onCall: z
     .array(
       z.object({
@@ -132,7 +146,7 @@ export const reportSchema = z.object({
           .readonly()
           .optional()
           .describe(
-            'The people and receivers that a step has reached with a confirmed delivery; absent without any.',
+            'The people and receivers that a step has reached with a confirmed delivery. Absent if there are none.',
           ),
         alerts: fingerprints.describe('At most 100.'),
         moreAlerts: z.number().optional().describe('Alerts that `alerts` leaves out.'),
@@ -140,7 +154,7 @@ export const reportSchema = z.object({
       }),
     )
     .optional()
-    .describe('Acknowledgements and steps of escalations; absent without any.'),
+    .describe('Acknowledgements and escalation steps. Absent if there are none.'),
   withheld: z.array(
     z.object({
       integration: z.string(),
@@ -151,12 +165,14 @@ export const reportSchema = z.object({
       index: z.number(),
       from: time,
       until: time,
-      times: z.number().describe('Decisions at which it held.'),
+      times: z
+        .number()
+        .describe('The number of decisions in which this cause withheld the alerts.'),
       notifications: z
         .number()
         .optional()
         .describe(
-          'Those that would have notified: an alert was new, or `repeat_interval` had passed.',
+          'How many of these decisions would have notified, because an alert was new or `repeat_interval` had passed.',
         ),
     }),
   ),
@@ -166,16 +182,19 @@ export const reportSchema = z.object({
         fingerprint: z.string(),
         labels,
         limit: z.enum(['max_alerts', 'memory']),
-        isCarried: z.boolean().describe('It was deferred already at `from`.'),
+        isCarried: z.boolean().describe('True if the alert was already deferred at `from`.'),
         ending: z.enum(['waiting', 'fired', 'recovered', 'check changed', 'not known']),
       }),
     )
     .optional()
     .describe('Alerts of checks that were deferred.'),
-  moreDeferred: z.number().optional().describe('Those of them that are only counted.'),
+  moreDeferred: z
+    .number()
+    .optional()
+    .describe('The number of further deferred alerts that `deferred` leaves out.'),
   stories: z
     .array(z.looseObject({ fingerprint: z.string() }))
-    .describe('As `tocsin.explain/1` has them.'),
+    .describe('The history of each alert, in the format of `tocsin.explain/1`.'),
   without: z
     .array(
       z.object({
@@ -187,17 +206,17 @@ export const reportSchema = z.object({
         onlyWas: z.number(),
         onlyWould: z.number(),
         moved: z.number(),
-        problem: z.string().nullable().describe('Why there is no answer.'),
+        problem: z.string().nullable().describe('Why the comparison could not be made, or null.'),
       }),
     )
     .nullable()
     .describe('Notifications with and without each change; null without `--what-if`.'),
-  noise: z.array(noiseRow).describe('By `alertname`.'),
+  noise: z.array(noiseRow).describe('The noise statistics, by `alertname`.'),
   omissions: z
     .array(z.string())
     .readonly()
     .optional()
-    .describe('One sentence for each list that has reached its limit; absent without any.'),
+    .describe('One sentence for each list that has reached its limit. Absent if none has.'),
   proof: z
     .object({ index: z.number(), chain: z.string(), root: z.string() })
     .describe('The hashes of the log and the state after the last entry.'),

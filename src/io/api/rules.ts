@@ -1,11 +1,13 @@
-/** The state of Prometheus rules, in the shape of `/api/v1/rules` of Prometheus. */
+/** The API schemas for the state of Prometheus rules. They have the same shape as `/api/v1/rules` of Prometheus. */
 
 import { z } from 'zod';
 import { inQuery, json, type Operation } from './operation.ts';
 import { labels, time } from './words.ts';
 
 const seconds = z.number().describe('In seconds.');
-const lastEvaluation = time.describe('The year 1 before the first evaluation.');
+const lastEvaluation = time.describe(
+  'The time of the last evaluation. Until the first evaluation, it is a time in the year 1.',
+);
 const stale = z
   .literal(true)
   .optional()
@@ -14,11 +16,13 @@ const stale = z
   );
 
 const ruleAlertSchema = z.object({
-  labels: labels.describe('With the external labels.'),
+  labels: labels.describe('The labels of the alert, including the external labels.'),
   annotations: labels,
   state: z.enum(['pending', 'firing']).describe('An alert that waits for capacity is pending.'),
-  activeAt: time.describe('The first evaluation that had it.'),
-  keepFiringSince: time.optional().describe('The first evaluation without it.'),
+  activeAt: time.describe('The time of the first evaluation that returned the alert.'),
+  keepFiringSince: time
+    .optional()
+    .describe('The time of the first evaluation that no longer returned the alert.'),
   value: z.string().describe('Such as 9.7e+01, NaN or +Inf.'),
   stale,
 });
@@ -29,7 +33,7 @@ const ruleSchema = z.object({
   type: z.literal('alerting'),
   name: z.string(),
   query: z.string(),
-  duration: z.number().describe('Its `for`, in seconds.'),
+  duration: z.number().describe('The `for` of the rule, in seconds.'),
   keepFiringFor: seconds,
   labels,
   annotations: labels,
@@ -41,7 +45,7 @@ const ruleSchema = z.object({
   failingReplicas: z
     .number()
     .optional()
-    .describe('The URLs that had no part in the last result; absent for none.'),
+    .describe('The number of URLs that did not contribute to the last result. Absent if all did.'),
   alerts: z.array(ruleAlertSchema).readonly(),
   state: z.enum(['inactive', 'pending', 'firing']),
 });
@@ -51,7 +55,7 @@ export type RuleAnswer = z.infer<typeof ruleSchema>;
 const groupSchema = z.object({
   name: z.string(),
   file: z.string(),
-  monitor: z.string().describe('The name of the monitor that evaluates it.'),
+  monitor: z.string().describe('The name of the monitor that evaluates the group.'),
   interval: seconds,
   limit: z.number(),
   lastEvaluation,

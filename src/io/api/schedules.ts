@@ -1,15 +1,17 @@
-/** Who is on call: schedules with their shifts, calendars and overrides. */
+/** The API schemas for on-call schedules, with their shifts, calendars and overrides. */
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime, time } from './words.ts';
 
-const person = z.string().nullable().describe('Null for nobody.');
+const person = z.string().nullable().describe('The person on call, or null if nobody is.');
 
 export const onCallNowSchema = z.object({
   name: z.string(),
   person,
-  until: optionalTime.describe('When that changes; null if not within 400 days.'),
+  until: optionalTime.describe(
+    'When the person on call changes. Null if that is not within 400 days.',
+  ),
 });
 
 export type OnCallNow = z.infer<typeof onCallNowSchema>;
@@ -43,36 +45,40 @@ const overrideSchema = z.object({
   author: z.string(),
   comment: z.string(),
   createdAt: time,
-  ignored: z.boolean().describe('Whether its person has left the configuration.'),
+  ignored: z
+    .boolean()
+    .describe(
+      'True if the person is no longer in the configuration, so that the override has no effect.',
+    ),
 });
 
 export type ListedOverride = z.infer<typeof overrideSchema>;
 
 const scheduleSchema = onCallNowSchema.extend({
-  location: z.string().describe('Its IANA time zone.'),
+  location: z.string().describe('The IANA time zone of the schedule.'),
   override: z.string().nullable().describe('The id of the override that is in force.'),
   next: z
     .object({ person: z.string(), startsAt: time, endsAt: optionalTime })
     .nullable()
     .describe('The first person on call from `until` on; null if none within 400 days.'),
-  people: z.array(z.string()).readonly().describe('Those whom its rotations name.'),
+  people: z.array(z.string()).readonly().describe('The people in the rotations of the schedule.'),
   overrides: z
     .array(overrideSchema)
     .readonly()
-    .describe('The newest first. Each is kept for 30 days after its end.'),
+    .describe('The overrides, newest first. Each is kept for 30 days after its end.'),
 });
 
 export type ScheduleDetails = z.infer<typeof scheduleSchema>;
 
 export const onCallSchema = z.object({
   now: time,
-  people: z.array(z.string()).readonly().describe('All whom an override can name.'),
+  people: z.array(z.string()).readonly().describe('All people whom an override can name.'),
   schedules: z.array(scheduleSchema).readonly(),
 });
 
 export type OnCallAnswer = z.infer<typeof onCallSchema>;
 
-const NAME = inPath('name', 'A schedule; percent-encoded.');
+const NAME = inPath('name', 'The name of the schedule, percent-encoded.');
 
 const RANGE = [
   inQuery('from', 'RFC 3339. Default: now.'),
@@ -93,8 +99,9 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     path: '/on-call',
     scope: 'read',
     hasPast: true,
-    summary: 'People, and schedules with their zones, who is next, and their overrides.',
-    parameters: [inQuery('schedule', 'Only the one with this name.')],
+    summary:
+      'All people, and each schedule with its time zone, its next person on call, and its overrides.',
+    parameters: [inQuery('schedule', 'Lists only the schedule with this name.')],
     answer: json(onCallSchema),
   },
   {
@@ -102,7 +109,8 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     path: '/schedules/{name}/shifts',
     scope: 'read',
     hasPast: true,
-    summary: 'The shifts of a schedule: cut to the range, without holes, equal neighbours merged.',
+    summary:
+      'The shifts of a schedule, trimmed to the range. They cover the range without gaps, and equal adjacent shifts are merged.',
     parameters: [NAME, ...RANGE],
     answer: json(z.array(shiftSchema)),
   },
@@ -114,10 +122,13 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
       'The shifts that have a person, as iCalendar. Without `from` and `to`: the whole shifts of the last four weeks and the next year.',
     parameters: [
       NAME,
-      inQuery('from', 'RFC 3339. Cuts the shifts. Default if `to` is given: now.'),
+      inQuery(
+        'from',
+        'RFC 3339. Shifts are trimmed to this start. If only `to` is given, the default is now.',
+      ),
       inQuery(
         'to',
-        'Cuts the shifts. Default if `from` is given: 4 weeks later. At most 400 days and 10,000 shifts.',
+        'Shifts are trimmed to this end. If only `from` is given, the default is 4 weeks later. At most 400 days and 10,000 shifts.',
       ),
       inQuery('person', 'Only the shifts of this person.'),
     ],
@@ -127,7 +138,8 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: '/schedules/{name}/overrides',
     scope: 'silence',
-    summary: 'Puts a person on call for a time, before all rotations and older overrides.',
+    summary:
+      'Puts a person on call for a time. It takes precedence over all rotations and older overrides.',
     parameters: [NAME],
     body: json(postedOverrideSchema),
     answer: json(overrideIdSchema),

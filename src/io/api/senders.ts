@@ -1,4 +1,4 @@
-/** The clusters that forward alerts to this one. */
+/** The API schemas for senders: the shards and other clusters that forward alerts to this cluster. */
 
 import { z } from 'zod';
 import { inPath, json, type Operation } from './operation.ts';
@@ -10,9 +10,11 @@ export const sendersSchema = z
       name: z.string(),
       state: z
         .enum(['expected', 'up', 'down', 'left'])
-        .describe('`expected`: only other shards have named it. `left`: retired, or said goodbye.'),
+        .describe(
+          '`expected` means that other shards have named the sender, but it has not been heard from. `left` means that it was retired or announced its departure.',
+        ),
       heardAt: optionalTime,
-      periodMs: z.number().describe('Between two announcements.'),
+      periodMs: z.number().describe('The interval between two announcements of the sender.'),
     }),
   )
   .readonly();

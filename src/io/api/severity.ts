@@ -1,9 +1,9 @@
 /**
- * The ranks of the usual values of the label `severity`. The server and the web interface sort
- * alerts by them. A browser runs this file, too, so it has no schema.
+ * Ranks the usual values of the label `severity`. The server and the web interface both sort alerts by this rank. The
+ * file also runs in the browser, so it must not import zod.
  */
 
-/** From the most urgent to those without a known severity. */
+/** The classes of severity, most urgent first. `other` is for a missing or unknown value. */
 export type Severity = 'critical' | 'warning' | 'info' | 'other';
 
 const WORDS: readonly (readonly [Severity, RegExp])[] = [
@@ -19,7 +19,7 @@ export const SEVERITY_RANKS: Readonly<Record<Severity, number>> = {
   other: 3,
 };
 
-/** Ranks by value: there are few values and thousands of alerts. */
+/** Caches the class of each label value, because thousands of alerts share a few values. */
 const known = new Map<string, Severity>();
 const KNOWN_MAX = 1_000;
 

@@ -1,6 +1,6 @@
 /**
- * Answers about silences: which alerts they match, which notifications they withheld, and which
- * ones a new silence would withhold.
+ * The API schemas for silences: which alerts they match, which notifications they have withheld, and what a new silence
+ * would withhold.
  */
 
 import { z } from 'zod';
@@ -9,13 +9,13 @@ import { matcherSchema, silenceSchema } from './alertmanager.ts';
 import { labels, optionalTime, time } from './words.ts';
 
 const withheldSchema = z.object({
-  alerts: z.number().describe('Alerts that it has withheld so far.'),
-  decisions: z.number().describe('Decisions about groups in which it withheld an alert.'),
+  alerts: z.number().describe('The number of alerts that the silence has withheld so far.'),
+  decisions: z.number().describe('The number of decisions in which the silence withheld an alert.'),
   notifications: z
     .number()
     .nullable()
     .describe(
-      'One for each integration when a withheld alert is new to it, and one for each repeat; null where counting began late.',
+      'The number of notifications withheld: one per integration when an alert is new, and one per repeat. Null if counting began late.',
     ),
   firstAt: optionalTime,
   lastAt: optionalTime,
@@ -25,8 +25,12 @@ export const listedSilenceSchema = silenceSchema.extend({
   matching: z
     .number()
     .nullable()
-    .describe('Firing alerts that it matches now; null for one that has expired.'),
-  withheld: withheldSchema.nullable().describe('Null before reducer version 5: nobody counts.'),
+    .describe('The number of firing alerts that the silence matches now. Null if it has expired.'),
+  withheld: withheldSchema
+    .nullable()
+    .describe(
+      'What the silence has withheld. Null before reducer version 5, which introduced the counts.',
+    ),
 });
 
 export type ListedSilence = z.infer<typeof listedSilenceSchema>;
@@ -36,7 +40,10 @@ const matchedAlertSchema = z.object({
   labels,
   startsAt: time,
   receivers: z.array(z.string()).readonly(),
-  silencedBy: z.array(z.string()).readonly().describe('Silences that withhold it already.'),
+  silencedBy: z
+    .array(z.string())
+    .readonly()
+    .describe('The silences that already withhold this alert.'),
 });
 
 export type MatchedAlert = z.infer<typeof matchedAlertSchema>;
@@ -45,36 +52,41 @@ export const silenceDetailsSchema = listedSilenceSchema.extend({
   alerts: z
     .array(matchedAlertSchema)
     .readonly()
-    .describe('Firing alerts that it matches now, at most 100, the latest first.'),
+    .describe('The firing alerts that the silence matches now, newest first, at most 100.'),
   latest: z
     .array(
       z.object({
         fingerprint: z.string(),
-        labels: z.string().describe('Its labels as text, cut.'),
+        labels: z.string().describe('The labels of the alert as one string, possibly truncated.'),
         firstAt: time,
         lastAt: time,
       }),
     )
     .readonly()
-    .describe('Alerts that it withheld last, at most 20.'),
+    .describe('The alerts that the silence withheld most recently, at most 20.'),
 });
 
 export type SilenceDetails = z.infer<typeof silenceDetailsSchema>;
 
 export const silencePreviewSchema = z.object({
-  index: z.number().describe('Log index up to which this is true.'),
-  matchers: z.array(matcherSchema).readonly().describe('The filter as it was read.'),
+  index: z.number().describe('The log index of the state that this answer describes.'),
+  matchers: z
+    .array(matcherSchema)
+    .readonly()
+    .describe('The matchers that were parsed from `filter`.'),
   problem: z
     .string()
     .nullable()
     .describe('Why a silence with these matchers would be refused; null when it would not.'),
-  firing: z.number().describe('All firing alerts.'),
-  matching: z.number().describe('Those that match.'),
-  silenced: z.number().describe('Those of them that are silenced already.'),
+  firing: z.number().describe('The number of all firing alerts.'),
+  matching: z.number().describe('The number of firing alerts that match.'),
+  silenced: z.number().describe('The number of matching alerts that are already silenced.'),
   receivers: z
     .array(z.object({ name: z.string(), alerts: z.number() }))
     .readonly()
-    .describe('Who would no longer be notified, of how many alerts.'),
+    .describe(
+      'The receivers that would no longer be notified, each with its number of matching alerts.',
+    ),
   alerts: z
     .array(matchedAlertSchema)
     .readonly()
@@ -108,7 +120,8 @@ export const SILENCE_OPERATIONS: readonly Operation[] = [
     path: '/silences/{id}',
     scope: 'read',
     hasPast: true,
-    summary: 'One silence, with the alerts that it matches and the last ones that it withheld.',
+    summary:
+      'One silence, with the alerts that it matches and the alerts that it withheld most recently.',
     parameters: [inPath('id', 'The id of a silence.')],
     answer: json(silenceDetailsSchema),
   },

@@ -1,4 +1,4 @@
-/** Answers about a node and its cluster: `GET /tocsin/v1/status` and `GET /tocsin/v1/members`. */
+/** The API schemas for the status of a node and its cluster: `GET /tocsin/v1/status` and `GET /tocsin/v1/members`. */
 
 import { z } from 'zod';
 import { DEFINITION_KINDS } from '../../commands/definitions.ts';
@@ -9,13 +9,19 @@ import { optionalTime } from './words.ts';
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);
 
 const fitnessSchema = z.object({
-  syncMs: z.number().nullable().describe('Duration of its disk syncs; null without a recent one.'),
-  lagMs: z.number().describe('Its event loop lag.'),
-  descriptorsFree: z.number().nullable().describe('File descriptors that it may still open.'),
+  syncMs: z
+    .number()
+    .nullable()
+    .describe('The duration of the disk syncs of the member. Null if there was no recent sync.'),
+  lagMs: z.number().describe('The event loop lag of the member.'),
+  descriptorsFree: z
+    .number()
+    .nullable()
+    .describe('The number of file descriptors that the member may still open.'),
   unreachable: z
     .array(z.string())
     .readonly()
-    .describe('Keys of integrations to which it could not connect lately.'),
+    .describe('The keys of the integrations to which the member recently failed to connect.'),
   ageMs: z.number().describe('Milliseconds since the member reported this.'),
 });
 
@@ -24,21 +30,27 @@ export const memberSchema = z.object({
   nodeId: z.string(),
   peerAddress: z.string(),
   httpAddress: z.string(),
-  role: roleSchema.describe('Its role in the cluster, also while it is down.'),
+  role: roleSchema.describe('The role of the member in the cluster, even while it is down.'),
   health: z
     .enum(['up', 'down', 'unknown'])
     .describe(
-      'Whether it answers the leader. Without a report of a leader it is `unknown`, or `down` after a long silence here.',
+      'Whether the member responds to the leader. If no leader reports on it, it is `unknown`, or `down` once this node has not heard from it for long.',
     ),
-  lag: z.number().nullable().describe('Its replication lag in entries; null if unknown.'),
+  lag: z
+    .number()
+    .nullable()
+    .describe('The replication lag of the member, in entries. Null if unknown.'),
   silentMs: z
     .number()
     .nullable()
-    .describe('Milliseconds since the leader received a message of it.'),
-  clockOffsetMs: z.number().nullable().describe('How far its clock is ahead of the clock here.'),
+    .describe('Milliseconds since the leader last received a message from the member.'),
+  clockOffsetMs: z
+    .number()
+    .nullable()
+    .describe('How far the clock of the member is ahead of the clock of this node.'),
   fitness: fitnessSchema
     .nullable()
-    .describe('What it reported last of its fitness to lead; null where that is unknown.'),
+    .describe('The last report of the member on its fitness to lead. Null if unknown.'),
 });
 
 export const membersSchema = z.array(memberSchema).readonly();
@@ -47,8 +59,8 @@ const monitorSchema = z.object({
   name: z.string(),
   type: z.string(),
   polls: z.number(),
-  failures: z.number().describe('Polls that gave nothing but the fact that they failed.'),
-  problem: z.string().nullable().describe('Why the last poll failed; null when it did not.'),
+  failures: z.number().describe('The number of polls that failed.'),
+  problem: z.string().nullable().describe('Why the last poll failed, or null if it succeeded.'),
   dropped: z
     .array(
       z.object({
@@ -76,7 +88,7 @@ export const attentionSchema = z.object({
   unknownChecks: namesSchema
     .optional()
     .describe(
-      'Other checks of which no instance has a value and was evaluated; absent without any.',
+      'Checks that match series, but of which every instance is unknown. Absent if there are none.',
     ),
   failingMonitors: namesSchema.describe('Monitors whose last poll failed, on any member.'),
   failingRules: namesSchema.describe('Prometheus rules whose last evaluation failed.'),
@@ -87,11 +99,11 @@ const deliverySchema = z.object({
   failingSince: optionalTime.describe(
     'Since when every attempt has failed; null while it delivers.',
   ),
-  failures: z.number().describe('Attempts that failed since then.'),
-  lastResult: z.string().describe('What became of the last of them.'),
+  failures: z.number().describe('The number of attempts that have failed since then.'),
+  lastResult: z.string().describe('The result of the last failed attempt.'),
   lastAt: optionalTime,
   owed: z.number().describe('Notifications that are decided and not delivered.'),
-  owedSince: optionalTime.describe('When the oldest of them was decided.'),
+  owedSince: optionalTime.describe('When the oldest undelivered notification was decided.'),
   nextTryAt: optionalTime.describe('When the next attempt is due; null when none waits.'),
 });
 
@@ -101,12 +113,16 @@ const failedReloadSchema = z.object({
     .default('config')
     .describe('The flag that names the file.'),
   at: optionalTime,
-  result: z.enum(['refused', 'unconfirmed']).describe('An unconfirmed one may be applied yet.'),
+  result: z
+    .enum(['refused', 'unconfirmed'])
+    .describe('`unconfirmed` means that the reload may still be applied.'),
   problems: z
     .array(z.string())
     .readonly()
     .nullable()
-    .describe('The first 20; null without the scope admin, because they may quote a secret.'),
+    .describe(
+      'The first 20 problems. Null unless the client has the scope `admin`, because they may quote a secret.',
+    ),
 });
 
 export const upgradeSchema = z.object({
@@ -114,9 +130,11 @@ export const upgradeSchema = z.object({
   availableVersion: z.number().describe('The highest reducer version that a member supports.'),
   canGoBack: z
     .boolean()
-    .describe('Whether an upgrade is not finalized: members can return to their earlier release.'),
+    .describe(
+      'True while an upgrade is not finalized, so that members can return to their earlier release.',
+    ),
   finalizeAt: optionalTime.describe(
-    'When it is finalized automatically; null while it waits for a member, or is not pending.',
+    'When the upgrade will be finalized automatically. Null if no upgrade is pending, or while it waits for a member.',
   ),
   waitingFor: z
     .array(
@@ -128,8 +146,13 @@ export const upgradeSchema = z.object({
       }),
     )
     .readonly()
-    .describe('Members that prevent the automatic switch; `manual` is `--finalize-after never`.'),
-  command: z.string().nullable().describe('The command that finalizes it; null if not pending.'),
+    .describe(
+      'The members that prevent automatic finalization. The reason `manual` means `--finalize-after never`.',
+    ),
+  command: z
+    .string()
+    .nullable()
+    .describe('The command that finalizes the upgrade. Null if none is pending.'),
 });
 
 export type UpgradeAnswer = z.infer<typeof upgradeSchema>;
@@ -147,7 +170,7 @@ export const nodeStatusSchema = z.object({
     .readonly()
     .optional()
     .describe(
-      'Peers that this node has refused to join or to admit in the last 15 seconds, or that have refused to admit it; absent without any.',
+      'The peers that this node has refused to join or admit in the last 15 seconds, or that have refused to admit this node. Absent if there are none.',
     ),
   shadow: z.boolean().describe('Whether the cluster decides everything and notifies nobody.'),
   role: roleSchema,
@@ -169,7 +192,7 @@ export const nodeStatusSchema = z.object({
   failedReloads: z
     .array(failedReloadSchema)
     .describe(
-      'One for each file whose last reload on this node failed; the configuration first, also that of the start.',
+      'One item for each file whose last reload on this node failed. The configuration file comes first, and is also listed if the cluster refused it at startup.',
     ),
   replacedDefinitions: z
     .object({
@@ -182,7 +205,7 @@ export const nodeStatusSchema = z.object({
     })
     .optional()
     .describe(
-      'Definitions of the API that a reload has replaced with different ones. Absent after a day, or once a changed file is applied.',
+      'The definitions made through the API that a reload has replaced with different ones. Absent after a day, or once a changed file is applied.',
     ),
   startedAt: optionalTime,
   appliedAt: optionalTime.describe('Log time of the last entry that was applied.'),
@@ -207,7 +230,7 @@ export const nodeStatusSchema = z.object({
     .readonly()
     .optional()
     .describe(
-      'Targets of forward_configs that do not take the announcements of this leader; absent without any.',
+      'The targets of `forward_configs` that do not accept the announcements of this leader. Absent if there are none.',
     ),
   deliveries: z
     .array(deliverySchema)
@@ -221,7 +244,9 @@ export const nodeStatusSchema = z.object({
       silences: z.number(),
       notifications: z.number(),
     })
-    .describe('Rows of state, with resolved alerts and expired silences that are still kept.'),
+    .describe(
+      'The number of rows in each table of the state, including resolved alerts and expired silences that are still kept.',
+    ),
   active: z
     .object({ alerts: z.number(), silences: z.number() })
     .describe('Alerts that fire, muted or not, and silences that are in force.'),

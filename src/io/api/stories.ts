@@ -1,4 +1,4 @@
-/** The history of one alert, as `tocsin explain` and the history API of a node show it. */
+/** The schemas for the history of one alert, called its story, as `tocsin explain` and the history API show it. */
 
 import { z } from 'zod';
 import { evaluationSchema } from './evaluations.ts';
@@ -7,24 +7,39 @@ import { labels, optionalTime, time } from './words.ts';
 
 const latencySchema = z
   .object({
-    forMs: z.number().describe('The `for` of its check.'),
-    deferredMs: z.number().default(0).describe('Its alert was deferred for lack of capacity.'),
+    forMs: z.number().describe('Time spent waiting for the `for` of the check.'),
+    deferredMs: z
+      .number()
+      .default(0)
+      .describe('Time for which the alert was deferred for lack of capacity.'),
     groupMs: z
       .number()
-      .describe('`group_wait`, or the next tick of a group that was notified before.'),
-    mutedMs: z.number().describe('A silence, an inhibition or a time interval.'),
-    routingMs: z.number().describe('No route led there, or a reload gave up what was owed.'),
-    queueMs: z.number().describe('Between the decision and the first attempt.'),
-    receiverMs: z.number().describe('From the first attempt until the receiver had it.'),
-    leaderMs: z.number().describe('Nobody led. This time is in none of the others.'),
+      .describe(
+        'Time spent waiting for `group_wait`, or for the next tick of a group that was notified before.',
+      ),
+    mutedMs: z
+      .number()
+      .describe('Time for which a silence, an inhibition or a time interval muted the alert.'),
+    routingMs: z
+      .number()
+      .describe(
+        'Time in which no route led to the receiver, or that was lost because a reload dropped a pending notification.',
+      ),
+    queueMs: z.number().describe('Time between the decision and the first attempt.'),
+    receiverMs: z
+      .number()
+      .describe('Time from the first attempt until the receiver accepted the notification.'),
+    leaderMs: z.number().describe('Time without a leader. It is not counted in any other key.'),
   })
-  .describe('From the breach, or from when it was pushed, until the receiver was notified.');
+  .describe(
+    'How the time from the breach, or from the push of the alert, until the notification was spent.',
+  );
 
 export type Latency = z.infer<typeof latencySchema>;
 
 export const waitsForSchema = z
   .enum(['readings', 'cooldown'])
-  .describe('What keeps it pending, unless that is the time of `for`.');
+  .describe('What keeps the alert pending, if it is not the duration of `for`.');
 
 export type WaitsFor = z.infer<typeof waitsForSchema>;
 
@@ -58,12 +73,14 @@ const storyLineSchema = z.object({
   what: z.enum(STORY_EVENTS),
   at: time,
   index: z.number().describe('Log index of the first event.'),
-  until: time.describe('Of the last event, where several alike are one line.'),
+  until: time.describe('The time of the last event, if several similar events share this line.'),
   untilIndex: z.number(),
   times: z.number(),
-  receiver: z.string().describe('Empty where the line is about none.'),
+  receiver: z.string().describe('Empty if the line is not about a receiver.'),
   text: z.string(),
-  latency: latencySchema.nullable().describe('Of the first notification of a firing alert.'),
+  latency: latencySchema
+    .nullable()
+    .describe('Set for the first notification of a firing alert, and null otherwise.'),
 });
 
 export type StoryLine = z.infer<typeof storyLineSchema>;
@@ -74,42 +91,51 @@ const storySchema = z.object({
   annotations: labels,
   generatorUrl: z.string(),
   check: z.string().nullable().describe('Null for a pushed alert.'),
-  firings: z.number().describe('How often it began to fire in the range.'),
+  firings: z.number().describe('How often the alert started to fire within the range.'),
   firedAt: optionalTime.describe(
-    'The first of them; null where it fired before the range, or never.',
+    'When the alert first fired within the range. Null if it fired before the range, or never.',
   ),
   lastFiredAt: optionalTime,
-  resolvedAt: optionalTime.describe('The last end; null while it fires.'),
+  resolvedAt: optionalTime.describe('When the alert last resolved. Null while it fires.'),
   replacedBy: z
     .array(z.string())
     .readonly()
     .optional()
-    .describe('The fingerprints of its successors, if its last end was an edit and no recovery.'),
+    .describe(
+      'The fingerprints of the successors, if an edit ended the alert last and not a recovery.',
+    ),
   state: z
     .enum(['pending', 'firing', 'resolved'])
-    .describe('`pending` until it has fired; see `breach`.'),
+    .describe('`pending` until the alert has fired. See `breach`.'),
   breach: z
     .object({
       state: z.enum(['pending', 'deferred', 'ended']),
-      firesAt: optionalTime.describe('Of a pending one, if it lasts.'),
+      firesAt: optionalTime.describe('When a pending alert will fire if the breach lasts.'),
       waitsFor: waitsForSchema.optional(),
-      endedAt: optionalTime.describe('Null also where a reload has ended it.'),
+      endedAt: optionalTime.describe(
+        'When the breach ended. Null if it has not ended, or if a reload ended it.',
+      ),
       limit: z
         .enum(['max_alerts', 'memory'])
         .nullable()
-        .describe('What defers or deferred its alert.'),
+        .describe('The limit that defers or deferred the alert.'),
     })
     .nullable()
     .describe(
-      'Its last breach, if that has not fired by the end of the range; null also where that is not known.',
+      'The last breach, if it had not fired by the end of the range. Null otherwise, or if that is unknown.',
     ),
   whenFired: evaluationSchema
     .optional()
-    .describe('Of an expression check: its values when it last fired in the range.'),
+    .describe('For an expression check, the values when the alert last fired within the range.'),
   atEnd: evaluationSchema
     .optional()
-    .describe('The same at the end of the range, if it did not fire in it or is pending again.'),
-  receivers: z.array(z.string()).readonly().describe('To whom its routes lead at the end.'),
+    .describe(
+      'For an expression check, the values at the end of the range, if the alert did not fire within it or is pending again.',
+    ),
+  receivers: z
+    .array(z.string())
+    .readonly()
+    .describe('The receivers to which the alert is routed at the end of the range.'),
   lines: z.array(storyLineSchema).readonly(),
   whyNot: z
     .object({
@@ -127,19 +153,19 @@ const storySchema = z.object({
           'not known',
           'escalation',
         ])
-        .describe('The first stage that stopped it; `notified` where nothing did.'),
-      kind: z.string().optional().describe('The `kind` of its blocker, as in `GET explain`.'),
+        .describe('The first stage that stopped the alert, or `notified` if none did.'),
+      kind: z.string().optional().describe('The `kind` of the blocker, as in `GET explain`.'),
       text: z.string(),
     })
     .nullable()
-    .describe('Only where it was asked for.'),
+    .describe('Why a receiver was not notified. Null unless `why-not` was given.'),
 });
 
 export type Story = z.infer<typeof storySchema>;
 
 export const storiesSchema = z.object({
   schema: z.literal('tocsin.explain/1'),
-  alert: z.string().describe('What was asked for.'),
+  alert: z.string().describe('The name, fingerprint or matchers of the query.'),
   from: z
     .object({ index: z.number(), at: optionalTime })
     .describe('The first entry that was read.'),
@@ -147,9 +173,9 @@ export const storiesSchema = z.object({
   stories: z.array(storySchema).readonly(),
   checks: explanationSchema.shape.checks
     .optional()
-    .describe('Without a story: the checks of that name at the end of the range.'),
-  hint: z.string().optional().describe('Without a story: what is known of the name.'),
-  more: z.number().describe('Alerts that match as well and are left out.'),
+    .describe('If no alert was found: the checks with that name at the end of the range.'),
+  hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
+  more: z.number().describe('The number of further matching alerts that are left out.'),
   unknown: z.array(z.string()).readonly().describe('Parts of the range that are not known.'),
 });
 

@@ -1,4 +1,4 @@
-/** What checks watch: the instances of a check, the search of series, and the pending alerts. */
+/** The API schemas for what checks watch: the instances of a check, the search for series, and pending alerts. */
 
 import { z } from 'zod';
 import { checkStatusSchema } from './definitions.ts';
@@ -22,35 +22,42 @@ export const instancesSchema = z.object({
   check: z.string(),
   now: optionalTime,
   status: checkStatusSchema,
-  count: z.number().describe('All instances that `search` selects.'),
+  count: z.number().describe('The total number of instances that `search` selects.'),
   instances: z
     .array(evaluationSchema)
     .readonly()
-    .describe('Firing ones first, then deferred, pending, unknown, and the others.'),
+    .describe(
+      'Firing instances come first, then deferred, pending and unknown instances, then the rest.',
+    ),
   points: z
     .array(pointsSchema)
     .readonly()
-    .describe('The last hour of the newest series of each input of these instances.'),
+    .describe(
+      'The last hour of readings, for the most recently read series of each input of these instances.',
+    ),
   problem: z.string().nullable().describe('Why the log could not be read for readings.'),
 });
 
 export type InstancesAnswer = z.infer<typeof instancesSchema>;
 
 export const seriesSearchSchema = z.object({
-  count: z.number().describe('All series that match.'),
-  series: z.array(z.string()).readonly().describe('The first of them by name.'),
+  count: z.number().describe('The total number of series that match.'),
+  series: z.array(z.string()).readonly().describe('The first matching series, sorted by name.'),
   watchedBy: z
     .array(z.array(z.string()).readonly())
     .readonly()
-    .describe('For each of them, the names of up to 10 checks that match it.'),
+    .describe('For each item of `series`, the names of up to 10 checks that match it.'),
   nearest: z.array(z.string()).readonly().describe('Similar names, if none matches.'),
 });
 
 export type SeriesSearchAnswer = z.infer<typeof seriesSearchSchema>;
 
 export const pendingListSchema = z.object({
-  count: z.number().describe('All that match, deferred ones included.'),
-  pending: z.array(pendingSchema).readonly().describe('Deferred ones first, then by `firesAt`.'),
+  count: z.number().describe('The total number of matching alerts, including deferred alerts.'),
+  pending: z
+    .array(pendingSchema)
+    .readonly()
+    .describe('Deferred alerts come first, then pending alerts by `firesAt`.'),
 });
 
 export type PendingListAnswer = z.infer<typeof pendingListSchema>;
@@ -71,13 +78,17 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
     summary: 'The series or instances of a check, each with its values, its state and the reason.',
     parameters: [
       required(inQuery('check', 'The name of the check.')),
-      inQuery('position', 'Among several checks with that name, from 0.', z.int().min(0)),
+      inQuery(
+        'position',
+        'Selects among several checks with that name. The first is 0.',
+        z.int().min(0),
+      ),
       inQuery('search', 'Only instances whose name contains this text.'),
       inQuery('offset', 'Instances to skip, at most 10,000.', z.int().min(0)),
       limitParameter('At most 100 (default: 20).'),
       inQuery(
         'readings',
-        'With `false` the log is not read: no points, and a plain check has a value only in breach.',
+        'With `false`, the log is not read. The answer then has no points, and a plain check has a value only while it is in breach.',
         z.boolean(),
       ),
     ],
@@ -91,7 +102,7 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
     summary: 'Searches the names of series.',
     parameters: [
       inQuery('match', 'A pattern as in a check; a `<capture>` counts as `*`.'),
-      inQuery('search', 'A text that the name contains, in any case.'),
+      inQuery('search', 'A string that the name must contain, ignoring case.'),
       limitParameter('At most 1,000 (default: 100).'),
     ],
     answer: json(seriesSearchSchema),

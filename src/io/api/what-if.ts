@@ -1,5 +1,7 @@
 /**
- * The documents of `tocsin replay --what-if` and of related commands. The key `pages` lists the
+ * The schema of the document that `tocsin replay --what-if` and related commands print.
+ *
+ * Side A is what happened, and side B is what would have happened with the change. The key `pages` lists the
  * notifications that differ.
  */
 
@@ -8,50 +10,65 @@ import { labels, optionalTime, time } from './words.ts';
 
 const latency = z
   .object({
-    forMs: z.number().describe('The `for` of its check.'),
-    deferredMs: z.number().default(0).describe('Its alert was deferred.'),
-    groupMs: z.number().describe('`group_wait`, or the next tick of its group.'),
-    leaderMs: z.number().describe('There was no leader. This time is in none of the others.'),
-    queueMs: z.number().describe('Between the decision and the first attempt.'),
-    receiverMs: z.number().describe('From the first attempt until the receiver had it.'),
+    forMs: z.number().describe('Time spent waiting for the `for` of the check.'),
+    deferredMs: z.number().default(0).describe('Time for which the alert was deferred.'),
+    groupMs: z
+      .number()
+      .describe('Time spent waiting for `group_wait`, or for the next tick of the group.'),
+    leaderMs: z.number().describe('Time without a leader. It is not counted in any other key.'),
+    queueMs: z.number().describe('Time between the decision and the first attempt.'),
+    receiverMs: z
+      .number()
+      .describe('Time from the first attempt until the receiver accepted the notification.'),
   })
-  .describe('From the breach, or from when it was pushed, until the notification was delivered.');
+  .describe(
+    'How the time from the breach, or from the push of the alert, until the delivery was spent.',
+  );
 
 const names = z.array(z.string());
 
 const notification = z
   .object({
     group: z.string().default(''),
-    firing: names.default([]).describe('The alerts of this side.'),
+    firing: names.default([]).describe('The firing alerts in the notification of this side.'),
     resolved: names.default([]),
     only: z
       .object({ firing: names, resolved: names })
       .nullable()
       .default(null)
       .describe(
-        'Those that the notification of the other side lacks, with all labels; null where it has none.',
+        'The alerts, with all labels, that the notification of the other side lacks. Null if the other side has no notification.',
       ),
     decidedIndex: z
       .number()
-      .describe('Log index of the first decision; in B of the recorded entry before it.'),
+      .describe(
+        'The log index of the first decision. In B, it is the index of the recorded entry before that decision.',
+      ),
     decidedAt: time,
-    deliveredAt: optionalTime.describe('Null when it never was.'),
+    deliveredAt: optionalTime.describe('Null if the notification was never delivered.'),
     deliveredFrom: optionalTime.describe(
-      'The earliest possible time of delivery, if the time of the recovery of the receiver is unknown.',
+      'The earliest possible time of delivery, if it is unknown when the receiver recovered.',
     ),
     tries: z.number(),
     reason: z.string(),
-    through: z.string().optional().describe('Its step, fallback or digest, in words.'),
-    uncertain: z.boolean().describe('It may have been delivered before.'),
-    modelled: z.boolean().describe('Its decision or its delivery was not recorded.'),
-    text: labels.describe('The annotations of its first alert, as the receiver gets them.'),
-    latency: latency.nullable().describe('Of the first notification of a firing alert.'),
+    through: z
+      .string()
+      .optional()
+      .describe('The escalation step, fallback or digest of the notification, in words.'),
+    uncertain: z.boolean().describe('True if the notification may have been delivered before.'),
+    modelled: z
+      .boolean()
+      .describe('True if the decision or the delivery comes from a model, and was not recorded.'),
+    text: labels.describe('The annotations of the first alert, as the receiver gets them.'),
+    latency: latency
+      .nullable()
+      .describe('Set for the first notification of a firing alert, and null otherwise.'),
   })
   .nullable();
 
 export const whatIfSchema = z.object({
   schema: z.literal('tocsin.whatif/1'),
-  build: z.string().describe('The version of Tocsin that computed it.'),
+  build: z.string().describe('The version of Tocsin that computed the document.'),
   node: z.string().describe('The version of Node.js, which has the rules of time zones.'),
   tz: z.string(),
   a: z
@@ -64,10 +81,10 @@ export const whatIfSchema = z.object({
       lastIndex: z.number(),
       chain: z.string().nullable(),
     })
-    .describe('What happened.'),
+    .describe('Side A: the recording of what happened.'),
   change: z
     .array(z.object({ kind: z.string(), target: z.string(), text: z.string() }))
-    .describe('What B has differently.'),
+    .describe('The changes that side B makes to side A.'),
   proof: z.object({
     nullRoots: z.object({ compared: z.number(), matched: z.number() }),
     firstDifference: z
@@ -76,13 +93,17 @@ export const whatIfSchema = z.object({
     rootB: z
       .string()
       .nullable()
-      .describe('The hash of the state of B at the end: equal on every member.'),
+      .describe('The hash of the final state of B. It is the same on every member.'),
   }),
   outcomes: z.object({
     model: z.enum(['recorded', 'ideal', 'down']),
     kept: z.number().describe('Notifications whose recorded outcome holds for B.'),
-    modelled: z.number().describe('Tries that a model answered.'),
-    assumed: z.number().describe('Those of them to integrations of which no try is known.'),
+    modelled: z.number().describe('The number of attempts whose outcome came from a model.'),
+    assumed: z
+      .number()
+      .describe(
+        'How many of the modelled attempts went to integrations without any recorded attempt.',
+      ),
   }),
   receivers: z.array(
     z.object({
@@ -107,7 +128,7 @@ export const whatIfSchema = z.object({
     )
     .optional()
     .describe(
-      'The pages of each person on each side, and those between 22:00 and 7:00; absent without any.',
+      'How often each person is paged on each side, in total and between 22:00 and 7:00. Absent if nobody is paged.',
     ),
   pages: z.array(
     z.object({
@@ -123,7 +144,9 @@ export const whatIfSchema = z.object({
       at: time,
       integration: z.string(),
       group: z.string(),
-      firing: names.describe('Those of A, or of B where A has no notification.'),
+      firing: names.describe(
+        'The firing alerts of the notification in A, or in B if A has no notification.',
+      ),
       resolved: names,
       a: notification,
       b: notification,
@@ -131,7 +154,7 @@ export const whatIfSchema = z.object({
       carried: z
         .boolean()
         .describe(
-          'One of its alerts fired already when B began, and does so in B whatever changed.',
+          'True if one of the alerts was already firing when B began, so that it fires in B regardless of the change.',
         ),
       because: z.array(
         z.object({
@@ -152,10 +175,10 @@ export const whatIfSchema = z.object({
     .array(z.object({ limit: z.enum(['max_alerts', 'memory']), alerts: z.number() }))
     .default([])
     .describe(
-      'Alerts that only B defers. For `memory` a real leader may have granted more capacity.',
+      'The alerts that only B defers. For the limit `memory`, a real leader might have granted more capacity.',
     ),
   orphans: z.array(z.string()).describe('Requests about notifications that B does not have.'),
-  unknown: z.array(z.string()).describe('What this cannot know.'),
+  unknown: z.array(z.string()).describe('What the comparison cannot know.'),
 });
 
 export type WhatIfDocument = z.infer<typeof whatIfSchema>;

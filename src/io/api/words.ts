@@ -1,18 +1,16 @@
-/** Schemas that several answers share. */
+/** Basic schemas that many API responses share. */
 
 import { z } from 'zod';
 
 /** A time as RFC 3339 with milliseconds. */
 export const time = z.string().meta({ format: 'date-time' });
 
-/** The same; null for "not set". */
+/** Like {@link time}, but null if the time is not set. */
 export const optionalTime = time.nullable();
 
 export const labels = z.record(z.string(), z.string());
 
-/**
- * Every route returns an error as a sentence in a JSON string, as Alertmanager's clients expect.
- */
+/** The body of every error response: one sentence as a JSON string, which is what Alertmanager's clients expect. */
 export const problemSchema = z.string().describe('The problem, its location, and how to fix it.');
 
 export const actorSchema = z

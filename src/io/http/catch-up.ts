@@ -1,9 +1,10 @@
 /**
- * Makes a member catch up with the leader before it handles a change. A member that is behind would otherwise
- * refuse what the leader accepts, with a status that no client retries.
+ * Makes a member catch up with the leader before it handles a write. A lagging member might otherwise reject a request
+ * that the leader would accept, with a status that clients do not retry.
  *
- * Promise: every route with another method than GET judges its request by a state that has all earlier commits,
- * or the answer is 503 with `Retry-After`. A new route is covered without any code of its own. Reads stay local.
+ * Every route other than GET and HEAD validates its request against a state that includes all earlier commits, or else
+ * responds with 503 and `Retry-After`. New routes are covered automatically. Reads are served from the local state
+ * without waiting.
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
@@ -16,29 +17,35 @@ import { refused, type RefusedProposal } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 
-/** These routes must not wait first. Each calls `linearizableRead` itself where its state could be the reason to refuse. */
+/**
+ * The routes that must not wait first. Each calls `linearizableRead` itself, where a stale state could cause a
+ * rejection.
+ */
 const CATCH_UP_THEMSELVES: ReadonlySet<string> = new Set([
-  // Input must reach the leader even through a member that is far behind.
+  // Input must reach the leader even through a member that lags far behind.
   'POST /api/v2/alerts',
   'POST /tocsin/v1/observations',
   'POST /ping/:heartbeat',
   'POST /ping/:heartbeat/:signal',
-  // Its answers are web pages.
+  // This route responds with web pages, not with JSON errors.
   'POST /ack/:token',
-  // It also reloads the files that belong to this node alone.
+  // This route also reloads files that concern only this node.
   'POST /-/reload',
 ]);
 
-/** These routes change nothing, so they succeed without a leader. Only their refusals need one. */
+/**
+ * These routes change nothing, so they can succeed without a leader. But without a leader a rejection may be due to a
+ * stale state, so it becomes a 503.
+ */
 const WORK_WITHOUT_LEADER: ReadonlySet<string> = new Set([
   'POST /tocsin/v1/preview',
   'POST /tocsin/v1/receivers/:name/test',
 ]);
 
-/** The statuses with which those routes refuse a name that the state lacks. */
+/** The statuses with which those routes reject a request for something that the state lacks. */
 const REFUSALS_BY_STATE: readonly number[] = [400, 404, 409];
 
-/** Middleware for every route; `prefix` is the prefix of the server. */
+/** Returns the middleware for all routes. `prefix` is the server's path prefix. */
 export function catchUpBeforeChanges(
   prefix: string,
   { node }: HttpModules,
@@ -57,7 +64,10 @@ export function catchUpBeforeChanges(
   };
 }
 
-/** The answer to refused input. A follower reports a full table only if the table is still full once it has caught up. */
+/**
+ * Returns the error response for rejected alerts or readings. A follower reports a full table only if it is still full
+ * after catching up. Otherwise it asks the client to retry.
+ */
 export async function refusedInput(
   c: Context<HttpEnv>,
   node: NodeHandle,

@@ -1,18 +1,24 @@
 /**
- * The applied configuration as text, worked out once for each configuration: dashboards ask for it
- * every few seconds, and a file may be long.
+ * Caches values that are derived from the text of the applied configuration. Dashboards request them every few seconds,
+ * and the file may be long.
  */
 
 import type { State } from '../../projections/state.ts';
 
-/** Gives the text of a state's configuration as `render` has it; empty without one. */
+/**
+ * Returns a function that gives the configuration of a state as `render` formats it, or the empty string if the state
+ * has none.
+ */
 export function configText(
   render: (source: string) => string | Promise<string>,
 ): (state: State) => Promise<string> {
   return fromSource((source) => (source === '' ? '' : render(source)));
 }
 
-/** Gives what `read` makes of the file of a state's configuration, which is empty without one. */
+/**
+ * Returns a function that applies `read` to the configuration file of a state, and caches the last result. If the state
+ * has no configuration, `read` gets the empty string.
+ */
 export function fromSource<Result>(
   read: (source: string) => Result | Promise<Result>,
 ): (state: State) => Promise<Result> {
@@ -22,7 +28,7 @@ export function fromSource<Result>(
     if (source === entry?.source) return entry.result;
     const next = { source, result: Promise.resolve(read(source)) };
     entry = next;
-    // The next request tries again.
+    // Do not cache a failure, so that the next request tries again.
     next.result.catch(() => {
       if (entry === next) entry = null;
     });

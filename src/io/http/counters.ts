@@ -1,24 +1,24 @@
-/** What the HTTP server counts; the metrics of the node implement it. */
+/** The port through which the HTTP server reports to the node's metrics. */
 
 import type { ClosingReason, LimitName, RefusalReason } from './limits.ts';
 
-/** Counts that only the HTTP server can make. */
+/** The events and values that only the HTTP server can observe. */
 export interface HttpCounters {
-  /** Valid alerts, and how many of them have ended. */
+  /** Counts valid pushed alerts. `resolvedCount` of them are resolved. */
   readonly alertsReceived: (count: number, resolvedCount: number) => void;
   readonly alertsInvalid: (count: number) => void;
   readonly readingsDropped: (
     reason: 'refused' | 'not-committed' | 'late' | 'max-series' | 'memory' | 'other-shard',
     count: number,
   ) => void;
-  /** A request, or a part of one, was refused because of a limit. */
+  /** Counts a request, or a part of one, that was rejected or truncated because of a limit. */
   readonly overLimit: (limit: LimitName) => void;
-  /** The bytes of all bodies in progress, of `HTTP_LIMITS.bytesInFlight`. */
+  /** Sets the total size of the request bodies in progress, which `HTTP_LIMITS.bytesInFlight` limits. */
   readonly bytesInFlight: (bytes: number) => void;
-  /** Clients of the event stream, of at most `HTTP_LIMITS.eventClients`. */
+  /** Sets the number of clients of the event stream, which `HTTP_LIMITS.eventClients` limits. */
   readonly eventStreams: (count: number) => void;
   readonly connectionsOpen: (count: number) => void;
   readonly connectionRefused: (reason: RefusalReason) => void;
-  /** The server closed a connection, or one stream of it, before its client did. */
+  /** Counts a connection, or an HTTP/2 stream, that the server closed before its client did. */
   readonly connectionClosed: (reason: ClosingReason) => void;
 }

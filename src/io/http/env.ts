@@ -7,39 +7,42 @@ import type { Exchange } from './server/exchange.ts';
 import type { RequestWork } from './server/request-work.ts';
 import type { Scope } from './auth/web-settings.ts';
 
-/** The type of a hono context here: with Node's own request and answer. */
+/** The type of Tocsin's Hono context. `Bindings` gives access to Node's own request and response. */
 export interface HttpEnv {
   Bindings: HttpBindings;
   Variables: {
     readonly work: RequestWork;
     readonly exchange: Exchange;
-    /** The address that sent the request, as far as proxies are trusted. */
+    /** The client's IP address. Behind a trusted proxy, it is taken from `X-Forwarded-For`. */
     readonly clientAddress: string;
     /**
-     * Whether the client still has its scope, for long answers during which the settings may
-     * change.
+     * Returns whether the client still has the scope for this route. Long responses call it, because a reload may
+     * revoke credentials meanwhile.
      */
     readonly mayStay: () => boolean;
-    /** Set below `/ping/`. */
+    /** Set only for paths below `/ping/`. */
     ping?: {
-      /** The name of the heartbeat; null if this node knows none. */
+      /** The name of the heartbeat, or null if the path matches none that this node knows. */
       readonly heartbeat: string | null;
-      /** Whether the path has a key, which needs no credential. */
+      /** True if the path has a secret key and not a name. The request then needs no other credential. */
       readonly isKey: boolean;
-      /** The rest of the path after the name or the key, without its first slash. */
+      /** The rest of the path after the name or the key, without the leading slash. */
       readonly suffix: string;
-      /** Why the leader may know a heartbeat that this node does not know; null if it cannot. */
+      /**
+       * Set if this node could not catch up, so that the leader may know a heartbeat that this node does not. Otherwise
+       * null.
+       */
       readonly behind: Extract<Proposed, { readonly ok: false }> | null;
     };
     /** The authenticated actor. */
     actor: Actor;
     /** The scopes of the client; `admin` includes the others. */
     scopes: readonly Scope[];
-    /** Whether a page is the answer to a client that may not read: it has status 401. */
+    /** True if the client is not authenticated but gets the web page anyway, with status 401. */
     isRefused: boolean;
     /** Whether the origin of the request may make changes. */
     mayChange: boolean;
-    /** The origin of the request if `--cors-origin` has it, or null. */
+    /** The origin of the request if `--cors-origin` lists it, otherwise null. */
     allowedOrigin: string | null;
   };
 }

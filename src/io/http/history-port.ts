@@ -3,9 +3,12 @@
 import type { PreviewQuery } from '../ports/preview.ts';
 
 export interface HistoryQuery {
-  /** Path and query of a GET, without the prefix of the server. */
+  /** The path and query of a GET request, without the server's prefix. */
   readonly url: string;
-  /** Only for the preview of a check. It ends at the entry and the log time of the state from which it was made. */
+  /**
+   * Set only for the preview of a check. `index` and `now` are the log index and log time of the state for which the
+   * preview was requested, and the preview ends there.
+   */
   readonly preview?: PreviewQuery & { readonly index: number; readonly now: number };
 }
 
@@ -16,10 +19,10 @@ export type HistoryAnswer =
       readonly headers: Readonly<Record<string, string>>;
       readonly body: ReadableStream<Uint8Array>;
     }
-  /** There was no answer: the queue was full, or it took too long. */
+  /** The query got no answer, because the queue was full or the query timed out. */
   | { readonly ok: false; readonly status: 429 | 503; readonly message: string };
 
 export interface History {
-  /** Never rejects. `gone` is aborted when the client disconnects. */
+  /** Runs a query. Never rejects. The caller aborts `gone` when the client disconnects. */
   ask(query: HistoryQuery, gone: AbortSignal): Promise<HistoryAnswer>;
 }

@@ -1,9 +1,8 @@
 /**
- * Queries about the history: `?at=POINT` on routes that show the state, and the routes below
- * `/history`.
+ * Serves history queries: `?at=POINT` on the routes that show the state, and the routes below `/history`.
  *
- * Promise: this work does not run on the event loop of the node. A thread that reads the node's own
- * log and snapshots answers one query at a time; a query is cancelled when its client disconnects.
+ * The work does not run on the node's event loop. A worker thread reads the node's log and snapshots, and answers one
+ * query at a time. A query is cancelled when its client disconnects.
  */
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
@@ -15,7 +14,10 @@ import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
 import type { HttpModules } from './modules.ts';
 
-/** Middleware for the routes below `root`: answers requests with `at`. */
+/**
+ * Returns the middleware that sends reads with `at=POINT` to the history thread. It responds with 400 if the route does
+ * not support `at`.
+ */
 export function pastAnswers(
   prefix: string,
   { history }: Pick<HttpModules, 'history'>,
@@ -34,7 +36,7 @@ const HAS_PAST = [
   ...OPERATIONS.filter(({ hasPast }) => hasPast).map(({ path }) => TOCSIN_API + path),
 ].map((path) => new RegExp(`^${path.replaceAll(/\{\w+\}/g, '[^/]+')}$`));
 
-/** The routes that only the log can answer, below {@link TOCSIN_API}. */
+/** Adds the routes below {@link TOCSIN_API} that can be answered only from the log. */
 export function historyRoutes(
   app: Hono<HttpEnv>,
   prefix: string,
@@ -47,7 +49,7 @@ export function historyRoutes(
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)
       return problem(c, 400, 'series=… is missing or is not a valid series name');
-    // A new series may be missing in the newest snapshot.
+    // Pass the series' id along, because a new series may not be in the newest snapshot yet.
     const id = node.seriesId(series);
     const isReused = id >= 0 && rowAt(node.view().state.generations, id) !== undefined;
     const known = { series, id: String(id), reused: isReused ? '1' : '0' };
@@ -55,7 +57,7 @@ export function historyRoutes(
   });
 }
 
-/** Forwards a query with some parameters set, and returns the answer unchanged. */
+/** Forwards the request to the history thread, with `parameters` added to its query. */
 async function fromHistory(
   c: Context<HttpEnv>,
   prefix: string,
@@ -68,7 +70,7 @@ async function fromHistory(
   return askHistory(c, history, { url });
 }
 
-/** The answer of the thread; it stops when the client disconnects. */
+/** Responds with the history thread's answer. The query is cancelled if the client disconnects. */
 export async function askHistory(
   c: Context<HttpEnv>,
   history: History,

@@ -1,6 +1,6 @@
 /**
- * The options and ports of the HTTP server. Adapters may not import one another, so the daemon
- * passes the functions of other adapters here.
+ * The options and dependencies of the HTTP server. Adapters may not import one another, so the daemon passes in the
+ * functions that the server needs from other adapters.
  */
 
 import type { MessageAnswer } from '../api/notifications.ts';
@@ -25,34 +25,34 @@ import type { WebSettings } from './auth/web-settings.ts';
 
 export interface HttpOptions {
   readonly host: string;
-  /** 0 takes a free port; {@link HttpServer.address} has it. */
+  /** With 0, a free port is chosen. {@link HttpServer.address} has the actual port. */
   readonly port: number;
-  /** Path under which everything is served, such as `/alerts`; empty for none. */
+  /** The path under which everything is served, such as `/alerts`. Empty for none. */
   readonly prefix: string;
-  /** Alertmanager's classic mode: label names of ASCII letters, digits and `_` only. */
+  /** Alertmanager's classic mode, in which label names may have only ASCII letters, digits and `_`. */
   readonly classicNames: boolean;
-  /** The node's data directory, for answers that name the command which knows more. */
+  /** The node's data directory. Some responses suggest a command to run on it for more details. */
   readonly dataDirectory: string;
   /** The version of this build, for `/api/v2/status`. */
   readonly version: string;
   readonly revision: string;
-  /** The external URL of this server, for example behind a proxy; null for its own address. */
+  /** The external URL of this server, for example behind a proxy. If null, its own address is used. */
   readonly externalUrl?: string | null;
-  /** Names of this server beside its address, in lower case. */
+  /** Further host names that this server answers to, in lower case. */
   readonly allowedHosts?: readonly string[];
   /** Origins that may make changes, such as `https://karma.example`. */
   readonly corsOrigins?: readonly string[];
-  /** Users, tokens and TLS; without it every client may do everything over plain HTTP. */
+  /** The users, tokens and TLS settings. If absent, every client may do everything over plain HTTP. */
   readonly web?: WebSettings;
-  /** Addresses and networks of proxies whose `X-Forwarded-For` counts. */
+  /** The addresses and networks of the proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies?: readonly Network[];
-  /** Lowers the limit of a request body, and with it that of all bodies in flight. */
+  /** Lowers the size limit of one request body, and in proportion the limit of all bodies in flight. */
   readonly bodyBytesMax?: number;
-  /** Limits of connections that differ from {@link HTTP_LIMITS}. */
+  /** Overrides for the connection limits in {@link HTTP_LIMITS}. */
   readonly connectionLimits?: Partial<ConnectionLimits>;
 }
 
-/** The key that a request for a backup must have, and the file with the key. */
+/** The key that a request for a backup must present, and the path of the file that holds it. */
 export interface BackupKey {
   readonly file: string;
   readonly value: string;
@@ -64,55 +64,61 @@ export interface HttpModules {
   readonly random: Random;
   readonly logger: Logger;
   readonly localTimeIn: LocalTimeIn;
-  /** Reads `{a="b", c=~"d|e"}` in the mode that the options name. */
+  /** Parses a list of matchers such as `{a="b", c=~"d|e"}`, respecting `classicNames`. */
   readonly parseMatchers: (text: string) => Parsed<readonly Matcher[]>;
-  /** Reads one matcher; a comma or a brace in its value is part of the value. */
+  /** Parses a single matcher. A comma or a brace in its value is a part of the value. */
   readonly parseMatcher: (text: string) => Parsed<Matcher>;
-  /** The normal spelling of a series name, or null for an invalid name. */
+  /** Returns the normalized form of a series name, or null if the name is invalid. */
   readonly normalSeriesName: (name: string) => string | null;
-  /** Whether a reading with this time of its own, in carbon's words, can be judged now. */
+  /** Returns whether a reading with this carbon timestamp is recent enough to be evaluated now. */
   readonly lateness: (time: number) => Lateness;
-  /** The monitors that run on this node: all of them on the leader, none elsewhere. */
+  /** Returns a report for each monitor that runs on this node. */
   readonly monitors: () => readonly MonitorReport[];
-  /** The bytes of a backup of a view, for `tocsin restore`. An empty part asks for a pause. */
+  /** Generates the bytes of a backup of `view`, for `tocsin restore`. An empty chunk only lets the caller yield. */
   readonly backup: (view: View, clusterId: string) => Iterator<Uint8Array>;
   readonly backupKey: BackupKey;
-  /** The text of a configuration file without its secrets. */
+  /** Returns the text of a configuration file with its secrets redacted. */
   readonly redactConfig: (source: string) => string | Promise<string>;
-  /** The part of it that Alertmanager supports, as a file that amtool can load; without secrets. */
+  /**
+   * Returns the part of a configuration file that Alertmanager supports, without secrets, in a form that amtool can
+   * load.
+   */
   readonly alertmanagerConfig: (source: string) => string | Promise<string>;
-  /** The items of its sections, without secrets. */
+  /** Returns the definitions in a configuration file as they were written, without secrets. */
   readonly writtenDefinitions: (source: string) => WrittenDefinitions | Promise<WrittenDefinitions>;
-  /** The stored JSON of a definition of the API without its secrets. */
+  /** Returns the stored JSON of a definition that the API owns, with its secrets redacted. */
   readonly shownDefinition: (kind: DefinitionKind, text: string) => string;
-  /** The JSON of a definition as an item of its section in YAML. */
+  /** Converts the JSON of a definition to a YAML list item for its section of the file. */
   readonly definitionYaml: (json: string) => string;
   readonly definitions: Definitions;
-  /** Reads the check of a preview, as a PUT would. */
+  /** Parses and validates the check of a preview, as a PUT of that check would. */
   readonly readPreviewed: (
     written: WrittenPreview,
     applied: AppliedConfig['command'],
   ) => ReadPreviewed;
-  /** Reads the configuration file again and applies it for `actor`; the message has every problem. */
+  /**
+   * Reads the configuration file again, and applies it in the name of `actor`. On failure, the message lists every
+   * problem.
+   */
   readonly reload: (actor: Actor) => Promise<Reloaded>;
-  /** One for each file whose last reload on this node failed; the configuration first. */
+  /** Returns one item for each file whose last reload on this node failed, with the configuration file first. */
   readonly failedReloads: () => readonly FailedReload[];
   /**
-   * Sends a marked test alert with further labels to each integration of a receiver; null without such a
+   * Sends a test alert with the extra `labels` to each integration of a receiver. Resolves to null if there is no such
    * receiver.
    */
   readonly testReceiver: (
     receiver: string,
     labels: Readonly<Record<string, string>>,
   ) => Promise<ReceiverTestAnswer['sent'] | null>;
-  /** What notifications link to where the configuration names no external URL. */
+  /** Returns the URL that notifications link to if the configuration sets no external URL. */
   readonly externalUrl: () => string;
   /** Answers queries about the history. */
   readonly history: History;
-  /** The message of a notification of this state; null without such a notification. */
+  /** Renders the message of a notification in `state`. Resolves to null if there is no such notification. */
   readonly previewMessage: (state: State, id: string) => Promise<MessageAnswer | null>;
   readonly page: StatusPage;
-  /** The web interface; null where it is not built. */
+  /** The web interface, or null if it has not been built. */
   readonly webApp: WebApp | null;
   readonly metrics: MetricsText;
   readonly counters: HttpCounters;
@@ -126,39 +132,41 @@ export type Lateness = 'on-time' | 'late' | 'no-time';
 
 export type Reloaded =
   | { readonly ok: true; readonly warnings?: readonly string[] }
-  /** `isTemporary`: the files are valid, but the cluster cannot apply the configuration now. */
+  /** `isTemporary` means that the files are valid, but the cluster cannot apply the configuration at the moment. */
   | { readonly ok: false; readonly message: string; readonly isTemporary?: boolean };
 
 export interface FailedReload {
   /** The flag that names the file. */
   readonly file: 'config' | 'web-config' | 'cluster-secret-file';
-  /** Epoch milliseconds. */
+  /** When the reload failed, in epoch milliseconds. */
   readonly at: number;
-  /** `unconfirmed`: it may be applied yet. */
+  /** `unconfirmed` means that the reload may still be applied. */
   readonly result: 'refused' | 'unconfirmed';
-  /** One on each line. */
+  /** The problems, one per line. */
   readonly problems: string;
 }
 
 export interface MetricsText {
   readonly contentType: string;
-  /** Counts the rows of the state, so that `text` finds them counted. */
+  /** Counts the rows of the state. Run it before `text`, which reports these counts. */
   readonly count: () => Steps<void>;
   readonly text: () => Promise<string>;
 }
 
-/** The time of an answer: log time, which contains no step of a clock. */
+/**
+ * Returns the time at which a request reads the state. It is log time, which does not follow jumps of the wall clock.
+ */
 export function readingTime(node: NodeHandle): number {
   return node.time().at;
 }
 
-/** The time of the believed clock, which clients use. */
+/** Returns the time on the believed clock, the cluster's wall clock. Times that clients send are on this clock. */
 export function clientTime(node: Pick<NodeHandle, 'time'>): number {
   const { at, offsetMs } = node.time();
   return at + offsetMs;
 }
 
-/** Converts log times to local times of the believed clock. */
+/** Returns a function that converts a log time to a local time on the believed clock. */
 export function localTimeOf({ node, localTimeIn }: HttpModules): LocalTimeIn {
   const { offsetMs } = node.time();
   return (at, zone) => localTimeIn(at + offsetMs, zone);

@@ -1,6 +1,6 @@
 /**
- * `GET /status`: the status page, and the files that it names. Another module renders the page;
- * this one sets the headers that make markup in a label harmless if escaping ever fails.
+ * Serves `GET /status`, the plain status page, and its assets. Another module renders the page. This one sets the
+ * security headers that make markup in a label harmless even if escaping fails.
  */
 
 import { Hono, type MiddlewareHandler } from 'hono';
@@ -9,7 +9,7 @@ import type { HttpEnv } from './env.ts';
 import { readingTime, type HttpModules } from './modules.ts';
 import type { ReadLimit } from './server/read-limit.ts';
 
-/** No scripts, no forms, and no resources of other servers. */
+/** The content security policy: no scripts, no forms, and no resources from other servers. */
 const POLICY = [
   "default-src 'none'",
   "style-src 'self'",
@@ -19,7 +19,7 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** The headers of every page. */
+/** Returns middleware that sets the security headers of an HTML page. */
 export function pageHeaders(policy: string): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
     c.header('Content-Security-Policy', policy);

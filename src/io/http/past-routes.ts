@@ -1,6 +1,6 @@
 /**
- * The routes that show the state, for an earlier state: the history thread mounts them on a node of
- * that state, so that the answers have the same form as those of the present.
+ * Builds the read-only routes for an earlier state. The history thread mounts them on a stub node that holds that
+ * state, so that answers about the past have the same form as answers about the present.
  */
 
 import { Hono } from 'hono';
@@ -13,7 +13,10 @@ import type { HttpModules, HttpOptions } from './modules.ts';
 import { RequestWork } from './server/request-work.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 
-/** The request was already authorised; there is no connection, and nothing can be changed. */
+/**
+ * Returns the routes without authentication, connection handling or limits. The node has already authorised the
+ * request, and nothing can be changed here.
+ */
 export function pastRoutes(options: HttpOptions, modules: HttpModules): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   const work = new RequestWork(modules.counters);

@@ -1,7 +1,7 @@
 /**
- * Reads the output that a job sends with a ping.
+ * Reads the output that a job sends as the body of a ping.
  *
- * Promise: no body prevents a ping, and only the beginning and the end of a body are held in memory.
+ * An invalid body never makes the ping fail. Only the start and the end of a body are kept in memory.
  */
 
 import { createUnzip, constants } from 'node:zlib';
@@ -9,12 +9,14 @@ import type { Context } from 'hono';
 import { toUtf8Stream } from '../lib/text/text.ts';
 import type { HttpEnv } from './env.ts';
 
-/** Bytes that are kept of each end: more than the characters of an output take in UTF-8. */
+/**
+ * How many bytes are kept from each end of a body. In UTF-8, that is more than the output that is stored for a ping.
+ */
 const EDGE_BYTES = 8_192;
 
 /**
- * The text of the body, of which a long one lacks its middle. Reading stops at the limit of bodies, before and after decompression.
- * Bytes that are not UTF-8 become U+FFFD.
+ * Returns the body as a string, without the middle if it is long. Reading stops at the size limit for bodies, which
+ * applies both before and after decompression. Bytes that are not UTF-8 become U+FFFD.
  */
 export async function bodyText(c: Context<HttpEnv>): Promise<string> {
   const { bodyBytesMax } = c.get('work');
@@ -23,7 +25,8 @@ export async function bodyText(c: Context<HttpEnv>): Promise<string> {
   const unpacker = isPacked ? new Unpacker(edges, bodyBytesMax) : null;
   let length = 0;
   try {
-    // A body that cannot be decompressed is read to its end too, because a client that is still sending misses the answer.
+    // Read to the end even if the body cannot be decompressed, because a client that is still sending would miss the
+    // response.
     for await (const chunk of c.env.incoming.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer;
       if (unpacker === null) edges.add(bytes);
@@ -32,17 +35,17 @@ export async function bodyText(c: Context<HttpEnv>): Promise<string> {
       if (length > bodyBytesMax) break;
     }
   } catch {
-    // The path has the signal, so the ping counts although its body broke off.
+    // The ping still counts if its body breaks off, because the path says whether the job succeeded.
   }
   unpacker?.close();
   return edges.text();
 }
 
-/** The first and the last bytes of a text that comes in chunks. */
+/** Keeps the first and the last bytes of a text that arrives in chunks. */
 class Edges {
   readonly #toUtf8 = toUtf8Stream();
   #kept: Buffer = Buffer.alloc(0);
-  /** The converter holds a first byte back until it has a second one. */
+  /** The body, if it has exactly one byte. The UTF-8 converter holds back the first byte until it gets a second. */
   #onlyByte: Buffer | null = null;
   length = 0;
 
@@ -61,10 +64,10 @@ class Edges {
   }
 }
 
-/** Decompresses gzip or deflate into `edges`, until the data is broken or its result passes `bytesMax`. */
+/** Decompresses gzip or deflate into `edges`. Stops if the data is invalid or the output exceeds `bytesMax`. */
 class Unpacker {
   readonly #unzip = createUnzip({ flush: constants.Z_SYNC_FLUSH });
-  /** Ends the wait for the chunk that is being decompressed. */
+  /** Resolves the pending call of `add`. */
   #done: () => void = () => undefined;
 
   constructor(edges: Edges, bytesMax: number) {

@@ -1,8 +1,9 @@
 /**
- * `/ping/NAME-OR-KEY[/start|/fail|/log|/0…255][?rid=UUID]`: the pings of jobs, with the URLs and the methods of healthchecks.
+ * Serves the pings of heartbeats, `/ping/NAME-OR-KEY[/start|/fail|/log|/0…255][?rid=UUID]`, with the same URLs and
+ * methods as Healthchecks.
  *
- * Promise: the answer is 200 only after the commit, and no body prevents a ping. A key is a credential of its own, and is in
- * no answer or log line.
+ * The response is 200 only after the ping is committed, and an invalid body never makes a ping fail. A key is itself a
+ * credential, so it never appears in a response or a log line.
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
@@ -26,19 +27,25 @@ import type { HttpModules } from './modules.ts';
 import { bodyText } from './ping-body.ts';
 import { observeCommands } from './tocsin/observations.ts';
 
-/** Clients such as runitor read this header, and then send at most so many bytes from the end of the output. */
+/** Clients such as runitor read this header, and then send at most this many bytes from the end of the job's output. */
 const BODY_LIMIT_HEADER = { 'Ping-Body-Limit': '10000' } as const;
 
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
-/** An entry costs far more than a ping, so the pings of many heartbeats wait for a common instant and share one. */
+/**
+ * With at least `fromHeartbeats` heartbeats, pings wait for the next multiple of `ms` and share one log entry, because
+ * an entry costs far more than a ping.
+ */
 const GATHER = { fromHeartbeats: 1_000, ms: 500 } as const;
 
 const PATHS = ['/:heartbeat', '/:heartbeat/:signal'];
 
 /**
- * Middleware before the guards: finds the heartbeat of a path below `root`. The route uses this result, so a reload in between
- * cannot turn a key into a name. A member that does not know the heartbeat first catches up with the leader.
+ * Returns the middleware that finds the heartbeat for a path below `root`. A member that does not know the heartbeat
+ * first catches up with the leader.
+ *
+ * It runs before authentication, and the route reuses its result. Otherwise a reload in between could turn a path that
+ * was accepted as a key into a name, which needs a credential.
  */
 export function pingTargets(root: string, { node }: HttpModules): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
@@ -55,7 +62,10 @@ export function pingTargets(root: string, { node }: HttpModules): MiddlewareHand
   };
 }
 
-/** A path begins with a name, a key, a key of the form `PING-KEY/SLUG`, or a key and the name of its heartbeat. */
+/**
+ * Finds the heartbeat that a path selects. The path begins with the heartbeat's name, its key, a key of the form
+ * `PING-KEY/SLUG`, or its key followed by its name.
+ */
 function targetOf(
   state: State,
   parts: readonly string[],
@@ -63,7 +73,7 @@ function targetOf(
   const [first = '', second = ''] = parts;
   const after = (count: number): string => parts.slice(count).join('/');
   if (heartbeatsOf(state).has(first)) return { heartbeat: first, isKey: false, suffix: after(1) };
-  // A wrong key is a 404, as in healthchecks, and not a request for a password.
+  // Anything long enough is treated as a key, so that a wrong key gets a 404, as in Healthchecks, and not a 401.
   const isKey = first.length >= KEY_LENGTH_MIN;
   const slugged = heartbeatWithKey(state, keyHashOf(`${first}/${second}`));
   if (slugged !== undefined) return { heartbeat: slugged.name, isKey, suffix: after(2) };
@@ -89,20 +99,24 @@ export function pingRoutes(modules: HttpModules): Hono<HttpEnv> {
     c.header('Access-Control-Allow-Origin', '*');
     return next();
   });
-  // The tables of scopes and of routes name these two. All other methods and paths get the same handler.
+  // GET and POST are registered explicitly because the tables of scopes and routes list them. All other methods and
+  // paths get the same handler.
   app.on(['GET', 'POST'], PATHS, (c) => ping(c, modules, gathered));
   app.all('/*', (c) => (isPreflight(c) ? preflight(c) : ping(c, modules, gathered)));
   return app;
 }
 
-/** A browser asks first whether it may send a ping. The question carries no credential, so it is not a ping itself. */
+/** Answers a browser's CORS preflight. The preflight carries no credential, so it does not count as a ping. */
 function preflight(c: Context<HttpEnv>): Response {
   c.header('Access-Control-Allow-Methods', '*');
   c.header('Access-Control-Allow-Headers', '*');
   return c.body(null, 200);
 }
 
-/** The result waits for the next such instant of log time, which is the same on all members. */
+/**
+ * Returns a function that waits for the next multiple of `GATHER.ms` in log time, which is the same instant on all
+ * members.
+ */
 function gathering({ clock, node }: HttpModules): () => Promise<void> {
   let next: Promise<void> | null = null;
   return () =>
@@ -145,7 +159,8 @@ async function ping(
   if (!heartbeatsOf(state).has(heartbeat)) return unknownHeartbeat(c, modules);
   const reading = durationReading(state, command, result.index);
   if (reading !== null) {
-    // As a command of its own, it is in plots and under the limits like any other reading.
+    // The run's duration is proposed as an ordinary reading, so that it appears in plots and is subject to the same
+    // limits.
     const stored = await node.propose([
       ...observeCommands(node, [{ ...reading, isLate: false }], 'heartbeat'),
     ]);

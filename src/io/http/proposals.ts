@@ -1,18 +1,17 @@
-/**
- * Commands of one request that are committed one after the other, because together they could be
- * larger than one log entry may be.
- */
+/** Commits the commands of one request one after the other, because together they might not fit into one log entry. */
 
 import type { Command } from '../../commands/command.ts';
 import type { Ingest, Proposed } from '../ports/ingest.ts';
 import { counted } from '../lib/text/counted.ts';
 
 /**
- * Proposes each command in turn; each is generated after the previous one is committed. The result
- * is that of the last one, or of the first refused one, with a message about how much was committed
- * before. A limit that refuses only new rows does not stop the later commands, which may have known
- * ones. `committed` is called with each command that is committed, except for such rows. Null if there
- * was no command.
+ * Proposes the commands in order, generating each only after the previous one is committed. Resolves to the result of
+ * the last command, or to null if there is none.
+ *
+ * A rejection stops the sequence, and its message says how much was committed before. The exception is a limit that
+ * rejects only new rows: the later commands are still proposed, because they may update existing rows.
+ *
+ * `committed` is called for each command that was committed, fully or in part.
  */
 export async function proposeInTurn<Each extends Command>(
   ingest: Ingest,
@@ -39,7 +38,7 @@ export async function proposeInTurn<Each extends Command>(
   return limited ?? last;
 }
 
-/** What a command is to the client, which knows nothing of commands. */
+/** Describes a command in the client's terms, such as a number of alerts or readings. */
 function itemsOf(command: Command): readonly [noun: string, count: number] {
   if (command.kind === 'alerts' || command.kind === 'ack') return ['alert', command.alerts.length];
   if (command.kind === 'observe') return ['reading', command.ids.length];

@@ -1,6 +1,6 @@
 /**
- * Refuses reads of the state while the node still folds its log, because an incomplete state looks
- * like a complete one without some alerts. Changes wait for the leader instead: see catch-up.ts.
+ * Rejects reads while the node is still folding its log, because a client could not tell an incomplete state from one
+ * with fewer alerts. Writes wait for the leader instead; see catch-up.ts.
  */
 
 import type { Context } from 'hono';
@@ -16,8 +16,8 @@ export function requireReady({ node }: HttpModules): Middleware {
 }
 
 /**
- * For routes that need no leader and look something up. A member has no state while it joins or replaces its state by a
- * snapshot, and must not answer that a silence or a receiver does not exist.
+ * Returns middleware for lookups that work without a leader, but need some state. A member has no state while it joins
+ * or installs a snapshot, and must not claim then that a silence or a receiver does not exist.
  */
 export function requireState({ node }: HttpModules): Middleware {
   return refuseUnless(() => node.ready() || node.view().state.config !== null);

@@ -1,10 +1,9 @@
 /**
- * The HTTP server: Alertmanager's API, our own, the probes, the metrics and the pages, all
- * under one prefix on one port.
+ * Assembles the HTTP server: Alertmanager's API, Tocsin's own API, the health probes, the metrics and the web pages,
+ * all on one port under one prefix.
  *
- * Promise: every wait, body and queue is bounded (limits.ts); an internal error in one request
- * leads to an answer and a log line, never to the end of the process; `close` ends within a known
- * time.
+ * Every wait, body and queue is bounded (see limits.ts). An internal error in a request results in a 500 and a log
+ * line, and never crashes the process. `close` finishes within a bounded time.
  */
 
 import { Hono } from 'hono';
@@ -44,18 +43,17 @@ import { urgentUnder } from './server/urgent.ts';
 import { OPEN, type WebSettings } from './auth/web-settings.ts';
 
 export interface HttpServer {
-  /** `HOST:PORT` as it really listens. */
+  /** The bound address as `HOST:PORT`, with the actual port. */
   readonly address: string;
-  /** Users, tokens and certificates from now on. */
+  /** Replaces the users, tokens and certificates. */
   use(settings: WebSettings): void;
   /**
-   * Accepts no more requests, ends event streams, lets answers in progress end, then closes all
-   * connections.
+   * Stops accepting requests, ends the event streams, waits for responses in progress, and then closes all connections.
    */
   close(): Promise<void>;
 }
 
-/** Resolves once it listens. Rejects when it cannot, for example because the port is taken. */
+/** Resolves once the server listens. Rejects if it cannot, for example because the port is in use. */
 export async function createHttpServer(
   options: HttpOptions,
   modules: HttpModules,
@@ -102,7 +100,7 @@ interface RouteParts {
   readonly work: RequestWork;
 }
 
-/** Each `METHOD /path` of the server: each route with its own handler needs a scope. */
+/** Lists every route of the server as `METHOD /path`, so that a test can check that each has a scope. */
 export function routeList(options: HttpOptions, modules: HttpModules): readonly string[] {
   const { clock, counters } = modules;
   const trusted = new TrustedProxies([]);
@@ -150,7 +148,7 @@ function routesOf(
   app.use(nameNotifyingCluster(modules));
   app.onError((error, c) => {
     const { method } = c.req;
-    // The path of a ping may have a key, and that of a link has a token.
+    // Log only the root of these paths, because the rest may contain a secret key or token.
     const path =
       [pingRoot, ackRoot, calendarRoot].find((root) => c.req.path.startsWith(`${root}/`)) ??
       c.req.path;
@@ -178,7 +176,7 @@ function routesOf(
   return app;
 }
 
-/** `/path` whatever the slashes around it; empty for none. */
+/** Normalizes a prefix to `/path`, without a trailing slash. Returns the empty string if there is no prefix. */
 function normalPrefix(prefix: string): string {
   const path = prefix.replace(/^\/+|\/+$/g, '');
   return path === '' ? '' : `/${path}`;

@@ -1,4 +1,4 @@
-/** Middleware with which a shard points the author of a write to the right cluster. */
+/** Middleware with which a shard tells a client that its write belongs on another cluster. */
 
 import type { Context, MiddlewareHandler } from 'hono';
 import type { Command } from '../../commands/command.ts';
@@ -14,10 +14,13 @@ import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 
-/** Paths of silences, acknowledgements, schedules, pings and Hosted Graphite's items, which the notifying cluster has. */
+/**
+ * Matches the paths of things that exist only on the notifying cluster: silences, acknowledgements, schedules, pings,
+ * and the items of the Hosted Graphite API.
+ */
 const OF_NOTIFYING_CLUSTER = /\/(?:silences?|acks|schedules|ping|alerts|notifications)(?:\/|$)/;
 
-/** Adds the address of the notifying cluster to the 404 with which a shard answers a write. */
+/** Returns middleware that adds the address of the notifying cluster to a shard's 404 response to a write. */
 export function nameNotifyingCluster({ node }: HttpModules): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
     await next();
@@ -30,7 +33,10 @@ export function nameNotifyingCluster({ node }: HttpModules): MiddlewareHandler<H
   };
 }
 
-/** Adds `warnings` to the JSON object with which a route confirms that it has stored a definition of this kind. */
+/**
+ * Returns middleware that adds a shard's `warnings` to the successful response of a route that stores a definition of
+ * this kind.
+ */
 export function warnOfDefinition(
   { node }: HttpModules,
   kind: DefinitionKind,
@@ -45,7 +51,10 @@ export function warnOfDefinition(
   };
 }
 
-/** The answer of a shard if one of the commands is a silence that would stop no notification; otherwise null. */
+/**
+ * Returns an error response if this cluster is a forwarding shard and one of the commands is a silence that would stop
+ * no notification. Otherwise returns null.
+ */
 export async function refusedSilences(
   c: Context<HttpEnv>,
   state: State,
@@ -55,7 +64,7 @@ export async function refusedSilences(
   for (const command of commands) {
     if (command.kind !== 'silence') continue;
     const refusal = await c.get('work').steps(silenceRefusal(state, command.matchers));
-    // Alertmanager's clients print the text of a 400, and of no other refusal.
+    // Use status 400, because it is the only error whose text Alertmanager's clients print.
     if (refusal !== null) return problem(c, 400, refusal);
   }
   return null;

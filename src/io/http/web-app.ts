@@ -1,8 +1,8 @@
 /**
- * The web interface at `/` and `/ui/`: files that the build has made and compressed.
+ * Serves the web interface at `/` and `/ui/`, from files that the build has generated and compressed.
  *
- * Promise: only scripts of this build run, and they send requests only to this server, also with
- * hostile labels.
+ * The content security policy allows only this build's scripts, and requests only to this server, so a hostile label
+ * cannot run code.
  */
 
 import { createHash } from 'node:crypto';
@@ -24,7 +24,7 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** The name of a file changes with its content, so that a browser loads it once. */
+/** Assets can be cached for ever, because the name of a file changes with its content. */
 const FOREVER = 'public, max-age=31536000, immutable';
 
 export function webAppRoutes({ webApp }: Pick<HttpModules, 'webApp'>): Hono<HttpEnv> {
@@ -46,7 +46,10 @@ export function webAppRoutes({ webApp }: Pick<HttpModules, 'webApp'>): Hono<Http
   return app;
 }
 
-/** The document names the files of this build, so a browser revalidates it each time. */
+/**
+ * Returns the handler for an HTML document. The browser must revalidate it each time, because it names the asset files
+ * of this build.
+ */
 function documentOf(file: WebFile): (c: Context<HttpEnv>) => Response {
   const tag = `"${createHash('sha256').update(file.body).digest('hex').slice(0, 16)}"`;
   return (c) => {
@@ -62,7 +65,7 @@ function documentOf(file: WebFile): (c: Context<HttpEnv>) => Response {
   };
 }
 
-/** In the smallest form that the client reads. */
+/** Responds with a file in the smallest encoding that the client accepts. */
 function sent(c: Context<HttpEnv>, { body, brotli, gzip, type }: WebFile): Response {
   const accepted = c.req.header('accept-encoding') ?? '';
   c.header('Content-Type', type);
@@ -78,7 +81,7 @@ function sent(c: Context<HttpEnv>, { body, brotli, gzip, type }: WebFile): Respo
   return c.body(body);
 }
 
-/** `br;q=0` refuses it. */
+/** Whether an `Accept-Encoding` header allows `encoding`. A weight of 0, as in `br;q=0`, forbids it. */
 function accepts(header: string, encoding: string): boolean {
   return header.split(',').some((item) => {
     const [name = '', ...parameters] = item.split(';').map((part) => part.trim().toLowerCase());

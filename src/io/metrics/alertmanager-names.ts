@@ -166,7 +166,7 @@ export function alertmanagerGauges(
     ],
     alertmanager_cluster_enabled: ['Always 1: a single node is a cluster of one.', () => 1],
     alertmanager_config_hash: [
-      'Log index of the applied configuration; equal on nodes that have applied the same one.',
+      'Log index of the applied configuration. Nodes that have applied the same configuration show the same value.',
       () => config()?.index ?? 0,
     ],
     alertmanager_receivers: [
@@ -196,7 +196,7 @@ export function alertmanagerGauges(
   readGauges(numbers, registers);
   new Gauge({
     name: 'alertmanager_alerts',
-    help: 'Firing alerts; suppressed ones were muted at the last flush of their group.',
+    help: 'Firing alerts by state. An alert is suppressed if it was muted at the last flush of its group.',
     labelNames: ['state'],
     registers,
     collect() {

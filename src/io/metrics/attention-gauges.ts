@@ -25,7 +25,7 @@ export function unmatchedGauges(read: () => readonly string[], registers: Regist
 
 export function unknownGauges(read: () => UnknownChecks, registers: Registry[]): void {
   const total = (): number => [...read().instances.values()].reduce((sum, each) => sum + each, 0);
-  const checks = 'Checks that match series, and of which every instance is unknown.';
+  const checks = 'Checks that match series but have only unknown instances.';
   const instances = 'Instances of checks that have no value, or were not evaluated since an edit.';
   readGauges(
     {
@@ -34,9 +34,9 @@ export function unknownGauges(read: () => UnknownChecks, registers: Registry[]):
     },
     registers,
   );
-  const help = `1 for each of the first ${NAMES_MAX} checks that match series, and of which every instance is unknown.`;
+  const help = `1 for each of the first ${NAMES_MAX} checks that match series but have only unknown instances.`;
   nameGauge({ name: 'tocsin_check_unknown', help, label: 'check' }, () => read().names, registers);
-  const each = `The unknown instances of each of the first ${NAMES_MAX} checks that have any.`;
+  const each = `Number of unknown instances, for each of the first ${NAMES_MAX} checks that have any.`;
   nameGauge(
     { name: 'tocsin_check_unknown_instances', help: each, label: 'check' },
     () => [...read().instances.keys()],
@@ -46,7 +46,7 @@ export function unknownGauges(read: () => UnknownChecks, registers: Registry[]):
 }
 
 export function ruleGauges(read: () => readonly string[], registers: Registry[]): void {
-  const help = 'Names of Prometheus rules whose last evaluation failed.';
+  const help = 'Distinct names of Prometheus rules whose last evaluation failed.';
   readGauges({ tocsin_rules_failing: [help, () => read().length] }, registers);
   const each = `1 for each of the first ${NAMES_MAX} Prometheus rules whose last evaluation failed.`;
   nameGauge({ name: 'tocsin_rule_failing', help: each, label: 'rule' }, read, registers);

@@ -17,11 +17,11 @@ export function memoryGauges(memory: ProcessMemory | undefined, registers: Regis
         () => memory?.limitBytes ?? 0,
       ],
       tocsin_memory_used_bytes: [
-        'Resident memory of this process, on Linux without the pages of files.',
+        'Resident memory of this process. On Linux, file-backed pages are excluded.',
         () => memory?.usedBytes() ?? 0,
       ],
       tocsin_heap_limit_bytes: [
-        'Heap limit of this node, of which tocsin_member_heap_used_ratio is a part.',
+        'Heap limit of this node. tocsin_member_heap_used_ratio is relative to this limit.',
         () => memory?.heapLimitBytes ?? 0,
       ],
     },

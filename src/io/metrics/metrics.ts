@@ -194,7 +194,7 @@ function onCallGauges(node: NodeHandle, escalations: () => number, registers: Re
         'Firing alerts that are acknowledged.',
         () => node.view().state.acks.size,
       ],
-      tocsin_escalations_running: ['Groups whose escalation runs.', escalations],
+      tocsin_escalations_running: ['Groups with a running escalation.', escalations],
     },
     registers,
   );
@@ -238,7 +238,7 @@ function counters({ integrations, limits }: MetricsOptions, registers: Registers
   }
   const accepted = new Counter({
     name: 'tocsin_notifications_accepted_total',
-    help: 'Delivery attempts that a service has only queued. Each gets its outcome when the service reports its end.',
+    help: 'Delivery attempts that a service has only queued. Each is counted by outcome once the service reports the result.',
     labelNames: ['integration'],
     registers,
   });

@@ -53,11 +53,11 @@ export function nodeGauges(
       () => node.status().upgrade.availableVersion,
     ],
     tocsin_upgrade_pending: [
-      'Whether an upgrade is not finalized, so that members can go back; see tocsin members finalize.',
+      '1 while an upgrade is not finalized, so that members can return to their earlier release; see tocsin members finalize.',
       () => (node.status().upgrade.canGoBack ? 1 : 0),
     ],
     tocsin_upgrade_finalize_timestamp_seconds: [
-      'When a pending upgrade is finalized automatically; 0 if that is not scheduled.',
+      'Time at which a pending upgrade will be finalized automatically; 0 if that is not scheduled.',
       () => Math.round((node.status().upgrade.finalizeAt ?? 0) / 1_000),
     ],
     tocsin_series: ['Series tracked in the state.', () => seriesTotal(node.view().state.facts)],

@@ -1,4 +1,9 @@
-/** What a link covers: the alerts of its group that fired when its message was decided, and still do; and the successors of the alerts that an edit has replaced. */
+/**
+ * Determines which alerts an acknowledgement link covers.
+ *
+ * A link covers the alerts of its group that were firing when its notification was decided, and that still fire. If an
+ * edit of a check has replaced such an alert, the link covers its successors.
+ */
 
 import { canAcknowledgeInDip } from '../../../projections/on-call/acks.ts';
 import { suspendedAck } from '../../../projections/on-call/dips.ts';
@@ -10,40 +15,49 @@ import { nameHash, type AckLink } from '../../lib/ack-links.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../../queries/acks.ts';
 
 export interface Coverage {
-  /** The person or receiver that the message was sent to. */
+  /** The person or receiver that got the notification. Acknowledgements through the link are made in this name. */
   readonly author: string;
   readonly alerts: readonly string[];
-  /** All of `alerts` began before this log index. */
+  /** All of `alerts` started to fire before this log index. */
   readonly before: number;
-  /** Whether an edit has replaced an alert of the message, and its problem may go on. */
+  /** True if an edit has replaced an alert of the notification, so that its problem may continue under other labels. */
   readonly hasReplaced: boolean;
-  /** Resolved alerts of the message whose return an escalation waits for. An answer covers them too. */
+  /**
+   * The notification's alerts that are in a dip: they have resolved, but an escalation is waiting to see whether they
+   * fire again. An acknowledgement through the link covers them too.
+   */
   readonly inDip: readonly string[];
-  /** An acknowledgement that covers a resolved alert of the message if that alert returns. */
+  /** An existing acknowledgement that would cover a resolved alert of the notification if that alert fired again. */
   readonly waitingAck: Ack | undefined;
-  /** Whether an alert of the message has resolved and fires again, as an occurrence that the link does not cover. */
+  /** True if an alert of the notification has resolved and fired again. The link does not cover the new occurrence. */
   readonly hasFiredAgain: boolean;
-  /** How many alerts of the group fire without an acknowledgement, and are not covered by the link. */
+  /** The number of firing, unacknowledged alerts in the group that the link does not cover. */
   readonly newer: number;
-  /** Whether an escalation of the group runs. */
+  /** Whether the group has a running escalation. */
   readonly isEscalating: boolean;
-  /** The people and receivers that the escalation of the group has reached, and the people and receivers that it has only tried. */
+  /**
+   * The people and receivers that the group's escalation has reached with a confirmed delivery. `tried` lists the
+   * others that it has tried to notify.
+   */
   readonly reached: readonly string[];
   readonly tried: readonly string[];
-  /** Whether an escalation of the group is paused, and waits for one of `inDip`. */
+  /** Whether the group's escalation is paused, waiting for one of the alerts in `inDip`. */
   readonly isPaused: boolean;
 }
 
-/** The author after a reload has removed the addressee, and the row of the notification is gone. */
+/**
+ * The author's name if it can no longer be found, because a reload has removed the addressee and the notification's row
+ * is gone.
+ */
 const FORMER_RECIPIENT = 'a former recipient';
 
 export function* coverageOf(state: State, now: number, link: AckLink): Steps<Coverage> {
   const byId = get(state.notifications, link.notification);
-  // After a restore from a backup, ids are used again.
+  // Check that the row is really the link's notification, because ids are reused after a restore from a backup.
   const isSame =
     byId !== undefined &&
     nameHash(byId.groupText) === link.group &&
-    // Not the name of the addressee, which a reload may have changed.
+    // The addressee's name is not compared, because a reload may have changed it.
     Math.ceil(byId.decidedAt / 1_000) * 1_000 === link.decidedAt;
   const row = isSame ? byId : undefined;
   const known = row === undefined ? undefined : get(state.groups, row.group);
@@ -52,10 +66,11 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
       ? [known]
       : yield* groupsOf(state, link);
   const hasMoved = withKey.length === 0 || withKey.some((each) => each.formerText !== undefined);
-  // After a merge, the group has alerts that were no part of the message.
+  // If a reload has regrouped the alerts, use the notification's own list. A merged group may have alerts that were not
+  // in the message.
   const listed = hasMoved ? row?.firing : undefined;
   const groups = [...new Set(withKey.concat(yield* escalatingGroupsOf(state, listed ?? [])))];
-  // The row still names the alerts after a reload has put them into other groups.
+  // Include the alerts that the notification lists, because a reload may have moved them to other groups.
   const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
   const departed = groups.flatMap((group) => group.departed ?? []);
   const own = yield* firingAmong(state, now, listed ?? members, link.index);
@@ -112,7 +127,10 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   };
 }
 
-/** The firing successors of the members that began before the log index of a link, also after further edits. */
+/**
+ * Finds the alerts that have replaced the `members` which fired before log index `index`, through any number of edits.
+ * Returns the successors that are firing.
+ */
 function* successorsOf(
   state: State,
   members: readonly string[],
@@ -126,7 +144,7 @@ function* successorsOf(
   }
   const firing: string[] = [];
   let before = index;
-  // The iteration reaches the successors that it adds.
+  // Successors that are added during this loop are visited too.
   for (const key of successors) {
     const alert = get(state.alerts, key);
     for (const each of alert?.replacedBy ?? []) yield void successors.add(each);
@@ -150,7 +168,7 @@ function* escalatingGroupsOf(state: State, alerts: readonly string[]): Steps<rea
   return found;
 }
 
-/** By text, because a reload changes the keys of groups. */
+/** Finds the link's groups by their text, because a reload changes the keys of groups. */
 function* groupsOf(state: State, link: AckLink): Steps<readonly Group[]> {
   const found: Group[] = [];
   for (const [, group] of entries(state.groups)) {

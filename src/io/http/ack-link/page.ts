@@ -1,7 +1,8 @@
 /**
- * The page of a link: one button, the alerts, and who has them.
+ * Renders the web page behind an acknowledgement link: one button, the alerts, and who has acknowledged them.
  *
- * Promise: it has no script and loads nothing; all text is escaped; its size does not grow with the group.
+ * The page has no script and loads no other resource. All text is escaped, and the size of the page does not grow with
+ * the group.
  */
 
 import { createHash } from 'node:crypto';
@@ -22,7 +23,7 @@ import type { Coverage } from './coverage.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
-/** Characters of a summary, and of the labels of an alert. */
+/** An alert's summary, and its list of labels, are each truncated to this many characters. */
 const TEXT_MAX = 400;
 const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
 
@@ -50,7 +51,7 @@ export const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** What the request has done. */
+/** What the request did: it only viewed the page (`asked`), submitted the form (`posted`), or failed. */
 export type Outcome = 'asked' | 'posted' | { readonly problem: string };
 
 interface Shown extends Coverage {
@@ -131,13 +132,13 @@ function newerWarning({
   </p>`;
 }
 
-/** What a request has done by acknowledging alerts that are in a dip. */
+/** The effect of acknowledging alerts that are in a dip, that is, resolved but possibly about to fire again. */
 export interface AnswerInDip {
   readonly hasEndedPause: boolean;
   readonly durationMs: number | null;
 }
 
-/** The page of a link none of whose alerts is firing. */
+/** Renders the page for a link whose alerts have all resolved. */
 export function endedPage(
   { now, outcome, state, ...coverage }: Shown,
   answer: AnswerInDip | undefined,
@@ -195,10 +196,11 @@ function endedTexts(
   return ['Nothing to acknowledge', ended + onReturn];
 }
 
-/** Without an action it posts to the page's own address, which also holds behind a proxy. */
+/** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
 function form(state: State, author: string, hasOpen: boolean, own: Ack | undefined): Markup {
   const timeoutMs = state.config?.command.config.ackTimeoutMs;
-  // Only a chosen duration outlasts dips, so the list also has the duration of `ack_timeout`.
+  // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
+  // duration survives a dip.
   const usual = `until it resolves${timeoutMs === undefined ? '' : `, at most ${durationText(timeoutMs)}`}`;
   return html`<form method="post">
     <button class="${hasOpen ? 'go' : ''}">
@@ -228,7 +230,7 @@ function alertItem(state: State, alert: Alert, ack: Ack | undefined, now: number
   </li>`;
 }
 
-/** Durations, because the page does not know the reader's zone. */
+/** Describes an acknowledgement with relative times, because the page does not know the reader's time zone. */
 function ackText({ at, author, comment, expiresAt }: Ack, now: number): string {
   const minutes = (ms: number): string => durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
   const when = now - at < MINUTE_MS ? 'just now' : `${minutes(now - at)} ago`;
@@ -254,7 +256,8 @@ export function noticePage(title: string, text: string): string {
 }
 
 function page(title: string, body: Markup): string {
-  // The formatter would indent the style in a template, and so change its hash.
+  // The style is kept out of the template below, where the code formatter would indent it and so break its hash in
+  // {@link POLICY}.
   const style = new Markup(`<style>${STYLE}</style>`);
   return html`<!doctype html>
     <html lang="en">

@@ -1,8 +1,8 @@
 /**
- * `/ack/TOKEN`: the link in a message.
+ * Serves `/ack/TOKEN`, the acknowledgement link in a notification.
  *
- * Promise: only POST changes anything, because mail scanners fetch links. The token is the credential, so it works from any
- * origin and under any host name, and is in no answer or log line.
+ * Only POST changes anything, because mail scanners fetch links with GET. The token is the only credential, so the link
+ * works from any origin and under any host name. The token never appears in a response or a log line.
  */
 
 import { Hono, type Context } from 'hono';
@@ -18,7 +18,7 @@ import { proposeAcks, readTerms } from '../tocsin/acks.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
 
-/** Enough for the longest comment, in any script. */
+/** The maximum size of the form, enough for the longest comment in any alphabet. */
 const FORM_BYTES_MAX = 16_384;
 
 export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
@@ -86,7 +86,8 @@ async function linkOf(
   token: string,
   { node }: HttpModules,
 ): Promise<AckLink | 'unknown' | 'behind'> {
-  // A message can be faster than its commit is on the way to a follower, so a GET waits too.
+  // Even a GET waits for this node to catch up, because a notification can reach its reader before its commit reaches a
+  // follower.
   if ((await node.linearizableRead()) !== null) return 'behind';
   const { index, state } = node.view();
   const key = linkKeyOf(state);

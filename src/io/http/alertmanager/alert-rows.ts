@@ -1,8 +1,8 @@
 /**
- * Alerts and groups as API v2 shows them.
+ * Writes lists of alerts and groups in the JSON of API v2.
  *
- * Promise: a list is generated as parts of a text, none longer than an alert, so that other work
- * runs in between; all of it is of one state and one time. Arrays are never null.
+ * A list is a generator of strings, none longer than one alert, so that other work can run in between. The whole list
+ * shows one state at one time. Arrays are never null.
  */
 
 import { causesByField } from '../../../commands/causes.ts';
@@ -29,12 +29,17 @@ export interface ListedState extends StateAtTime {
   readonly externalUrl: string;
 }
 
-/** The parts of the state that the lists need. */
+/**
+ * Returns the parts of the state that the lists are built from. While these are unchanged, requests can share a list.
+ */
 export function sourcesOf({ state }: StateAtTime): readonly unknown[] {
   return [state.alerts, state.values, state.groups, state.silences, state.config];
 }
 
-/** Firing alerts by fingerprint: all of them, or those that are named. */
+/**
+ * Generates the JSON list of the firing alerts that `query` selects, sorted by fingerprint. If `fingerprints` is given,
+ * only these alerts are considered.
+ */
 export function* alertList(
   moment: ListedState,
   query: AlertQuery,
@@ -66,7 +71,10 @@ export function* alertList(
   yield ']';
 }
 
-/** Passes on the firing alerts that the query selects by their labels, so that only these are sorted. */
+/**
+ * Calls `take` for each firing alert whose labels match the query. Filtering first means that fewer alerts have to be
+ * sorted.
+ */
 function* wantedAlerts(
   { state, now }: StateAtTime,
   query: AlertQuery,
@@ -82,12 +90,12 @@ function* wantedAlerts(
   }
 }
 
-/** Candidates for each requested row, because some are muted. */
+/** How many of the most urgent alerts are examined for each requested row, because some will turn out to be muted. */
 const CANDIDATES = 4;
 
 /**
- * The most urgent alerts that are not muted, at most `countMax`: by severity, then the newest. The
- * list may be shorter than the number of such alerts, if many of the most urgent ones are muted.
+ * Generates the JSON list of up to `countMax` unmuted alerts, by severity and then newest first. If many of the most
+ * urgent alerts are muted, the list may be shorter even though more unmuted alerts exist.
  */
 export function* urgentList(moment: ListedState, query: AlertQuery, countMax: number): Parts {
   const firing: string[] = [];
@@ -113,7 +121,7 @@ function* withAlerts({ alerts }: State, fingerprints: readonly string[]): Genera
   for (const fingerprint of fingerprints) yield [fingerprint, existing(alerts, fingerprint)];
 }
 
-/** As the web interface lists them. */
+/** Orders alerts as the web interface does: by severity, then newest first. */
 function byUrgency([, a]: AlertEntry, [, b]: AlertEntry): number {
   return rankOf(a) - rankOf(b) || b.startsAt - a.startsAt;
 }
@@ -122,7 +130,10 @@ function rankOf({ labels }: Alert): number {
   return SEVERITY_RANKS[severityOf(labelValue(labels, 'severity'))];
 }
 
-/** Groups with at least one alert that the query selects, by labels and then by receiver. */
+/**
+ * Generates the JSON list of the groups that have an alert which `query` selects, sorted by labels and then by
+ * receiver.
+ */
 export function* groupList(moment: ListedState, query: AlertQuery): Parts {
   const { state, now } = moment;
   const suppressions = yield* Suppressions.at(moment);
@@ -152,7 +163,7 @@ export function* groupList(moment: ListedState, query: AlertQuery): Parts {
       yield json === null ? undefined : before + json;
       if (json !== null) before = ',';
     }
-    // The query selects no alert of it.
+    // Skip the group if the query selected none of its alerts.
     if (before !== ',') continue;
     beforeGroup = ',';
     const receiver = textJson(group.receiver);
@@ -172,12 +183,12 @@ class AlertWriter {
   readonly #externalUrl: string;
   readonly #suppressions: Suppressions;
   readonly #query: AlertQuery;
-  /** The alert of a check has no end while it fires; clients expect one, so it is always ahead. */
-  readonly #endAhead: number;
   /**
-   * Cached by the key of the group for alerts with a single group, which most alerts have and
-   * share.
+   * The `endsAt` to show for a check's firing alert. Such an alert has no end time, but clients expect one, so it is
+   * always `resolve_timeout` ahead.
    */
+  readonly #endAhead: number;
+  /** Caches the receivers by group key, for alerts that are in a single group. That covers most alerts. */
   readonly #receivers = new Map<string, Receivers>();
 
   constructor(
@@ -193,8 +204,8 @@ class AlertWriter {
   }
 
   /**
-   * Null when the query does not select it. `group` is the one in which it is shown, whose
-   * intervals count.
+   * Returns the JSON of an alert, or null if the query does not select it. If the alert is listed within a `group`,
+   * only the time intervals of that group's route count as muting it.
    */
   json(fingerprint: string, alert: Alert, group?: Group): string | null {
     const receivers = this.#receiversOf(alert, group !== undefined);
@@ -220,7 +231,8 @@ class AlertWriter {
     const known = keys.length === 1 ? this.#receivers.get(key) : undefined;
     if (known !== undefined) return known;
     const groups = keys.flatMap((each) => get(this.#state.groups, each) ?? []);
-    // As Alertmanager lists them: one for each route, by name among groups, else by route.
+    // As in Alertmanager, there is one entry for each route. The list of groups sorts them by name, and the list of
+    // alerts keeps the order of the routes.
     const names = groups.map(({ receiver }) => receiver);
     if (isSorted) names.sort();
     const receivers: Receivers = {
@@ -233,14 +245,17 @@ class AlertWriter {
   }
 }
 
-/** The receivers of an alert from its groups. */
+/** The receivers and routes of an alert, derived from its groups. */
 interface Receivers {
   readonly json: string;
   readonly routes: readonly number[];
   readonly isWanted: boolean;
 }
 
-/** The texts of a pushed alert are used as they are; those of a check are templates. */
+/**
+ * Returns the annotations as JSON. The annotations of a pushed alert are final, whereas a check's annotations are
+ * templates that are rendered here.
+ */
 function annotationsJson(state: State, alert: Alert): string {
   if (alert.origin === null) return labelsJson(alert.annotations);
   return JSON.stringify(alertTexts(textsOf(state, alert)));

@@ -1,18 +1,21 @@
 /**
- * Fingerprints of alerts in their order, a few at a time: sorting a hundred thousand at once
- * would block the event loop, and take several times as long. Each read of a list has one, so it
- * holds no object for an alert.
+ * Sorts alert fingerprints in small buckets. Sorting a hundred thousand at once would block the event loop, and take
+ * several times as long.
+ *
+ * Every request for a list creates an instance, so it stores only strings and no object per alert.
  */
 
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 
-/** How many are sorted at once: less than a millisecond. */
+/** Up to this many fingerprints are sorted as one list, which takes less than a millisecond. */
 const AT_ONCE_MAX = 1_024;
-/** Parts by the first three of the digits. */
+/** The number of buckets. The first three hex digits of a fingerprint select its bucket. */
 const PARTS = 16 ** 3;
 
 export class ByFingerprint {
-  /** In no order; empty once there are parts. */
+  /**
+   * The unsorted fingerprints while there are few. Empty once they have been distributed to the buckets in `#parts`.
+   */
   #few: string[] = [];
   #parts: (string[] | undefined)[] = [];
 
@@ -43,7 +46,7 @@ export class ByFingerprint {
   }
 }
 
-/** The value of a hexadecimal digit in small letters. */
+/** Returns the value of a lower-case hexadecimal digit. */
 function digitAt(text: string, place: number): number {
   const code = text.charCodeAt(place);
   return code < 0x3a ? code - 0x30 : code - 0x57;

@@ -1,10 +1,8 @@
-/**
- * The valid names of labels and annotations, in both of Alertmanager's modes.
- */
+/** Validates the names of labels and annotations, in Alertmanager's classic and UTF-8 modes. */
 
 const CLASSIC_NAME = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 
-/** Why a name is refused, or null. It begins as Alertmanager says it: `invalid name ""`. */
+/** Returns why a name is invalid, or null if it is valid. The message begins like Alertmanager's: `invalid name ""`. */
 export function nameFault(
   name: string,
   classicNames: boolean,

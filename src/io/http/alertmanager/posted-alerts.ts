@@ -1,9 +1,8 @@
 /**
- * `POST /api/v2/alerts`: from JSON to commands, with Alertmanager's validation of alerts.
+ * Converts the JSON of `POST /api/v2/alerts` to commands, and validates alerts as Alertmanager does.
  *
- * Promise: each alert is read once; an invalid alert affects no other one, and is named with its
- * position. Unset times stay unset: the fold fills them in, because only then the time is known
- * (docs/adr/0002).
+ * An invalid alert is reported with its index, and does not affect the others. Unset times stay unset. The fold fills
+ * them in, because only the fold knows the time of the log entry (docs/adr/0002).
  */
 
 import type { PushAlerts, PushedAlert } from '../../../commands/alerts.ts';
@@ -16,16 +15,16 @@ import { readAnnotations, readLabels, textLengthOf, type LabelRules } from './po
 import { readTime, storedTime } from './times.ts';
 
 export interface PostedAlertRules extends LabelRules {
-  /** Epoch milliseconds. */
+  /** The current time in epoch milliseconds. */
   readonly now: number;
   readonly resolveTimeoutMs: number;
 }
 
-/** The alerts of one body, which is parsed in slices. */
+/** Collects the alerts of one request body, which is parsed in slices. */
 export class PostedAlerts {
   readonly #rules: PostedAlertRules;
   readonly #alerts: PushedAlert[] = [];
-  /** A sentence for each alert that was refused. */
+  /** One message for each invalid alert. */
   readonly problems = new Problems();
 
   constructor(rules: PostedAlertRules) {
@@ -36,7 +35,7 @@ export class PostedAlerts {
     return this.#alerts;
   }
 
-  /** Reads a slice; `first` is the position of its first item in the body. */
+  /** Validates and adds a slice of the body's items. `first` is the index of its first item in the body. */
   read(posted: readonly unknown[], first: number): void {
     for (let i = 0; i < posted.length; i++) {
       const alert = readAlert(posted[i], this.#rules);
@@ -46,12 +45,18 @@ export class PostedAlerts {
   }
 }
 
-/** A wall clock that is further ahead may be wrong, and must not end alerts that Prometheus has just renewed. */
+/**
+ * If the wall clock is further ahead of the believed clock than this, it may be wrong. It must then not resolve alerts
+ * that Prometheus has just refreshed.
+ */
 const CLOCK_STEP_MS_MAX = 15_000;
 
 /**
- * A step of the wall clock is believed only after half a minute. Meanwhile an end that has passed by the wall clock of this
- * node, and not by the believed clock, is moved to `now`. The fold would take it for a renewal.
+ * Keeps resolutions working just after the wall clock has jumped forward.
+ *
+ * The cluster believes such a jump only after half a minute. Until then, an `endsAt` can be past by the wall clock
+ * (`wallNow`) but in the future by the believed clock (`now`), and the fold would treat the alert as refreshed. Such an
+ * `endsAt` is moved to `now`.
  */
 export function withPassedEnds(
   alerts: readonly PushedAlert[],
@@ -66,7 +71,7 @@ export function withPassedEnds(
   );
 }
 
-/** The alerts as commands, each small enough for one log entry. */
+/** Splits the alerts into commands that each fit into one log entry. */
 export function* pushCommands(
   source: string,
   alerts: readonly PushedAlert[],
@@ -89,7 +94,7 @@ export function* pushCommands(
 
 const FIELDS = fieldNames('labels', 'annotations', 'startsAt', 'endsAt', 'generatorURL');
 
-/** An alert, or its problem. */
+/** Returns the validated alert, or an error message. */
 function readAlert(posted: unknown, rules: PostedAlertRules): PushedAlert | string {
   if (posted instanceof Oversized) return posted.message;
   if (typeof posted !== 'object' || posted === null) return 'is not an object';

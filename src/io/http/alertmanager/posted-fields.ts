@@ -1,8 +1,8 @@
 /**
- * Objects of parsed JSON as Go's decoder sees them.
+ * Reads the fields of parsed JSON objects as Go's decoder does.
  *
- * Promise: a field is found whatever the case of its letters, the last one of a name counts, and
- * text without a UTF-8 form is read as U+FFFD.
+ * Field names are case-insensitive, the last of several fields with the same name wins, and invalid Unicode becomes
+ * U+FFFD.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -11,14 +11,14 @@ import type { Query } from './query.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Names of fields, by themselves and by their lower case. */
+/** Maps each field name, and its lower-case form, to the properly spelled name. */
 type FieldNames = ReadonlyMap<string, string>;
 
 export function fieldNames(...names: readonly string[]): FieldNames {
   return new Map(names.flatMap((name) => [name, name.toLowerCase()].map((each) => [each, name])));
 }
 
-/** The fields of an object under their proper names; unknown fields are kept unchanged. */
+/** Returns the object with its known fields under their properly spelled names. Unknown fields keep their names. */
 export function fieldsOf(posted: object, names: FieldNames): Fields {
   const fields = posted as Fields;
   const keys = Object.keys(fields);
@@ -30,12 +30,12 @@ function nameOf(key: string, names: FieldNames): string {
   return names.get(key) ?? names.get(key.toLowerCase()) ?? key;
 }
 
-/** Text that has a UTF-8 form; anything else as it is. */
+/** Replaces invalid Unicode in a string with U+FFFD. Any other value is returned unchanged. */
 export function wellFormed(value: unknown): unknown {
   return typeof value === 'string' ? value.toWellFormed() : value;
 }
 
-/** Text of a field, cut to fit; what is absent or null is the empty text, as in Go. */
+/** Reads a string field and truncates it to the limit. As in Go, an absent or null field is the empty string. */
 export function textOf(name: string, value: unknown): Query<string> {
   const text = wellFormed(value) ?? '';
   if (typeof text === 'string') return { ok: true, value: cutText(text, LIMITS.labelValue) };

@@ -1,9 +1,9 @@
 /**
- * Labels and annotations from parsed JSON, as the sorted flat lists that the log stores.
+ * Converts labels and annotations from parsed JSON to the sorted flat lists that the log stores.
  *
- * Promise: a label called `__proto__` is only text, because nothing is assigned by name. Null is the
- * empty text, as in Go. An empty label is dropped, whatever its name; an empty annotation is kept.
- * What exceeds a limit is cut, not refused.
+ * As in Go, null counts as the empty string. A label with an empty value is dropped, even if its name is invalid, but
+ * an empty annotation is kept. Anything that exceeds a limit is truncated, not rejected. A label called `__proto__` is
+ * harmless, because names are never used as object keys.
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
@@ -15,23 +15,26 @@ import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 
 export interface LabelRules {
   readonly classicNames: boolean;
-  /** False while a member of the cluster could not read an annotation whose value is empty. */
+  /** False while the cluster's reducer version does not support annotations with an empty value. */
   readonly keepsEmptyAnnotations: boolean;
-  /** Called with the limit that something exceeds. */
+  /** Called with the name of each limit that is exceeded. */
   readonly over: (limit: LimitName) => void;
 }
 
-/** Labels have a fixed part of an alert's text: its identity must not depend on its annotations. */
+/**
+ * Labels get a fixed share of an alert's size limit. Otherwise long annotations could change how the labels are
+ * truncated, and so change the alert's identity.
+ */
 const LABELS_TEXT_MAX = HTTP_LIMITS.textPerAlert / 2;
 
-/** The labels without empty ones, or a text with their problem. */
+/** Returns the non-empty labels, or an error message. */
 export function readLabels(posted: unknown, rules: LabelRules): Labels | string {
   const pairs = readPairs(posted, rules, false);
   if (typeof pairs === 'string') return pairs;
   return fitted(labelsFromList(pairs), LIMITS.matchedText, LABELS_TEXT_MAX, rules);
 }
 
-/** The annotations, with at most `textMax` characters together, or a text with their problem. */
+/** Returns the annotations, truncated to `textMax` characters in all, or an error message. */
 export function readAnnotations(
   posted: unknown,
   rules: LabelRules,
@@ -49,7 +52,7 @@ export function textLengthOf(list: Labels): number {
   return length;
 }
 
-/** `[name, value, …]` in the posted order. */
+/** Returns `[name, value, …]` in the posted order, or an error message. */
 function readPairs(
   posted: unknown,
   { classicNames, over }: LabelRules,
@@ -68,7 +71,7 @@ function readPairs(
     if (name.length > LIMITS.labelName) over('label-name');
     pairs.push(cutName(name), value);
   }
-  // A list that has grown has capacity for up to twice its items, and this one stays in the state.
+  // Copy the list to drop its spare capacity, which can be as large as the list. The list stays in the state.
   return pairs.slice();
 }
 

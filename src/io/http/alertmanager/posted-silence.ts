@@ -1,6 +1,4 @@
-/**
- * `POST /api/v2/silences`: from JSON to a command, with every check that Alertmanager makes.
- */
+/** Converts the JSON of `POST /api/v2/silences` to a command, and validates it as Alertmanager does. */
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
@@ -17,7 +15,7 @@ import { readTime, storedTime } from './times.ts';
 export type PostedSilence = Omit<SetSilence, 'kind' | 'freshId' | 'actor'>;
 
 export interface PostedSilenceRules extends LabelRules {
-  /** Epoch milliseconds. */
+  /** The current time in epoch milliseconds. */
   readonly now: number;
 }
 
@@ -57,7 +55,10 @@ function readTexts(fields: Fields): Query<Texts> {
     : good(texts);
 }
 
-/** A start in the past, or an empty one as in scripts, means now: the fold fills in the time. */
+/**
+ * Reads `startsAt` and `endsAt`. An empty `startsAt`, as some scripts send, means now. A start in the past is moved to
+ * now later, by the fold.
+ */
 function readTimes(fields: Fields, now: number): Query<Pick<PostedSilence, 'startsAt' | 'endsAt'>> {
   const startsAt = fields['startsAt'] === '' ? now : readTime(fields['startsAt']);
   const endsAt = readTime(fields['endsAt']);
@@ -89,8 +90,8 @@ function readMatchers(posted: unknown, rules: PostedSilenceRules): Query<readonl
 }
 
 /**
- * Whether a matcher also matches an absent label. Only `=` and `=~` can do so by mistake:
- * `team!=web` is meant to include alerts without a team (Alertmanager has the same rule).
+ * Whether a `=` or `=~` matcher also matches an absent label, which is probably a mistake. As in Alertmanager, negative
+ * matchers do not count: `team!=web` is meant to include alerts without a team.
  */
 export function isMetByNothing(matcher: Matcher): boolean {
   return !matcher.op.startsWith('!') && matches(matcher, '');
@@ -121,7 +122,10 @@ function readMatcher(posted: unknown, rules: PostedSilenceRules): Query<Matcher>
   );
 }
 
-/** Not cut: a matcher is cut as its label is, by the hash of the whole text. */
+/**
+ * Reads a string without truncating it. `cutMatcher` truncates it later, and needs the whole string to compute the same
+ * hash as for the label.
+ */
 function requiredText(name: string, value: unknown): Query<string> {
   if (typeof value === 'string') return good(value.toWellFormed());
   return bad(`${JSON.stringify(name)} is not a string`);

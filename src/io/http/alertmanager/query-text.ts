@@ -1,26 +1,25 @@
 /**
- * The query of a request as Go reads it, so that a client gets the same result as from
- * Alertmanager.
+ * Parses the query of a URL as Go does, so that a client gets the same result as from Alertmanager.
  *
- * Promise: every query can be read. A part with a semicolon or a broken escape is
- * ignored, bytes that are not UTF-8 become U+FFFD, and of a switch that is given twice the last counts.
+ * Parsing never fails. A parameter with a semicolon or an invalid escape is ignored, and bytes that are not UTF-8
+ * become U+FFFD.
  */
 
 export class QueryText {
   readonly #pairs: readonly (readonly [name: string, value: string])[];
 
-  /** Reads the query of a URL, absolute or not. */
+  /** `url` may be absolute or relative. */
   constructor(url: string) {
     const [, text = ''] = /\?([^#]*)/.exec(url) ?? [];
     this.#pairs = text.split('&').flatMap((part) => pairOf(part));
   }
 
-  /** Every value of a parameter, in the order in which they stand. */
+  /** Returns all values of a parameter, in order. */
   all(name: string): readonly string[] {
     return this.#pairs.filter(([each]) => each === name).map(([, value]) => value);
   }
 
-  /** The value of a parameter that counts, or the empty string. */
+  /** Returns the last value of a parameter, or the empty string if it is absent. */
   last(name: string): string {
     return this.all(name).at(-1) ?? '';
   }

@@ -1,8 +1,9 @@
 /**
- * The query parameters that lists share: matchers, a receiver pattern, switches.
+ * Parses the query parameters that the lists of API v2 share: `filter`, `receiver`, and boolean switches such as
+ * `silenced`.
  *
- * Promise: a switch is read as go-openapi reads it, so every value is valid; a `filter` is one
- * matcher, so commas and braces are part of its value, or a list in braces.
+ * A switch is read as go-openapi reads it, so no value is invalid. A `filter` is a list of matchers if it is enclosed
+ * in braces. Otherwise it is a single matcher, whose value may contain commas and braces.
  */
 
 import type { Context } from 'hono';
@@ -26,21 +27,24 @@ export type Query<T> =
   | { readonly ok: false; readonly message: string };
 
 export interface AlertStatus {
-  /** Why the alert is muted. */
+  /** The silences, inhibitions and time intervals that mute the alert. */
   readonly causes: readonly Cause[];
-  /** False while it belongs to no group. */
+  /** False while the alert belongs to no group. */
   readonly isRouted: boolean;
 }
 
-/** Selects the alerts of a list. */
+/** The filters of a request for alerts. An alert is listed if it passes all three. */
 export interface AlertQuery {
-  /** Fast, so it is checked first. */
+  /** Tests an alert's labels. This is the cheapest filter, so it runs first. */
   readonly wantsLabels: (labels: Labels) => boolean;
-  /** Whether that may take some milliseconds, so that there must be a pause after each alert. */
+  /**
+   * True if `wantsLabels` uses regular expressions. It may then take milliseconds, so the caller must yield after each
+   * alert.
+   */
   readonly hasExpressions: boolean;
-  /** By the names of its receivers. */
+  /** Tests the names of an alert's receivers. */
   readonly wantsReceivers: (receivers: readonly string[]) => boolean;
-  /** By the causes that mute the alert. */
+  /** Tests whether an alert is muted, and by what. */
   readonly wantsStatus: (status: AlertStatus) => boolean;
 }
 
@@ -82,7 +86,7 @@ export function stateOf(status: AlertStatus): 'active' | 'suppressed' | 'unproce
   return isRouted ? 'active' : 'unprocessed';
 }
 
-/** The matchers of all `filter` parameters: one of each, or those of a list in braces. */
+/** Returns the matchers of all `filter` parameters. Each parameter is one matcher, or a list of matchers in braces. */
 export function filtersOf(
   query: QueryText,
   modules: Pick<HttpModules, 'parseMatcher' | 'parseMatchers'>,
@@ -105,14 +109,17 @@ function oneOf(text: string, { parseMatcher }: Pick<HttpModules, 'parseMatcher'>
   return matcher.ok ? { ok: true, value: [matcher.value] } : matcher;
 }
 
-/** Alertmanager refuses a list. We read it, but not one that is empty and so matches everything. */
+/**
+ * Parses a list of matchers in braces, which Alertmanager does not accept here. An empty list is rejected, because it
+ * would match everything.
+ */
 function listOf(text: string, modules: Pick<HttpModules, 'parseMatchers'>): Matchers {
   const matchers = matchersOf(text, modules);
   if (!matchers.ok || matchers.value.length > 0) return matchers;
   return { ok: false, message: 'bad matcher format: there is no matcher in the braces' };
 }
 
-/** All matchers of a list such as `{a="b", c=~"d|e"}`. */
+/** Parses a list of matchers such as `{a="b", c=~"d|e"}`. */
 export function matchersOf(
   text: string,
   { parseMatchers }: Pick<HttpModules, 'parseMatchers'>,
@@ -131,7 +138,7 @@ function receiverPattern(pattern: string): Query<((name: string) => boolean) | n
   if (pattern === '') return { ok: true, value: null };
   const fault = regexpFault(pattern);
   if (fault !== null) {
-    // Scripts compare Alertmanager's error about an invalid pattern.
+    // Use Alertmanager's wording for an invalid regular expression, because scripts match on it.
     const why = isOverLimit(fault) ? fault : `error parsing regexp: ${fault}`;
     return { ok: false, message: `failed to parse receiver param: ${why}` };
   }
@@ -141,9 +148,7 @@ function receiverPattern(pattern: string): Query<((name: string) => boolean) | n
 
 const TRUE = new Set('true 1 yes ok y on selected checked t enabled'.split(' '));
 
-/**
- * Switches that are on unless the query turns them off; any text that does not mean on means off.
- */
+/** Reads boolean parameters that default to true. Any value that is not a known word for true means false. */
 export function switchesOf<const Name extends string>(
   query: QueryText,
   names: readonly Name[],

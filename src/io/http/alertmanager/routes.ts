@@ -1,8 +1,9 @@
 /**
- * Alertmanager's API v2, so that Prometheus, amtool, Grafana and karma work unmodified.
+ * Serves Alertmanager's API v2, following its OpenAPI file, so that Prometheus, amtool, Grafana and karma work
+ * unmodified.
  *
- * Promise: a 200 to a change means that it is committed and applied here, so the next GET on this
- * node shows it. The answers follow Alertmanager's OpenAPI file.
+ * A 200 response to a change means that the change is committed and applied on this node, so the next GET from this
+ * node shows it.
  */
 
 import { Hono, type Context } from 'hono';
@@ -99,7 +100,7 @@ export function alertmanagerRoutes(
   return app;
 }
 
-/** The routes of API v1, which Alertmanager has removed. */
+/** Responds with 410 to API v1, which Alertmanager has removed. */
 export function removedRoutes(): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.all('*', (c) => problem(c, 410, 'API v1 was removed from Alertmanager: use /api/v2'));
@@ -184,7 +185,7 @@ async function postAlerts(
   return c.body(null, 200);
 }
 
-/** The program that pushed, or its address. */
+/** Returns the name under which a push is recorded: the program from the User-Agent, or else the client's address. */
 function sourceOf(c: Context<HttpEnv>): string {
   const [program = ''] = (c.req.header('user-agent') ?? '').split(' ');
   const source = program === '' ? c.get('clientAddress') : program;
@@ -227,7 +228,7 @@ async function postSilence(
   if (refusal !== null) return refusal;
   const proposed = await node.propose([command]);
   if (!proposed.ok) return refused(c, proposed);
-  // The fold decided whether the silence was edited in place or replaced.
+  // The fold has either edited the silence in place or replaced it under `freshId`. See which id exists now.
   const { silences } = node.view().state;
   const silenceID = [freshId, id].find((each) => get(silences, each) !== undefined);
   const warnings = silenceWarnings(node.view().state);

@@ -1,6 +1,4 @@
-/**
- * Silences as API v2 shows them, in the order of Alertmanager.
- */
+/** Lists silences in the format of API v2, in the same order as Alertmanager. */
 
 import type { Matcher } from '../../../commands/matchers.ts';
 import { silenceStatus, type SilenceStatus } from '../../../projections/suppressors/silences.ts';
@@ -30,7 +28,10 @@ export function* silenceRows(
   }
 }
 
-/** Active ones by their end, then pending ones by their start, then expired ones, latest first. */
+/**
+ * Returns the wanted silences in Alertmanager's order: active silences by their end, then pending silences by their
+ * start, then expired silences, most recent first.
+ */
 export function* silencesInOrder(
   state: State,
   now: number,

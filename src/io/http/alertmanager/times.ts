@@ -1,8 +1,7 @@
 /**
- * Times on the wire of API v2: what Alertmanager writes, and every form that it reads.
+ * Formats and parses the times of API v2.
  *
- * Promise: a text is read here exactly when go-openapi's `strfmt.DateTime` reads it, and means the
- * same millisecond.
+ * A string is accepted exactly if go-openapi's `strfmt.DateTime` accepts it, and it means the same millisecond.
  */
 
 /** What Go clients send, and expect, for a time that is not set. */
@@ -13,14 +12,17 @@ const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 
-/** Years have four digits up to here. */
+/** From this time on, years have more than four digits. */
 const YEAR_10000_MS = Date.parse('+010000-01-01T00:00:00Z');
 /** `00` to `59`. */
 const TWO_DIGITS = Array.from({ length: 60 }, (_, i) => String(i).padStart(2, '0'));
-/** The day of the last time, as text up to its `T`: nearly all are of one day. */
+/** Caches the date part, up to the `T`, of the last formatted time. Nearly all times are on the same day. */
 let [lastDay, lastDate] = [0, '1970-01-01T'];
 
-/** Epoch milliseconds as text; 0 is "not set". A list of all alerts has three for each. */
+/**
+ * Formats epoch milliseconds as Alertmanager does; 0 means "not set". It is optimized because a list formats three
+ * times for every alert.
+ */
 export function alertmanagerTime(epochMs: number): string {
   if (epochMs === 0) return UNSET;
   const day = Math.floor(epochMs / DAY_MS);
@@ -41,9 +43,8 @@ const FORM =
   /^(\d{4})-(\d\d)-(\d\d)([T ])(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(Z|[+-]\d\d:?\d\d)?$/;
 
 /**
- * Epoch milliseconds, negative before 1970; 0 when the time is absent, empty or Go's zero time;
- * null when it is not a time. The first millisecond of 1970 is read as the next one, because 0
- * means "not set".
+ * Parses a time into epoch milliseconds, which are negative before 1970. Returns 0 if the time is absent, empty or Go's
+ * zero time, and null if it is invalid. Because 0 means "not set", the first millisecond of 1970 is returned as 1.
  */
 export function readTime(value: unknown): number | null {
   if (value === undefined || value === null || value === '') return 0;
@@ -57,7 +58,10 @@ export function readTime(value: unknown): number | null {
   return epochMs;
 }
 
-/** Texts that were read lately: the alerts of one evaluation of a rule have the same end, and mostly the same start. */
+/**
+ * Caches recently parsed times. The alerts from one evaluation of a Prometheus rule have the same `endsAt`, and mostly
+ * the same `startsAt`.
+ */
 const known = new Map<string, number | null>();
 const KNOWN_MAX = 64;
 const KNOWN_LENGTH_MAX = '2024-01-31T12:00:00.000000000+01:00'.length;
@@ -77,7 +81,7 @@ function parsedTime(value: string): number | null {
   return epochMs === 0 ? 1 : epochMs;
 }
 
-/** The log has no time before 1970; earlier times are moved to its first millisecond. */
+/** Clamps a time to the range that the log can store. A time before 1970 becomes 1, and 0 stays "not set". */
 export function storedTime(epochMs: number): number {
   return epochMs === 0 ? 0 : Math.max(1, epochMs);
 }
@@ -89,16 +93,16 @@ interface Layout {
   readonly zone: string;
 }
 
-/** Upstream tries ten layouts in turn; these are the forms that one of them takes. */
+/** Whether this combination of parts matches one of the ten layouts that go-openapi tries. */
 function isLayout({ separator, second, fraction, zone }: Layout): boolean {
   if (separator === ' ') return second !== undefined && zone === '';
   if (second === undefined) return zone === '' || zone === 'Z';
-  // Only the layouts with three and with six digits take an offset that has no colon.
+  // Only the layouts with a fraction of three or six digits accept an offset without a colon.
   const isBare = zone.length === '+0000'.length;
   return !isBare || fraction.length === 3 || fraction.length === 6;
 }
 
-/** Milliseconds east of Greenwich; null when no zone has such an offset. */
+/** Parses a UTC offset into milliseconds east of Greenwich. Returns null if it is out of range. */
 function offsetOf(zone: string): number | null {
   if (zone === '' || zone === 'Z') return 0;
   const [hours, minutes] = [Number(zone.slice(1, 3)), Number(zone.slice(-2))];
@@ -106,9 +110,9 @@ function offsetOf(zone: string): number | null {
   return (zone.startsWith('-') ? -1 : 1) * (hours * HOUR_MS + minutes * MINUTE_MS);
 }
 
-/** The beginning of a day in UTC; null when the calendar has no such day. */
+/** Returns the start of a UTC day in epoch milliseconds, or null if the date does not exist. */
 function midnightOf(year: number, month: number, day: number): number | null {
-  // `Date.UTC` would take the year 26 for 1926.
+  // `Date.UTC` is not used, because it reads the year 26 as 1926.
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
   return date.getUTCMonth() === month - 1 && date.getUTCDate() === day ? date.getTime() : null;

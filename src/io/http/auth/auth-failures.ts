@@ -1,8 +1,8 @@
 /**
- * How often one address may show wrong credentials: a token bucket for each address.
+ * Limits how often one client address may present wrong credentials, with a token bucket for each address.
  *
- * Promise: an attempt is counted before its password is compared, so that concurrent attempts all
- * count; the number of stored addresses is bounded.
+ * An attempt is counted before its password is checked, so concurrent attempts cannot bypass the limit. The number of
+ * remembered addresses is bounded.
  */
 
 import type { Clock } from '../../ports/system.ts';
@@ -22,7 +22,7 @@ export class FailureLimit {
     this.#clock = clock;
   }
 
-  /** Takes one attempt; false when `address` has none left. */
+  /** Uses up one attempt. Returns false if `address` has none left. */
   take(address: string): boolean {
     const bucket = this.#bucketOf(networkOf(address));
     if (bucket.left < 1) return false;
@@ -30,7 +30,7 @@ export class FailureLimit {
     return true;
   }
 
-  /** Returns an attempt, because the credentials were right. */
+  /** Refunds an attempt whose credentials were correct. */
   giveBack(address: string): void {
     const bucket = this.#bucketOf(networkOf(address));
     bucket.left = Math.min(HTTP_LIMITS.failuresAtOnce, bucket.left + 1);
@@ -42,7 +42,7 @@ export class FailureLimit {
     const entry = this.#buckets.get(network) ?? { left: failuresAtOnce, atMs: nowMs };
     entry.left = Math.min(failuresAtOnce, entry.left + (nowMs - entry.atMs) / failureEveryMs);
     entry.atMs = nowMs;
-    // In the order of their last use, so that the first one is dropped first.
+    // Reinsert the entry to keep the map in order of last use. The least recently used address is evicted first.
     this.#buckets.delete(network);
     this.#buckets.set(network, entry);
     for (const oldest of this.#buckets.keys()) {

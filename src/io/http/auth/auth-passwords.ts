@@ -1,9 +1,8 @@
 /**
- * Compares passwords with bcrypt hashes.
+ * Checks passwords against bcrypt hashes.
  *
- * Promise: bcrypt is slow by design, so it runs in a separate thread and the event loop never waits
- * for it; equal comparisons are made once; the queue and the cache are bounded. No password is
- * stored: the cache has digests, keyed with a secret of this process.
+ * bcrypt is slow by design, so it runs in a worker thread, and its results are cached. Both the queue and the cache are
+ * bounded. The cache never holds a password, only a digest that is keyed with a secret of this process.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -11,12 +10,14 @@ import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { HTTP_LIMITS } from '../limits.ts';
 
-/** `busy`: too many wait already. */
+/**
+ * The result of a check. `busy` means that the password was not checked, because the queue is full or the thread ended.
+ */
 export type PasswordResult = 'right' | 'wrong' | 'busy';
 
 /**
- * CommonJS, because a thread from a text needs it; a text, because the path of a file would differ
- * after the build.
+ * The source of the worker thread. It is inline, because the path of a separate file would differ after the build.
+ * Inline source must be CommonJS.
  */
 const THREAD = `
 const { parentPort, workerData } = require('node:worker_threads');
@@ -26,7 +27,7 @@ parentPort.on('message', ({ id, password, hash }) => {
 });
 `;
 
-/** A dummy hash with the usual cost, so that unknown names take as long as known ones. */
+/** A dummy hash with the usual cost. Checking against it makes an unknown user name take as long as a known one. */
 const NOBODY = '$2b$10$X0h1gDsPszWURQaxFh.zoubFi6DXncSjhoQNJgRrnGs7EsimhC7zG';
 
 export class Passwords {
@@ -38,7 +39,9 @@ export class Passwords {
   #thread: Worker | null = null;
   #lastId = 0;
 
-  /** The cached result for a password. */
+  /**
+   * Returns the cached result for these credentials, `under-way` if they are being checked, or null if they are new.
+   */
   known(
     user: string,
     password: string,
@@ -50,7 +53,10 @@ export class Passwords {
     return this.#underWay.has(digest) ? 'under-way' : null;
   }
 
-  /** `hash` is undefined for a user that does not exist. Never rejects. */
+  /**
+   * Checks a password. Concurrent calls with the same credentials share one check. Pass undefined as `hash` if the user
+   * does not exist. Never rejects.
+   */
   compare(user: string, password: string, hash: string | undefined): Promise<PasswordResult> {
     const digest = this.#digestOf(user, password, hash ?? NOBODY);
     const underWay = this.#underWay.get(digest);
@@ -70,7 +76,7 @@ export class Passwords {
     await this.#thread?.terminate();
   }
 
-  /** Null when the queue is full. */
+  /** Runs bcrypt in the thread. Resolves to null if the queue is full or the thread ends. */
   #ask(password: string, hash: string): Promise<boolean | null> {
     if (this.#waiting.size >= HTTP_LIMITS.passwordChecks) return Promise.resolve(null);
     this.#thread ??= this.#startThread();
@@ -94,7 +100,7 @@ export class Passwords {
       this.#waiting.get(id)?.(isRight);
       this.#waiting.delete(id);
     });
-    // The next comparison starts another thread.
+    // After an error the thread exits, and the next check starts a new one.
     thread.on('error', () => undefined);
     thread.on('exit', () => {
       this.#thread = null;
@@ -110,7 +116,7 @@ export class Passwords {
   }
 }
 
-/** The digests that were used last. */
+/** A bounded set of digests, from which the least recently used is evicted. */
 export class Remembered {
   readonly #digests = new Set<string>();
 

@@ -1,6 +1,4 @@
-/**
- * The scope of each route. A route that is missing here needs `admin`, and fails a test.
- */
+/** Lists the scope that each route requires. A route that is missing here requires `admin`, and makes a test fail. */
 
 import { TOCSIN_API } from '../../api/operation.ts';
 import { OPERATIONS, routerPath } from '../../api/operations.ts';
@@ -8,8 +6,10 @@ import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from '../hosted-graphite/
 import type { Scope } from './web-settings.ts';
 
 /**
- * By method and path, without the prefix. `public` needs no credential: probes send none. `page`
- * needs `read`, but a client without it also gets the page, which asks for a token.
+ * The required scope, by method and path without the prefix.
+ *
+ * `public` needs no credential, for example because health probes send none. `page` needs `read`, but a client without
+ * a credential still gets the web page, with status 401, so that the page can ask for a token.
  */
 export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> = {
   'GET /-/healthy': 'public',
@@ -20,16 +20,16 @@ export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> =
   'GET /': 'page',
   'GET /ui': 'public',
   'GET /ui/': 'page',
-  // The same on every node of this version.
+  // These files are the same on every node of this version, so they reveal nothing.
   'GET /ui/assets/:name': 'public',
   'GET /status': 'read',
   'GET /assets/:name': 'read',
-  // The key of a heartbeat replaces the credential.
+  // A ping whose path has the heartbeat's secret key needs no further credential.
   'GET /ping/:heartbeat': 'push',
   'POST /ping/:heartbeat': 'push',
   'GET /ping/:heartbeat/:signal': 'push',
   'POST /ping/:heartbeat/:signal': 'push',
-  // The token is the credential.
+  // In these links, the token in the path is the credential.
   'GET /ack/:token': 'public',
   'POST /ack/:token': 'public',
   'GET /calendar/:file': 'public',
@@ -56,7 +56,7 @@ export const ROUTE_SCOPES: Readonly<Record<string, Scope | 'public' | 'page'>> =
   ),
 };
 
-/** The key of {@link ROUTE_SCOPES} for a route below `prefix`. */
+/** Returns the key in {@link ROUTE_SCOPES} for a route below `prefix`. */
 export function routeKey(prefix: string, method: string, path: string): string {
   const below = path.startsWith(prefix) ? path.slice(prefix.length) : path;
   return `${method} ${below === '' ? '/' : below}`;

@@ -1,10 +1,9 @@
 /**
- * Authentication and authorisation: basic authentication and bearer tokens, checked against the web
- * settings for every route of the server.
+ * Authenticates and authorises every request, by basic authentication or a bearer token, against the web settings.
  *
- * Promise: no route runs before its scope is granted; a route without a scope needs `admin`;
- * guessing is limited for each address, and never blocks the event loop. Valid credentials that
- * were used before are accepted during an attack.
+ * No route runs unless the client has its scope, and a route without a listed scope requires `admin`. Password guessing
+ * is rate-limited for each address and never blocks the event loop. Valid credentials that were used before keep
+ * working during such an attack.
  */
 
 import { createHash } from 'node:crypto';
@@ -25,7 +24,9 @@ import { asksWho, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
 interface Caller {
   readonly actor: Actor;
-  /** Checks against the present settings; null once they no longer have the credentials. */
+  /**
+   * Returns the caller's scopes under the current settings, or null if a reload has removed or changed its credentials.
+   */
   readonly scopes: () => readonly Scope[] | null;
 }
 
@@ -52,7 +53,7 @@ export class Access {
     this.#limitedLog = new LogLimiter(modules, WARN_INTERVAL_MS);
   }
 
-  /** Applies from the next request on. */
+  /** Replaces the settings. They apply from the next request on. */
   use(settings: WebSettings): void {
     this.#settings = settings;
     this.#headers = Object.entries(settings.headers);
@@ -67,8 +68,8 @@ export class Access {
   }
 
   /**
-   * Sets the headers that the file names: the headers of the operator have priority over those of a
-   * route.
+   * Middleware that adds the response headers from the web configuration file. They override the headers that a route
+   * sets.
    */
   readonly headers: MiddlewareHandler<HttpEnv> = async (c, next) => {
     const headers = this.#headers;
@@ -77,7 +78,7 @@ export class Access {
     for (const [name, value] of headers) c.header(name, value);
   };
 
-  /** `rate_limit` of the file, for all clients together. */
+  /** Middleware that enforces the file's `rate_limit`, which applies to all clients together. */
   readonly rate: MiddlewareHandler<HttpEnv> = async (c, next) => {
     const { rateLimit } = this.#settings;
     if (rateLimit === null) return next();
@@ -97,7 +98,10 @@ export class Access {
     return next();
   };
 
-  /** Middleware for every route, which sets the actor; `prefix` is that of the server. */
+  /**
+   * Returns the middleware that checks credentials and scopes, and sets the request's `actor`. `prefix` is the server's
+   * path prefix.
+   */
   guard(prefix: string): MiddlewareHandler<HttpEnv> {
     return async (c, next) => {
       const address = this.#proxies.clientOf(c.env.incoming);
@@ -109,15 +113,15 @@ export class Access {
       if (!asksWho(this.#settings) || isPreflight(c)) return next();
       if (c.get('ping')?.isKey === true) return next();
       const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
-      // Without a route there is nothing to protect, but only an authenticated client learns that it does not exist.
-      // A ping is the exception: it is taken with every method.
+      // An unknown path needs any valid credential, so that only authenticated clients learn that it does not exist. A
+      // ping needs `push` even without a matching route, because pings are accepted with every method.
       const withoutRoute = c.get('ping') === undefined ? 'any' : 'push';
       const scope =
         route === undefined
           ? withoutRoute
           : (ROUTE_SCOPES[routeKey(prefix, route.method, route.path)] ?? 'admin');
       if (scope === 'public') return next();
-      // Clients of Hosted Graphite send their API key as the user, without a password.
+      // Clients of Hosted Graphite send their API key as the user name, with an empty password.
       const takesKey = c.req.path.startsWith(`${prefix}${HOSTED_GRAPHITE_API}/`);
       const identified = await this.#identify(c, takesKey);
       if (!identified.ok) {
@@ -129,7 +133,7 @@ export class Access {
       const needed = scope === 'page' ? 'read' : scope;
       const { actor, scopes } = identified.caller;
       const known = scopes();
-      // The settings have changed while the password was compared.
+      // A reload has removed the credentials while the password was being checked.
       if (known === null) return this.#refuse(c, 'wrong', takesKey);
       c.set('actor', actor);
       c.set('mayStay', () => grants(scopes() ?? [], needed));
@@ -148,7 +152,9 @@ export class Access {
     return { ok: false, why: 'nobody' };
   }
 
-  /** A token cannot be guessed, so it needs no slow comparison: only its digest is compared. */
+  /**
+   * Identifies the caller by a token. A token is too long to guess, so a fast hash is enough and bcrypt is not needed.
+   */
   #byToken(address: string, token: string): Identified {
     const digest = createHash('sha256').update(token).digest('hex');
     const known = this.#settings.tokens.get(digest);
@@ -156,7 +162,7 @@ export class Access {
       const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
       return { ok: true, caller: { actor: actorOf('token', known.name), scopes } };
     }
-    // As with passwords: repeating an old token does not count as another guess.
+    // As with passwords, repeating a token that is known to be wrong does not count as another guess.
     if (this.#wrongTokens.has(digest)) return { ok: false, why: 'wrong' };
     if (!this.#failures.take(address)) return { ok: false, why: 'limited' };
     this.#wrongTokens.add(digest);
@@ -171,11 +177,11 @@ export class Access {
     if (takesKey && password === '') return this.#byToken(address, name);
     const user = this.#settings.users.get(name);
     const remembered = this.#passwords.known(name, password, user?.hash);
-    // Repeating known wrong credentials does not count, so that a client with an old password does
-    // not lock out the others at its address.
+    // Repeating credentials that are known to be wrong does not count as a guess. Otherwise a client with an old
+    // password would lock out the other clients at its address.
     if (remembered === 'wrong' || colon < 0) return { ok: false, why: 'wrong' };
     if (remembered !== 'right') {
-      // The same credentials during their comparison do not count as another guess.
+      // Credentials that are already being checked do not count as another guess.
       const isGuess = remembered === null;
       if (isGuess && !this.#failures.take(address)) return { ok: false, why: 'limited' };
       const result = await this.#passwords.compare(name, password, user?.hash);
@@ -205,8 +211,7 @@ export class Access {
       return problem(c, 429, 'too many failed authentication attempts from this address');
     }
     const { tokens, users } = this.#settings;
-    // A browser asks for a password when it gets a Basic challenge, so a page that sent a token
-    // does not get one.
+    // A Basic challenge makes a browser prompt for a password. So it is omitted if the web interface has sent a token.
     const hasToken = /^\s*bearer\b/i.test(c.req.header('authorization') ?? '');
     if ((users.size > 0 || takesKey) && !(hasToken && tokens.size > 0))
       c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
@@ -215,7 +220,9 @@ export class Access {
     return problem(c, 401, message);
   }
 
-  /** The log line has no user name, because users sometimes type a password into that field. */
+  /**
+   * Logs a failed authentication without the user name, because users sometimes type their password into that field.
+   */
   #warn(address: string, why: 'wrong' | 'limited'): void {
     const fields = why === 'limited' ? { address, rateLimited: true } : { address };
     this.#limitedLog.warn('authentication failed', fields);
@@ -223,8 +230,10 @@ export class Access {
 }
 
 /**
- * The two parts of an `Authorization` header. Not one regular expression: clients without credentials send
- * the header, and one with thousands of spaces would take a third of a second.
+ * Splits an `Authorization` header into its scheme and its credentials.
+ *
+ * A single regular expression is avoided on purpose. Any unauthenticated client can send this header, and with
+ * thousands of spaces the match would take a third of a second.
  */
 export function schemeAndCredentials(header: string): readonly [string, string] {
   const text = header.trim();
@@ -237,7 +246,8 @@ function grants(scopes: readonly Scope[], needed: Scope | 'any'): boolean {
 }
 
 /**
- * Browsers send preflights without credentials, and the answer reveals nothing about the server.
+ * Whether a request is a CORS preflight. It needs no credential, because browsers send none and the response reveals
+ * nothing.
  */
 export function isPreflight(c: Context<HttpEnv>): boolean {
   const asked = c.req.header('access-control-request-method');

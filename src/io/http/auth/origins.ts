@@ -1,11 +1,13 @@
 /**
- * Which host names this server accepts, and which web pages may make changes. One rule for all
- * routes; docs/security.md explains it.
+ * Decides which host names this server answers to, and which web pages may make changes. The same policy applies to all
+ * routes; see docs/security.md.
  *
- * A web page of another site can reach a server behind a firewall in two ways: it sends requests,
- * whose `Origin` names it, or its own host name resolves to the address of this server (DNS
- * rebinding), and then `Host` has that name. A request that no such page can make, or profit from,
- * passes under any name, because programs call this server by their own names for it.
+ * A page on another site can reach a server behind a firewall in two ways. It can send cross-origin requests, which
+ * have its name in `Origin`. Or it can make its own host name resolve to this server (DNS rebinding), and its name is
+ * then in `Host`.
+ *
+ * A request that such a page cannot make, or gains nothing from, is accepted under any host name. That is needed
+ * because programs call this server by many names.
  */
 
 import { isIP } from 'node:net';
@@ -19,14 +21,16 @@ import type { HttpOptions } from '../modules.ts';
 
 type OriginOptions = Pick<HttpOptions, 'host' | 'externalUrl' | 'allowedHosts' | 'corsOrigins'>;
 
-/** Names of one label, and those below a domain that nobody can register. */
+/** Matches host names that an attacker cannot register: a single label, or a name below a reserved domain. */
 const PRIVATE_NAME = /^[^.]+$|\.(?:svc|cluster\.local|internal|localhost|home\.arpa)$/;
 
 const PROBES = ['/-/healthy', '/-/ready', '/-/leader'];
 
 /**
- * Middleware for every route: refuses unknown host names, and checks the origin of a request. While
- * `needsCredentials`, those decide: a browser keeps them from pages of other names.
+ * Returns the middleware that rejects unknown host names and records whether the request's origin may make changes.
+ *
+ * Any host name is accepted while `needsCredentials` returns true, because a browser does not give the credentials to
+ * pages of another name.
  */
 export function origins(
   options: OriginOptions,
@@ -41,7 +45,7 @@ export function origins(
   const own = external?.origin;
   const probes = new Set(PROBES.map((path) => prefix + path));
   const passesAnyName = (c: Context<HttpEnv>): boolean =>
-    // A browser names the origin of every change.
+    // A browser sends `Origin` with every write, so a write without that header comes from a program.
     (READS.has(c.req.method) ? probes.has(c.req.path) : c.req.header('origin') === undefined) ||
     needsCredentials() ||
     c.get('ping')?.isKey === true ||
@@ -68,8 +72,8 @@ export function origins(
 }
 
 /**
- * Alertmanager's own headers, so that a web page can read the text of a refusal. The allowed
- * methods and the answer to a preflight agree with the answer to the change itself.
+ * Middleware that sets the same CORS headers as Alertmanager, so that a web page can read the text of an error. The
+ * allowed methods and the response to a preflight match what the write itself would get.
  */
 export const cors: MiddlewareHandler<HttpEnv> = async (c, next) => {
   const mayChange = c.get('mayChange');
@@ -80,10 +84,10 @@ export const cors: MiddlewareHandler<HttpEnv> = async (c, next) => {
   c.header('Access-Control-Allow-Origin', allowedOrigin ?? '*');
   c.header('Access-Control-Expose-Headers', 'Date');
   c.header('Vary', 'Origin');
-  // A browser sends credentials only if the answer names the origin.
+  // A browser sends credentials only if the response names the origin explicitly.
   if (allowedOrigin !== null) c.header('Access-Control-Allow-Credentials', 'true');
   if (c.req.method !== 'OPTIONS') return next();
-  // A browser allows POST whatever the list of methods says, unless the answer is an error.
+  // Deny the preflight with an error. Otherwise a browser would allow POST, whatever the list of methods says.
   const asksToChange = !READS.has(c.req.header('access-control-request-method') ?? 'GET');
   return asksToChange && !mayChange ? problem(c, 403, REFUSAL) : c.body(null, 200);
 };
@@ -94,8 +98,8 @@ export const sameSiteChanges: MiddlewareHandler<HttpEnv> = async (c, next) => {
 };
 
 /**
- * For a GET route with an effect, such as a recorded backup: an image in a web page can make a
- * browser send the request, with its stored password.
+ * Middleware that rejects cross-origin requests even for GET. Use it for a GET with a side effect, such as an audited
+ * backup. Otherwise an image on another site could make a browser send the request with its stored password.
  */
 export const ownPages: MiddlewareHandler<HttpEnv> = async (c, next) =>
   c.get('mayChange') ? next() : problem(c, 403, REFUSAL);
@@ -104,8 +108,8 @@ const READS = new Set(['GET', 'HEAD', 'OPTIONS']);
 const REFUSAL = 'cross-origin write rejected: allow the origin with --cors-origin ORIGIN';
 
 /**
- * `Sec-Fetch-Site` of the browser decides whether the page is from this server; without it the host
- * name of the origin does.
+ * Whether a request comes from one of this server's own pages, or from no page at all. `site` is the header
+ * `Sec-Fetch-Site`, and `isOwn` says whether `origin` names this server.
  */
 function isOwnRequest(
   origin: string | undefined,
@@ -127,7 +131,10 @@ function readHost(name: string): URL | null {
   return URL.canParse(url) ? new URL(url) : null;
 }
 
-/** A foreign web page cannot have an IP address or a private name resolve to this server. */
+/**
+ * Whether a host name is accepted. IP addresses and private names always are, because another site cannot use them for
+ * DNS rebinding.
+ */
 function isOurs(hostname: string, names: ReadonlySet<string>): boolean {
   const bare = hostname.replace(/^\[|\]$|\.$/g, '');
   return isIP(bare) !== 0 || names.has(bare) || PRIVATE_NAME.test(bare);

@@ -1,38 +1,38 @@
 /**
- * Users, scopes and TLS from the web configuration file, with the contents of the files that it
- * names. It may change while the server runs.
+ * The settings from the web configuration file: users, tokens, scopes and TLS, including the content of the files that
+ * it names. A reload can replace them while the server runs.
  */
 
 import type { SecureContextOptions } from 'node:tls';
 
 export const SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
 
-/** The scopes of a client; `admin` includes all others. */
+/** A permission that a client can have. `admin` includes all others. */
 export type Scope = (typeof SCOPES)[number];
 
 export interface WebSettings {
   /** Null for plain HTTP. */
   readonly tls: TlsSettings | null;
-  /** Whether HTTP/2 is offered; only with TLS. */
+  /** Whether HTTP/2 is offered. It requires TLS. */
   readonly http2: boolean;
-  /** Headers of every answer. */
+  /** Headers that are added to every response. */
   readonly headers: Readonly<Record<string, string>>;
-  /** By name, with the bcrypt hash of the password. */
+  /** The users by name, each with the bcrypt hash of the password. */
   readonly users: ReadonlyMap<string, { readonly hash: string; readonly scopes: readonly Scope[] }>;
-  /** By the hex SHA-256 of the token. */
+  /** The tokens, by their SHA-256 hash in hex. */
   readonly tokens: ReadonlyMap<
     string,
     { readonly name: string; readonly scopes: readonly Scope[] }
   >;
-  /** One request each `intervalMs`, and `burst` at once; null for no limit. */
+  /** Allows one request per `intervalMs` on average, and `burst` requests at once. Null for no limit. */
   readonly rateLimit: { readonly intervalMs: number; readonly burst: number } | null;
 }
 
 export interface TlsSettings {
   readonly context: SecureContextOptions;
-  /** Equal for equal settings. */
+  /** A hash of the TLS settings, to detect whether a reload has changed them. */
   readonly fingerprint: string;
-  /** The policy for certificates of clients, in Go's words. */
+  /** The policy for client certificates, under Go's names. */
   readonly clientAuth:
     | 'NoClientCert'
     | 'RequestClientCert'
@@ -40,11 +40,11 @@ export interface TlsSettings {
     | 'RequireAnyClientCert'
     | 'VerifyClientCertIfGiven'
     | 'RequireAndVerifyClientCert';
-  /** Names of which the certificate of a client must hold one; null for any. */
+  /** A client's certificate must have one of these subject alternative names. If null, any name is accepted. */
   readonly clientSans: readonly string[] | null;
 }
 
-/** Without a web configuration file: plain HTTP, and every client may do everything. */
+/** The settings without a web configuration file: plain HTTP, and every client may do everything. */
 export const OPEN: WebSettings = {
   tls: null,
   http2: false,

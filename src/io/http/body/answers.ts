@@ -1,9 +1,9 @@
 /**
- * Answers that all routes share: errors as a bare JSON string, as Alertmanager's clients expect,
- * refused proposals as statuses, and long lists in slices.
+ * Builds the responses that all routes share: errors, as the bare JSON string that Alertmanager's clients expect;
+ * statuses for refused proposals; and long lists, which are streamed in slices.
  *
- * Promise: a list of any length never blocks the event loop for longer than one slice, and shows
- * one state, because states are immutable.
+ * A list of any length blocks the event loop for at most one slice. It still shows one consistent state, because states
+ * are immutable.
  */
 
 import { ReadableStream } from 'node:stream/web';
@@ -23,8 +23,8 @@ export function problem(
 }
 
 /**
- * Answers other methods of a path with a 405 that names the allowed ones. Register it after the
- * routes of the path.
+ * Responds with 405, naming the allowed methods, to any other method on these paths. Register it after the routes of
+ * the paths.
  */
 export function onlyMethods(app: Hono<HttpEnv>, methods: Readonly<Record<string, string>>): void {
   for (const [path, allowed] of Object.entries(methods)) {
@@ -35,7 +35,10 @@ export function onlyMethods(app: Hono<HttpEnv>, methods: Readonly<Record<string,
   }
 }
 
-/** The problems of one body: all are counted, and some are named, because a body may hold millions. */
+/**
+ * Collects the problems of one request body. All are counted, but only the first few are kept, because a body may have
+ * millions.
+ */
 export class Problems {
   readonly #named: string[] = [];
   #count = 0;
@@ -49,7 +52,7 @@ export class Problems {
     if (this.#named.length < HTTP_LIMITS.problemsNamed) this.#named.push(problem);
   }
 
-  /** All in one text. */
+  /** Returns the problems as one message. */
   text(): string {
     const more = this.#count - this.#named.length;
     return [...this.#named, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
@@ -58,7 +61,7 @@ export class Problems {
 
 export type RefusedProposal = Extract<Proposed, { readonly ok: false }>;
 
-/** The answer where a request was not committed, or it is not known whether it was. */
+/** Returns the error response for a proposal that was not committed, or whose outcome is unknown. */
 export function refused(c: Context<HttpEnv>, refusal: RefusedProposal): Response {
   switch (refusal.code) {
     case 'malformed':
@@ -81,8 +84,8 @@ export function refused(c: Context<HttpEnv>, refusal: RefusedProposal): Response
 }
 
 /**
- * A JSON list. Null and undefined are rows that were not selected, or pauses in long work: they add
- * nothing to the list.
+ * Responds with a JSON list. A null or undefined row adds nothing to the list, and only lets the generator yield during
+ * long work.
  */
 export function jsonList(
   c: Context<HttpEnv>,
@@ -91,10 +94,13 @@ export function jsonList(
   return jsonText(c, listText(rows));
 }
 
-/** The parts of a JSON text, in order; undefined is a pause in long work. */
+/** The pieces of a JSON document, in order. An undefined piece only lets the generator yield during long work. */
 export type TextParts = Iterable<string | void>;
 
-/** JSON that comes as text. A short one is sent without a stream, which costs more than the text does. */
+/**
+ * Responds with JSON that is already serialized in pieces. A short document is sent whole, because a stream would cost
+ * more than the document itself.
+ */
 export async function jsonText(c: Context<HttpEnv>, parts: TextParts): Promise<Response> {
   const [work, iterator] = [c.get('work'), parts[Symbol.iterator]()];
   const first = await nextSlice(work, iterator);
@@ -105,7 +111,7 @@ export async function jsonText(c: Context<HttpEnv>, parts: TextParts): Promise<R
 
 export function jsonStream(c: Context<HttpEnv>, chunks: AsyncIterable<Uint8Array>): Response {
   c.header('Content-Type', 'application/json');
-  // Hono's types know the stream of the browser, Node's is the same at run time.
+  // Hono is typed for the browser's stream. Node's stream is the same class at run time.
   return c.body(ReadableStream.from(chunks) as globalThis.ReadableStream);
 }
 
@@ -125,8 +131,8 @@ function* listText(rows: Iterable<object | null | void>): Generator<string | voi
 const utf8 = new TextEncoder();
 
 /**
- * A text as bytes, {@link HTTP_LIMITS.writeBytes} at most in each chunk. All concurrent ones share
- * the turns of {@link RequestWork}.
+ * Encodes the pieces as chunks of at most {@link HTTP_LIMITS.writeBytes}. All concurrent responses share the time
+ * slices of {@link RequestWork}.
  */
 export function chunksOf(work: RequestWork, parts: TextParts): AsyncGenerator<Uint8Array> {
   return chunksFrom(work, parts[Symbol.iterator](), { text: '', isLast: false });
@@ -148,10 +154,13 @@ async function* chunksFrom(
   }
 }
 
-/** The parts of one turn. The last slice has fewer than {@link HTTP_LIMITS.writeBytes} characters. */
+/**
+ * Joins the pieces that can be generated in one time slice. The last slice has fewer than {@link
+ * HTTP_LIMITS.writeBytes} characters.
+ */
 function nextSlice(work: RequestWork, parts: Iterator<string | void>): Promise<Slice> {
   return work.turn(Infinity, () => {
-    // Appending each part to a text takes longer than joining them.
+    // Collecting the pieces and joining them once is faster than appending each to a string.
     const slice: string[] = [];
     let length = 0;
     const isOver = pieceOfWork();
@@ -166,7 +175,10 @@ function nextSlice(work: RequestWork, parts: Iterator<string | void>): Promise<S
   });
 }
 
-/** A row may hold a megabyte, and the progress of a client shows in the writes that it has taken. */
+/**
+ * Splits a slice into small writes. One row may hold a megabyte, and a client's progress is measured by the writes that
+ * it has read.
+ */
 function* writes(text: string): Generator<Uint8Array> {
   const bytes = utf8.encode(text);
   for (let at = 0; at < bytes.length; at += HTTP_LIMITS.writeBytes) {

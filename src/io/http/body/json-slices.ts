@@ -1,21 +1,20 @@
 /**
- * JSON of any size in slices: the items of a list, parsed some at a time, so that no call of
- * `JSON.parse` gets more than one slice, or one item.
+ * Parses a JSON list of any size in slices, so that no call of `JSON.parse` gets more than one slice or one item.
  *
- * Promise: the result equals that of `JSON.parse` on the whole body, or is a {@link BodyFault}. An
- * item over a limit is never parsed: an {@link Oversized} replaces it, and the other items are
- * read. The generator pauses at least once a slice, also in a body without items.
+ * The result is the same as from `JSON.parse` on the whole body, or else a {@link BodyFault} is thrown. An item that
+ * exceeds a limit is not parsed: an {@link Oversized} takes its place, and the other items are still read. The
+ * generator yields at least once per slice of bytes, even if that slice completes no item.
  */
 
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 
 export interface Slice {
   readonly items: readonly unknown[];
-  /** Position of the first item in the whole list. */
+  /** The index of the first item in the whole list. */
   readonly first: number;
 }
 
-/** Replaces an item that is over a limit. */
+/** Takes the place of a list item that exceeds a limit. */
 export class Oversized {
   readonly limit: LimitName;
   readonly message: string;
@@ -26,7 +25,7 @@ export class Oversized {
   }
 }
 
-/** The body as a whole is refused. */
+/** An error that rejects the whole body. */
 export class BodyFault extends Error {
   readonly status: 400 | 413 | 429 | 503;
   readonly limit: LimitName | null;
@@ -38,7 +37,7 @@ export class BodyFault extends Error {
   }
 }
 
-/** A syntax error. A slice does not show where it begins: `jsonProblem` finds that in the body. */
+/** A JSON syntax error. It has no position; the caller finds that by running `jsonProblem` on the whole body. */
 export class NotJson extends BodyFault {
   constructor() {
     super(400, 'the body is not JSON');
@@ -52,8 +51,7 @@ export interface ListShape {
 }
 
 /**
- * The items of a list whose opening bracket is before `at`. Returns the offset after its closing
- * bracket.
+ * Yields the items of the list whose opening bracket is just before `at`. Returns the offset after its closing bracket.
  */
 export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generator<Slice, number> {
   const { itemBytes, nesting, numberLength } = HTTP_LIMITS;

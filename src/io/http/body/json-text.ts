@@ -1,13 +1,13 @@
 /**
- * JSON that is written as text at once, for lists of some hundred thousand rows: most of the time
- * of such a list is spent in `JSON.stringify`, and the rest in temporary objects.
+ * Serializes strings and labels directly to JSON, for lists with hundreds of thousands of rows. Such a list would
+ * otherwise spend most of its time in `JSON.stringify`, and the rest on temporary objects.
  *
- * Promise: the text equals that of `JSON.stringify`.
+ * The output is the same as from `JSON.stringify`.
  */
 
 import type { Labels } from '../../../commands/labels.ts';
 
-/** What `JSON.stringify` escapes: quotes, backslashes, controls, and halves of surrogate pairs. */
+/** Matches the characters that `JSON.stringify` may escape: quotes, backslashes, control characters and surrogates. */
 // oxlint-disable-next-line no-control-regex
 const ESCAPED = /["\\\u0000-\u001f\ud800-\udfff]/;
 
@@ -19,11 +19,11 @@ export function textsJson(texts: readonly string[]): string {
   return texts.length === 0 ? '[]' : `[${texts.map(textJson).join(',')}]`;
 }
 
-/** How many encoded names of labels are cached: rows have the same few names. */
+/** The capacity of the cache of serialized label names. Most rows have the same few names. */
 const NAMES_MAX = 1_024;
 const names = new Map<string, string>();
 
-/** The encoded name with the characters around it. */
+/** Returns a label name as `,"name":`. */
 function nameJson(name: string): string {
   const known = names.get(name);
   if (known !== undefined) return known;
@@ -33,7 +33,7 @@ function nameJson(name: string): string {
   return json;
 }
 
-/** Labels as an object. */
+/** Serializes labels as a JSON object. */
 export function labelsJson(labels: Labels): string {
   if (labels.length === 0) return '{}';
   let json = '';

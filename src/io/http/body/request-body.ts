@@ -1,10 +1,10 @@
 /**
- * The body of a request, read with limits while it arrives and parsed in slices.
+ * Reads request bodies, enforcing limits as the bytes arrive, and parses them in slices.
  *
- * Promise: at most {@link HTTP_LIMITS.bodyBytes} are in memory for any body, also after
- * decompression, and all requests together use what request-work.ts allows; an unreadable body
- * leads to an answer, not an exception. The Content-Type is ignored, because common clients send
- * JSON without one; lib/text/text.ts finds the encoding.
+ * No body takes more than {@link HTTP_LIMITS.bodyBytes} of memory, even after decompression, and request-work.ts limits
+ * all bodies together. An unreadable body results in an error response, not an exception.
+ *
+ * The Content-Type is ignored, because common clients send JSON without one. lib/text/text.ts detects the encoding.
  */
 
 import { pipeline } from 'node:stream';
@@ -36,20 +36,23 @@ export interface RefusedBody {
   readonly message: string;
 }
 
-/** The answer to a body that was refused. */
+/** Returns the error response for a rejected body. */
 export function refusedBody(c: Context<HttpEnv>, { status, message }: RefusedBody): Response {
   if (status === 503) c.header('Retry-After', '1');
   if (status === 429) c.header('Retry-After', '60');
   return problem(c, status, message);
 }
 
-/** Ends the parsing of a list while the node refuses all input: its items could fill the rest of the heap. */
+/**
+ * Throws a {@link BodyFault} if the node is rejecting all input for lack of memory. Call it while parsing a list, whose
+ * items could otherwise fill the rest of the heap.
+ */
 export function requireMemory(node: Pick<NodeHandle, 'shed'>, count: number): void {
   const why = node.shed(count);
   if (why !== null) throw new BodyFault(429, `not accepted: ${why}`);
 }
 
-/** A body with one value that is not a long list. */
+/** Reads a body that is one JSON value of moderate size, such as a silence. */
 export async function jsonBody(
   c: Context<HttpEnv>,
   valuesMax: number = HTTP_LIMITS.itemValues,
@@ -58,7 +61,7 @@ export async function jsonBody(
   const read = await textBody(c, documentBytes);
   if (!read.ok) return read;
   const { bytes } = read.value;
-  // Parsed as a list of one item, so that the same limits apply.
+  // Parse the value as a list with one item, so that the same limits apply.
   const list = Buffer.concat([bytes, Buffer.from(']')]);
   let value: unknown;
   const shape = { itemsMax: Infinity, valuesPerItemMax: valuesMax, sliceBytes };
@@ -79,7 +82,10 @@ export async function jsonBody(
   return done.ok ? { ok: true, value } : done;
 }
 
-/** The fields of a form, encoded as a URL or in parts; an absent one is empty. */
+/**
+ * Reads a URL-encoded or multipart form. The result is a function that returns a field's value, or the empty string if
+ * it is absent.
+ */
 export async function formBody(
   c: Context<HttpEnv>,
   bytesMax: number,
@@ -100,18 +106,17 @@ export async function formBody(
 
 export interface ListUse {
   readonly itemsMax: number;
-  /** The bytes that an item counts in addition to its text. */
+  /** The memory that is charged for each item, in addition to the bytes of its JSON. */
   readonly bytesPerItem: number;
-  /**
-   * Called with some items at a time, and the position of the first of them; may throw a {@link
-   * BodyFault}.
-   */
+  /** Called with each slice of items, and the index of the first of them. It may throw a {@link BodyFault}. */
   readonly use: (items: readonly unknown[], first: number) => void;
 }
 
 /**
- * Reads a body that is a list; null is an empty one, as in Go. The result is null if the body is
- * not a list. Bytes that are not UTF-8 become U+FFFD, as in Alertmanager: a refused alert is lost.
+ * Reads a body that is a JSON list, and passes its items to `use`. The result is false if the body is other JSON. As in
+ * Go, `null` counts as an empty list.
+ *
+ * Bytes that are not UTF-8 become U+FFFD, as in Alertmanager, because rejecting the body would lose alerts.
  */
 export async function listBody(c: Context<HttpEnv>, use: ListUse): Promise<Body<boolean>> {
   const read = await bytesBody(c, c.get('work').bodyBytesMax);
@@ -125,17 +130,19 @@ export async function listBody(c: Context<HttpEnv>, use: ListUse): Promise<Body<
   return other.ok ? { ok: true, value: false } : other;
 }
 
-/** What a body of readings is read with. */
+/** The callbacks for a body of readings, which is either JSON or carbon lines. */
 export interface ReadingsUse {
   readonly json: ListUse;
-  /** Given some lines at a time, and the position of the first of them. */
+  /** Called with each slice of lines, and the index of the first of them. */
   readonly lines: (lines: readonly string[], first: number) => void;
 }
 
 /**
- * Reads `{"readings": […]}`, the bare list, or lines. The text itself shows its form, because the
- * default Content-Type of curl is a form, and that of fetch plain text. The result is false for
- * JSON of another form.
+ * Reads readings as `{"readings": […]}`, as a bare JSON list, or as carbon lines. The result is false for JSON of any
+ * other form.
+ *
+ * The form is detected from the content, because the default Content-Type is misleading: curl claims a form, and fetch
+ * claims plain text.
  */
 export async function readingsBody(
   c: Context<HttpEnv>,
@@ -191,7 +198,7 @@ async function listFrom(
   return done.ok ? { ok: true, value: true } : done;
 }
 
-/** A bare list, in one piece if that is the same. */
+/** Parses a bare list, with a single `JSON.parse` if it is small and ordinary, and otherwise in slices. */
 function* listSlices(bytes: Buffer, at: number, shape: ListShape): Generator<Slice, number> {
   const items = smallList(bytes, shape);
   if (items === null) return yield* jsonSlices(bytes, at, shape);
@@ -199,7 +206,7 @@ function* listSlices(bytes: Buffer, at: number, shape: ListShape): Generator<Sli
   return bytes.length;
 }
 
-/** JSON of any other form, which is parsed in one piece and so has to be short. */
+/** Parses JSON of any other form. It is parsed in one piece, so its size is limited. */
 async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Body<unknown>> {
   if (bytes.length > HTTP_LIMITS.bytesOfEach) {
     const message = `a body larger than ${HTTP_LIMITS.bytesOfEach} bytes must be a JSON array`;
@@ -244,11 +251,11 @@ function* lineSlices(bytes: Buffer): Generator<Lines, number> {
 
 interface Consumer<Slice> {
   readonly use: (slice: Slice) => void;
-  /** Given what the generator returns. */
+  /** Called at the end with the generator's result, the offset at which parsing stopped. */
   readonly end: (end: number) => void;
 }
 
-/** Runs through slices, each in a turn of its own. */
+/** Passes each slice to `use` in its own turn, so that other requests can run in between. */
 async function inTurns<Slice>(
   c: Context<HttpEnv>,
   { bytes, size }: Read,
@@ -294,19 +301,19 @@ function bodyRefused(c: Context<HttpEnv>, { limit, message, status }: BodyFault)
 
 interface Read {
   readonly bytes: Buffer;
-  /** The length of the body: small ones are worked on first. */
+  /** The length of the body as received. Smaller bodies are parsed first. */
   readonly size: number;
   readonly holding: Holding;
 }
 
-/** As {@link bytesBody}, and refuses bytes that are not UTF-8. */
+/** Like {@link bytesBody}, but rejects bytes that are not UTF-8. */
 async function textBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
   const read = await bytesBody(c, bytesMax);
   const found = read.ok ? utf8Problem(read.value.bytes) : null;
   return found === null ? read : badText(found);
 }
 
-/** The body without a byte order mark, and converted if it is UTF-16. */
+/** Reads and decompresses the body, removes a byte order mark, and converts UTF-16 to UTF-8. */
 async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
   const packing = c.req.header('content-encoding') ?? 'identity';
   if (packing !== 'identity' && packing !== 'gzip') {
@@ -331,7 +338,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
     const chunks: Buffer[] = [];
     let length = 0;
     const stream = unpacked(c.env.incoming, packing);
-    // The stream is not destroyed, because the connection must stay open for the answer.
+    // Do not destroy the stream on an early return, because the connection must stay open for the error response.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer;
       length += bytes.length;
@@ -358,6 +365,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
 
 function unpacked(incoming: Readable, packing: 'identity' | 'gzip'): Readable {
   if (packing === 'identity') return incoming;
-  // An error of either stream reaches the reader through the unpacked one.
+  // `pipeline` passes an error of either stream to the reader of the decompressed stream, so the callback has nothing
+  // to do.
   return pipeline(incoming, createGunzip(), () => {});
 }

@@ -1,11 +1,10 @@
 /**
- * Long lists that several clients read at once: after a change all open web pages and tools request
- * the same list, and it is made once.
+ * Lets concurrent requests for the same long list share the work of generating it. After a change, all open web pages
+ * and tools request the same list at once.
  *
- * Promise: each answer is complete, and of a state that is no older than its request. A client that
- * is slower than the others does not delay them: it continues with its own copy of the list. At
- * most {@link HTTP_LIMITS.sharedChunks} chunks of each list are kept, and none once no client reads
- * it.
+ * Each response is complete, and shows a state that is no older than its request. A slow client does not delay the
+ * others: it falls back to generating its own copy. At most {@link HTTP_LIMITS.sharedChunks} chunks of a list are kept,
+ * and none once no client reads it.
  */
 
 import type { Context } from 'hono';
@@ -15,12 +14,12 @@ import { HTTP_LIMITS } from '../limits.ts';
 import type { RequestWork } from '../server/request-work.ts';
 
 export class SharedLists {
-  /** By the query. Only the readers of a list keep it in memory. */
+  /** The lists by request URL. The references are weak, so only its readers keep a list in memory. */
   readonly #lists = new Map<string, WeakRef<SharedList>>();
 
   /**
-   * Answers with the list that `make` makes, which makes the same text each time. Requests share one if they
-   * ask for the same and all of `sources` are the same objects.
+   * Responds with the list that `make` generates. `make` must generate the same text on every call. Two requests share
+   * a list if they have the same URL and their `sources` are the same objects.
    */
   answer(c: Context<HttpEnv>, sources: readonly unknown[], make: () => TextParts): Response {
     const asked = c.req.url;
@@ -43,13 +42,14 @@ class SharedList {
   readonly #make: () => TextParts;
   readonly #making: AsyncGenerator<Uint8Array>;
   readonly #openUntilMs = performance.now() + HTTP_LIMITS.sharedMs;
-  /** The last ones that were made. */
+  /** The most recently generated chunks. */
   readonly #chunks: Uint8Array[] = [];
-  /** How many were made before those. */
+  /** The number of earlier chunks that have been dropped from `#chunks`. */
   #dropped = 0;
   #isDone = false;
   /**
-   * All readers wait for the same next chunk; a failure is kept, so that no answer looks complete.
+   * The generation of the next chunk, which all readers await. A rejected promise stays here, so that no response ends
+   * as if it were complete.
    */
   #next: Promise<void> | null = null;
 
@@ -60,7 +60,7 @@ class SharedList {
     this.#making = chunksOf(work, make());
   }
 
-  /** Whether a request that comes now may read it from its beginning. */
+  /** Whether a new request can share this list: it is recent, has the same sources, and still has its first chunk. */
   isOpenFor(sources: readonly unknown[]): boolean {
     const isWhole = this.#dropped === 0 && !this.#isDone;
     const isFresh = performance.now() < this.#openUntilMs;
@@ -95,7 +95,10 @@ class SharedList {
     this.#next = null;
   }
 
-  /** Makes the list again, for a client that has already read this many bytes of it. */
+  /**
+   * Generates the list again for a client that has fallen behind, and skips the `bytes` that the client has already
+   * read.
+   */
   async *#restAfter(bytes: number): AsyncGenerator<Uint8Array> {
     let before = bytes;
     for await (const chunk of chunksOf(this.#work, this.#make())) {

@@ -1,15 +1,15 @@
 /**
- * A body with a short list, parsed at once: nearly every push has one, and one `JSON.parse` takes
- * half the time of json-slices.ts.
+ * The fast path for a body that is a short list, as in nearly every push. One `JSON.parse` takes half the time of
+ * json-slices.ts.
  *
- * Promise: the result equals that of json-slices.ts. If that could refuse something, also an
- * unusual item, the result is null and json-slices.ts parses the body.
+ * The result is the same as from json-slices.ts. If the body is invalid or might exceed any limit, the fast path gives
+ * up and json-slices.ts parses it.
  */
 
 import type { ListShape } from './json-slices.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 
-/** The items of a body of at most one slice; null when it has to be read in slices. */
+/** Returns the items of a body that fits into one slice, or null if the body must be parsed in slices. */
 export function smallList(body: Buffer, shape: ListShape): readonly unknown[] | null {
   if (body.length > shape.sliceBytes || hasLongWord(body)) return null;
   let items: unknown;
@@ -24,7 +24,10 @@ export function smallList(body: Buffer, shape: ListShape): readonly unknown[] | 
   return isOrdinary ? items : null;
 }
 
-/** As many values as json-slices.ts counts, except for repeated names: the members of lists and objects. */
+/**
+ * Counts the members of all lists and objects in a value. The count matches the count of json-slices.ts, except that a
+ * repeated key counts once. Returns Infinity if the value is nested too deeply.
+ */
 function valuesIn(value: unknown, depth: number): number {
   if (typeof value !== 'object' || value === null) return 0;
   if (depth === HTTP_LIMITS.nesting) return Infinity;
@@ -33,11 +36,14 @@ function valuesIn(value: unknown, depth: number): number {
     if (Object.hasOwn(value, name))
       count += 1 + valuesIn((value as Record<string, unknown>)[name], depth + 1);
   }
-  // An empty one counts as much as one with a single member.
+  // As in json-slices.ts, an empty list or object counts as one value.
   return Math.max(1, count);
 }
 
-/** Whether there may be a number or a word over its limit: one would fill the space before one of the positions. */
+/**
+ * Whether the body may contain a number or a word that exceeds `numberLength`. It samples positions half that length
+ * apart: such a token would leave no delimiter in one of the gaps between them.
+ */
 function hasLongWord(body: Buffer): boolean {
   const step = HTTP_LIMITS.numberLength / 2;
   for (let place = step; place < body.length; place += step) {
@@ -48,5 +54,5 @@ function hasLongWord(body: Buffer): boolean {
   return false;
 }
 
-/** What no number and no word has in it. */
+/** The bytes that cannot be a part of a number or a word. */
 const DELIMITERS: ReadonlySet<number> = new Set(Buffer.from('"[]{},: \t\r\n'));

@@ -1,7 +1,10 @@
 /**
- * An alert as definitions: a check of its name; for each metric with functions a monitor; and a check on those monitors.
+ * Translates an alert of the Hosted Graphite API into Tocsin definitions:
+ * - a check with the alert's name;
+ * - a Graphite monitor for each metric that uses functions;
+ * - a second check that fires if one of those monitors fails.
  *
- * Promise: no monitor has an address, so a request cannot choose where a node connects.
+ * The monitors have no URL and use the configured `graphite_url`, so a request cannot choose where a node connects.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -19,16 +22,19 @@ import {
 } from './alert-request.ts';
 import { readMetric, type Metric } from './metrics.ts';
 
-/** A recovery waits for the next tick of its group, and each tick is an entry of the log. */
+/**
+ * The `group_interval` of an alert's routes. It is a trade-off: a recovery waits for the group's next tick, and each
+ * tick adds an entry to the log.
+ */
 const GROUP_INTERVAL_MS = 5 * SECOND_MS;
 const POLL_INTERVAL_MS = 10 * SECOND_MS;
 const NEVER = '100y';
 
-/** One criterion, and where its readings come from. */
+/** One criterion of an alert, with the pattern of the series that it watches. */
 export interface Input extends MetricCriteria, Pick<Metric, 'valueOf'> {
   readonly letter: string;
   readonly pattern: string;
-  /** What its monitor puts before each name; null without a monitor. */
+  /** The prefix that the criterion's monitor adds to series names. Null if the criterion needs no monitor. */
   readonly prefix: string | null;
 }
 
@@ -44,20 +50,24 @@ export function inputsOf({ id, request }: Omit<Translated, 'name'>): readonly In
     if (!read.ok) throw new Error(`the metric of an accepted alert ${read.message}`);
     const { pattern, valueOf } = read.value;
     if (pattern !== null) return { ...criteria, letter, pattern, valueOf, prefix: null };
-    // The series of an earlier query get no more readings, and would stay in breach.
+    // A changed query gets a new prefix. The series of the old query get no more readings, so they would otherwise stay
+    // in breach.
     const revision = request.revisions[letter];
     const prefix = `hg.${id}.${letter}.${revision === undefined ? '' : `v${revision + 1}-`}`;
     return { ...criteria, letter, pattern: `${prefix}*`, valueOf, prefix };
   });
 }
 
-/** A series of an input, as the user knows it. */
+/** Returns the user's name for a series of an input, without the monitor's prefix and encoding. */
 export function metricName({ prefix }: Pick<Input, 'prefix'>, series: string): string {
   const isPolled = prefix !== null && series.startsWith(prefix);
   return isPolled ? nameInPart(series.slice(prefix.length)) : series;
 }
 
-/** An annotation that renders as the series of the alert, as it was named before a monitor put it behind `prefix`. */
+/**
+ * Returns an annotation template that renders the user's name for the alert's series. It is the template form of {@link
+ * metricName}.
+ */
 function seriesText(prefix: string | null): string {
   if (prefix === null) return '{{ $labels.series }}';
   const steps = [['', `^${prefix.replaceAll('.', '[.]')}`], ...PART_ESCAPES].map(
@@ -66,7 +76,7 @@ function seriesText(prefix: string | null): string {
   return `{{ $labels.series${steps.join('')} }}`;
 }
 
-/** An annotation that renders as the query whose monitor is down. */
+/** Returns an annotation template that renders the Graphite query of the monitor that has failed. */
 function failedQueryText(id: string, polled: readonly Input[]): string {
   const texts = polled.map(({ letter, metric }) => {
     const text = JSON.stringify(metric).replaceAll('{', '\\u007b');
@@ -79,7 +89,10 @@ function isComposite({ expression }: AlertFields): boolean {
   return expression.trim().toLowerCase() !== 'a';
 }
 
-/** The criterion whose metric and value the check has. The fold gives a composite alert the metric and value of its cause instead. */
+/**
+ * Returns the criterion whose metric and value the check reports by default: the first that is not of type `missing`.
+ * For a composite alert, the fold substitutes the metric and value that caused it to fire.
+ */
 export function leadOf(inputs: readonly Input[]): Input {
   return inputs.find(({ type }) => type !== 'missing') ?? (inputs[0] as Input);
 }
@@ -88,7 +101,10 @@ export function failureCheckName(name: string): string {
   return `${name}: query failed`;
 }
 
-/** Not below `hg.ID.LETTER`, whose pattern would match its `up`. */
+/**
+ * Returns the name of a criterion's monitor. It is not `hg.ID.LETTER`, because the check's pattern would then match the
+ * monitor's own `up` series.
+ */
 export function monitorName(id: string, letter: string): string {
   return `hg-${id}-${letter}`;
 }
@@ -109,7 +125,7 @@ interface AlertDefinitions {
 }
 
 export interface Recipients {
-  /** Names of receivers, and of time intervals. */
+  /** The names of the alert's receivers. `schedules` has the names of its time intervals. */
   readonly channels: readonly string[];
   readonly schedules: readonly string[];
 }
@@ -122,7 +138,7 @@ export function definitionsOf(state: State, alert: Translated, to: Recipients): 
   const [, pause] = fields.notification_type;
   const routes = routesFor(state, alert, inputs, to);
   const policies = {
-    // So the alert takes the reading that ends it, and a recovery has that value.
+    // With this minimal delay, the alert records the reading that ends the breach, so the recovery reports that value.
     keep_firing_for: '1ms',
     ...(pause !== undefined && { cooldown: minutesAsDuration(pause) }),
     ...(routes.length > 0 && { routes }),
@@ -161,7 +177,10 @@ export function definitionsOf(state: State, alert: Translated, to: Recipients): 
   return { check, monitors, failureCheck: notifies ? failureCheck : null };
 }
 
-/** Who counts in seconds expects an answer within seconds. */
+/**
+ * Whether the alert has a period under 30 seconds. Such a user expects a reaction within seconds, so polls and ticks
+ * then run every second.
+ */
 function hasSeconds(
   { notification_type: [, pause] }: AlertFields,
   inputs: readonly Input[],
@@ -170,7 +189,7 @@ function hasSeconds(
   return periods.some((minutes = 0) => minutes > 0 && minutes < 0.5);
 }
 
-/** A check counts no time under a second. */
+/** Converts minutes to milliseconds, but to at least one second, the shortest duration that a check supports. */
 export function spanMs(minutes: number): number {
   return Math.max(SECOND_MS, Math.round(minutes * MINUTE_MS));
 }
@@ -201,9 +220,12 @@ function thresholdOf(input: Input): object {
   };
 }
 
-/** A criterion without a value is false, so that a metric that was never sent does not keep the alert from recovering. */
+/**
+ * Returns the check for a composite alert. A criterion without a value counts as false, so that a metric that was never
+ * sent cannot keep the alert from recovering.
+ */
 function compositeOf({ expression }: AlertFields, inputs: readonly Input[]): object {
-  // A class keeps `<name>` from being a capture.
+  // Wrap `<` and `>` in character classes, so that `<name>` in a metric is not read as a capture.
   const patternOf = ({ pattern }: Input): string =>
     pattern.replaceAll(/\[[^\]]*\]|[<>]/g, (part) => (part.length > 1 ? part : `[${part}]`));
   const over = (name: string, input: Input, term: string): string =>
@@ -270,13 +292,14 @@ function routesFor(
     ...(!isLast && { continue: true }),
   });
   if (channels.length > 0) {
-    // An escalation of the root is not meant for these.
+    // Channels must not inherit an escalation from the root route.
     const noEscalation = config.route.escalation === undefined ? {} : { escalation: '' };
     return channels.map((receiver, i) =>
       routeOf({ receiver, ...noEscalation }, [], i === channels.length - 1),
     );
   }
-  // Only a route can be muted, so the alert gets copies of those that the tree of the file has for it now.
+  // The alert has scheduled mutes but no channels. Only a route can be muted, so it gets copies of the routes that the
+  // configuration file currently has for it.
   const series = isComposite(fields) ? [] : [['series', leadOf(inputs).pattern] as const];
   const routing = routingOf(config);
   const nodes = routesOf(routing, labelsFrom([['alertname', name], ...series]), null);

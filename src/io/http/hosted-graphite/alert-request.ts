@@ -1,4 +1,7 @@
-/** An alert in the words of the API: its fields, their validation, and what is kept of them. */
+/**
+ * An alert as the Hosted Graphite API describes it: its fields, their validation, and the form in which they are
+ * stored.
+ */
 
 import { LIMITS } from '../../../commands/limits.ts';
 import { Mistake, parseExpression } from '../../../projections/conditions/expression.ts';
@@ -58,14 +61,20 @@ export interface AlertFields {
 
 export interface AlertRequest {
   readonly fields: AlertFields;
-  /** How many it names. Their names are in its routes, which follow a rename. */
+  /**
+   * The number of the alert's channels, and in `schedules` of its scheduled mutes. Their names are stored only in the
+   * check's routes, which a rename updates.
+   */
   readonly channels: number;
   readonly schedules: number;
-  /** How often the metric of a letter has changed; absent for never. */
+  /**
+   * How often the metric of each criterion has changed, by the criterion's letter. A letter is absent if its metric
+   * never changed.
+   */
   readonly revisions: Readonly<Record<string, number>>;
-  /** Log time. With the earlier names, it narrows a query of the history. */
+  /** When the alert was created, in log time. Together with `earlierNames`, it narrows history queries. */
   readonly createdAt: number;
-  /** Null once they are too many. */
+  /** The names that the alert had before it was renamed. Null once there are too many to keep. */
   readonly earlierNames: readonly string[] | null;
 }
 
@@ -73,12 +82,12 @@ export type Alert = Item<AlertRequest>;
 
 export const ALERTS = new Collection<AlertRequest>('checks', 'alert');
 
-/** The names of its receivers. */
+/** Returns the names of the alert's receivers. */
 export function channelsOf({ request, row }: Alert): readonly string[] {
   return row.routes.slice(0, request.channels).map(({ receiver = '' }) => receiver);
 }
 
-/** The names of its time intervals. */
+/** Returns the names of the time intervals that mute the alert. */
 export function schedulesOf({ request, row }: Alert): readonly string[] {
   return row.routes[0]?.muteIntervals.slice(0, request.schedules) ?? [];
 }
@@ -88,7 +97,7 @@ export function hasText(alert: Alert, text: string): boolean {
   return [alert.name, ...metrics, ...channelsOf(alert)].some((each) => each.includes(text));
 }
 
-/** By letter, in lower case; `a` is first. */
+/** Returns the alert's criteria, each with its lower-case letter. The main criterion is `a`, and comes first. */
 export function criteriaOf(fields: AlertFields): readonly (readonly [string, MetricCriteria])[] {
   const others = Object.entries(fields.additional_criteria);
   return [
@@ -97,7 +106,7 @@ export function criteriaOf(fields: AlertFields): readonly (readonly [string, Met
   ];
 }
 
-/** `given` replaces the fields of `before` that it has. */
+/** Validates the fields of a new or updated alert. Fields that `given` omits keep their values from `before`. */
 export function readAlertFields(given: Form, before: AlertFields | null): AlertFields {
   const form: Form = { ...before, ...given };
   const main = formOf('alert_criteria', form['alert_criteria'], CRITERIA_FIELDS);

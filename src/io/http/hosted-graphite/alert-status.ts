@@ -1,4 +1,4 @@
-/** Which alerts are triggered, and by which metrics. */
+/** Computes the status of alerts for the Hosted Graphite API: which are triggered, and by which metrics. */
 
 import { alertCounts, checksByName, seriesCounts } from '../../../projections/census/checks.ts';
 import { unknownChecks } from '../../../projections/census/unknown.ts';
@@ -11,10 +11,13 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';
 import type { Alert } from './alert-request.ts';
 
-/** Of one alert. */
+/** The maximum number of triggering metrics that are listed for one alert. */
 const METRICS_MAX = 1_000;
 
-/** By the name of the alert; a healthy one is absent. A breach that only a cooldown holds back counts. */
+/**
+ * Returns the triggering metrics by alert name. A healthy alert has no entry. A breach that has lasted long enough
+ * counts, even if a cooldown keeps its alert from firing.
+ */
 export function* triggeredMetrics(
   state: State,
   at: number,
@@ -44,7 +47,10 @@ export function* triggeredMetrics(
   return triggered;
 }
 
-/** The names of the alerts that match no metric, or have a metric without a value or that was not evaluated since an edit. */
+/**
+ * Returns the names of the alerts that match no series, or that have an instance which has no value or has not been
+ * evaluated since an edit.
+ */
 export function* unknownAlerts(
   state: State,
   at: number,
@@ -64,7 +70,7 @@ function hasLasted({ compiled, instance }: InstanceView, now: number): boolean {
   );
 }
 
-/** The series of a composite's input whose newest reading meets its criterion. */
+/** Returns the metrics of one input of a composite alert whose newest reading meets that input's criterion. */
 function* metricsOf(
   state: State,
   { seriesOf }: InstanceView,

@@ -1,4 +1,4 @@
-/** `/alerts`: creating, searching, changing and deleting alerts. */
+/** Serves `/alerts` of the Hosted Graphite API: creating, searching, updating and deleting alerts. */
 
 import type { Context, Hono } from 'hono';
 import { definitionKey } from '../../../commands/definitions.ts';
@@ -38,10 +38,13 @@ import { matchingAny, pageOf, valuesOf } from './lists.ts';
 import { checkNamesOf, Mutes } from './mutes.ts';
 import { SCHEDULES } from './schedules.ts';
 
-/** Channels of one alert, and its schedules. */
+/** The maximum number of channels of one alert, and of its scheduled mutes. */
 const NAMED_MAX = 32;
 const EARLIER_NAMES_MAX = 8;
-/** The channel that every account of the original has. */
+/**
+ * Every Hosted Graphite account has this channel, so scripts may name it. It is ignored unless a receiver with this
+ * name exists.
+ */
 const DEFAULT_CHANNEL = 'Email me';
 
 export function alertRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
@@ -76,13 +79,16 @@ export function alertRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
       return [removal(alert.row), ...partsOf(state, alert).map(removal)];
     });
     if (refusal !== null) return refusal;
-    // A new alert of this name must not be muted.
+    // End the alert's mutes, or a new alert with the same name would start out muted.
     const mutes = await Mutes.read(c, modules);
     return (await mutes.commit(mutes.ended(names, 'own'))) ?? c.json({});
   });
 }
 
-/** A silence names a check, so a new name is silenced before its check exists, and an old one until after. */
+/**
+ * Updates an alert. A mute is a silence on the check's name, so renaming a muted alert needs care: the new name is
+ * silenced before its check exists, and the old name stays silenced until its check is gone.
+ */
 async function update(c: Context<HttpEnv>, modules: HttpModules, id: string): Promise<Response> {
   const form = await bodyOf(c, ALERT_FIELDS);
   if (form instanceof Response) return form;
@@ -101,7 +107,7 @@ async function update(c: Context<HttpEnv>, modules: HttpModules, id: string): Pr
     (await mutes.commit(mutes.set(added, leftMs))) ?? (await commit(c, modules, plan));
   const after = await Mutes.read(c, modules);
   if (refusal !== null) {
-    // If the outcome is unknown, both names stay muted.
+    // Undo the new silences only after a definite rejection. If the outcome is unknown, both names stay muted.
     if (refusal.status < 500) await after.commit(after.ended(added, 'own'));
     return refusal;
   }
@@ -110,7 +116,10 @@ async function update(c: Context<HttpEnv>, modules: HttpModules, id: string): Pr
   return (await after.commit(rest)) ?? c.json({});
 }
 
-/** A rename ends the alert of the old name, which must be muted at the next tick of its group. */
+/**
+ * How long the old name stays muted after a triggered alert is renamed. The rename resolves the old alert, which must
+ * still be muted at its group's next tick.
+ */
 const LINGER_MS = 15_000;
 
 async function alertsJson(
@@ -132,7 +141,7 @@ async function alertsJson(
     currently_triggered_metrics: [...new Set(triggered.get(alert.name))].sort(),
     muted: mutes.isMuted(alert),
     status: triggered.has(alert.name) ? 'alerting' : 'healthy',
-    // Hosted Graphite's clients know only these two statuses.
+    // Hosted Graphite's clients know only the two statuses above, so "unknown" is a separate field.
     ...(unknown.has(alert.name) && { unknown: true }),
   }));
 }
@@ -185,7 +194,9 @@ function isSame(a: Key, b: Key): boolean {
   return a.kind === b.kind && a.name === b.name;
 }
 
-/** Those of its monitors and its check on them that the API still owns. */
+/**
+ * Returns the alert's auxiliary definitions that the API still owns: its monitors, and its check for failed queries.
+ */
 function partsOf(state: State, alert: Alert): readonly Key[] {
   const monitors = criteriaOf(alert.request.fields)
     .map(([letter]) => ({ kind: 'monitors', name: monitorName(alert.id, letter) }) as const)

@@ -1,4 +1,7 @@
-/** One request as one change of definitions, and the users that a rename changes with it. */
+/**
+ * Commits a request of the Hosted Graphite API as one atomic change of definitions. After a rename, that includes the
+ * definitions that refer to the old name.
+ */
 
 import type { Context } from 'hono';
 import { definitionKey } from '../../../commands/definitions.ts';
@@ -11,7 +14,10 @@ import type { HttpModules } from '../modules.ts';
 import { Refusal, type Form } from './form.ts';
 import { rewritten, type Item } from './items.ts';
 
-/** Null once it is committed, else the answer. `plan` may throw a {@link Refusal}; `explain` rewords a problem of the reader. */
+/**
+ * Commits the changes that `plan` returns. Resolves to null on success, or else to the error response. `plan` may throw
+ * a {@link Refusal}. `explain` can reword an error of the configuration reader.
+ */
 export async function commit(
   c: Context<HttpEnv>,
   { definitions }: HttpModules,
@@ -53,7 +59,7 @@ export function created(c: Context<HttpEnv>, id: string): Response {
   return c.json({ id, url: `${c.req.path}/${id}` }, 201);
 }
 
-/** All definitions that name a receiver or a time interval, with its new name. */
+/** Returns the changes that update every definition which refers to a renamed receiver or time interval. */
 export function renamedInUsers(state: State, { row: old }: Item, name: string): WantedChange[] {
   if (old.name === name) return [];
   const used = definitionKey(old.kind, old.name);
@@ -63,7 +69,7 @@ export function renamedInUsers(state: State, { row: old }: Item, name: string): 
       : ['mute_time_intervals', 'active_time_intervals'];
   const named = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(named);
-    // A name of digits may have been written as a number.
+    // A name that consists of digits may be stored as a JSON number.
     return value === old.name || JSON.stringify(value) === old.name ? name : value;
   };
   const renamed = (item: Form): Form =>
@@ -88,5 +94,5 @@ export function renamedInUsers(state: State, { row: old }: Item, name: string): 
   return changes;
 }
 
-/** They must fit into one entry of the log. */
+/** The maximum number of definitions that one rename may update, because all must fit into one log entry. */
 const RENAMED_USERS_MAX = 1_000;

@@ -1,7 +1,8 @@
 /**
- * `/notifications`: a channel is a receiver with one integration.
+ * Serves `/notifications` of the Hosted Graphite API. Each notification channel is a receiver with one integration.
  *
- * Promise: only the addresses of an email channel read back, and no error quotes a destination.
+ * Destinations are secrets. Only the addresses of an email channel can be read back, and no error message quotes a
+ * destination.
  */
 
 import type { Context, Hono } from 'hono';
@@ -20,10 +21,13 @@ const SECRET = '<secret>';
 const FIELDS = ['type', 'description', 'destination', 'auto_resolve'];
 
 interface ChannelType {
-  /** The key of a receiver. */
+  /** The receiver's key for this integration type, such as `email_configs`. */
   readonly list: string;
   readonly settingsOf: (destination: string) => Form;
-  /** Whether `auto_resolve` decides if it learns of a recovery. */
+  /**
+   * Set for services that track incidents. `auto_resolve` then decides whether recoveries are sent. Other types always
+   * get them.
+   */
   readonly hasIncidents?: true;
 }
 
@@ -65,7 +69,7 @@ export const CHANNELS = new Collection<ChannelRequest>('receivers', 'notificatio
 export function channelRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   const { node, random } = modules;
   app.get('/notifications', (c) => list(c, node.view().state));
-  // The example of the original has the singular.
+  // The example in Hosted Graphite's documentation uses the singular path.
   app.on('GET', ['/notifications/:id', '/notification/:id'], (c) =>
     c.json(channelJson(CHANNELS.withId(node.view().state, c.req.param('id')))),
   );
@@ -131,7 +135,7 @@ function changesOf(
   if (kept === null && (destination === '' || destination.includes(SECRET))) {
     throw invalid('destination', `is required: none is stored for the type ${type}`);
   }
-  // The integrations would run it as a template.
+  // The integration would execute such a destination as a template.
   if (destination.includes('{{')) throw invalid('destination', 'cannot contain {{');
   const settings = kept === null ? settingsOf(destination) : storedSettings(kept);
   const integration = { ...settings, send_resolved: hasIncidents !== true || request.auto_resolve };
@@ -160,7 +164,9 @@ function addressesOf(text: string): string {
   throw invalid('destination', 'must be email addresses, separated by commas');
 }
 
-/** `KEY`, `KEY/ROUTING_KEY`, or the URL of a REST endpoint that ends with them. */
+/**
+ * Parses a VictorOps destination: `KEY`, `KEY/ROUTING_KEY`, or the URL of a REST endpoint that ends with one of these.
+ */
 function victorOpsSettings(destination: string): Form {
   const url = destination.includes('://') ? new URL(urlOf(destination)) : null;
   const parts = (url?.pathname ?? destination).split('/').filter((part) => part !== '');

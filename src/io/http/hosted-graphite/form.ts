@@ -1,4 +1,7 @@
-/** The fields of request bodies. Each reader throws a {@link Refusal} that names the field. */
+/**
+ * Reads the fields of request bodies for the Hosted Graphite API. For an invalid value, each function throws a {@link
+ * Refusal} that names the field.
+ */
 
 import type { Context } from 'hono';
 import { editDistance, EDITED_LENGTH_MAX } from '../../lib/text/edit-distance.ts';
@@ -21,7 +24,7 @@ export function invalid(field: string, message: string): Refusal {
   return new Refusal(400, `${field}: ${message}`);
 }
 
-/** The body, or the answer that refuses it. */
+/** Returns the body as a form, or the error response if it cannot be read. */
 export async function bodyOf(
   c: Context<HttpEnv>,
   fields: readonly string[],
@@ -30,7 +33,10 @@ export async function bodyOf(
   return body.ok ? formOf('the body', body.value, fields) : refusedBody(c, body);
 }
 
-/** Scripts send back what they have read, so other fields are ignored, unless they look like a typing error. */
+/**
+ * Checks that a value is a JSON object. Unknown fields are ignored, because scripts send back what they have read. But
+ * a field that looks like a misspelling of one of `fields` is rejected.
+ */
 export function formOf(field: string, value: unknown, fields: readonly string[]): Form {
   if (isAbsent(value)) throw invalid(field, 'is required');
   if (typeof value !== 'object' || Array.isArray(value)) {
@@ -57,7 +63,10 @@ export function textOf(field: string, value: unknown, lengthMax: number): string
   return value.toWellFormed();
 }
 
-/** The name of a definition may be a little longer. */
+/**
+ * A little shorter than the limit for a definition's name, which leaves space for the suffix of the check for failed
+ * queries.
+ */
 const NAME_LENGTH_MAX = 1_000;
 
 export function nameOf(field: string, value: unknown): string {
@@ -69,7 +78,7 @@ export function nameOf(field: string, value: unknown): string {
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 
-/** Shell scripts and queries send numbers as text. */
+/** Reads a number. A numeric string is accepted too, because shell scripts and URL queries send numbers that way. */
 export function numberOf(field: string, value: unknown): number {
   if (isAbsent(value)) throw invalid(field, 'is required');
   const number = typeof value === 'string' && DECIMAL.test(value) ? Number(value) : value;
@@ -96,7 +105,7 @@ export function choiceOf<Choice extends string>(
   );
 }
 
-/** Each once; none if the field is absent. */
+/** Reads a list of strings and removes duplicates. An absent field gives an empty list. */
 export function textsOf(field: string, value: unknown, countMax: number): readonly string[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw invalid(field, 'must be a list of strings');

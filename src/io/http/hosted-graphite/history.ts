@@ -1,7 +1,7 @@
 /**
- * `/alerts/history`: when alerts fired and recovered, from the timeline of the log.
+ * Serves `/alerts/history` of the Hosted Graphite API: when alerts fired and recovered.
  *
- * Promise: the history thread folds the log, and only from the creation of the oldest alert that is asked for.
+ * The events come from the history thread, which folds the log only from the creation of the oldest requested alert on.
  */
 
 import type { Context } from 'hono';
@@ -16,9 +16,9 @@ import { ALERTS, type Alert } from './alert-request.ts';
 import { invalid, numberOf } from './form.ts';
 import { matchingAny, valuesOf } from './lists.ts';
 
-/** The newest of one answer: all that the timeline gives. */
+/** The maximum number of events in one response, which is also the timeline's limit. The newest are kept. */
 const EVENTS_MAX = 100_000;
-/** With longer names the events of all alerts are read. */
+/** If the filter on alert names would be longer than this, the events of all alerts are read instead. */
 const FILTER_LENGTH_MAX = 2_000;
 
 interface TimelineLine {
@@ -80,7 +80,7 @@ function filterOf(alerts: readonly Alert[]): { readonly alert?: string } {
     : { alert: `alertname=~${JSON.stringify(pattern)}` };
 }
 
-/** Without the line that ends the answer; or why there are none. */
+/** Returns the event lines of the timeline, without its final summary line, or an error message. */
 async function linesOf(
   body: ReadableStream<Uint8Array>,
   status: number,
@@ -99,7 +99,7 @@ async function linesOf(
   return status === 200 ? lines.slice(0, -1) : `history query failed: ${rest}`;
 }
 
-/** `lines` have the newest event first, and the answer has it last. */
+/** Generates the JSON of the response. `lines` is newest first, and the response is oldest first. */
 function* historyText(
   alerts: readonly Alert[],
   lines: readonly string[],
@@ -134,13 +134,19 @@ function* historyText(
   yield '}';
 }
 
-/** A pushed alert may have any annotation. */
+/**
+ * Finds out which API alert an event belongs to. The id annotation of a pushed alert is ignored, because its sender can
+ * set any annotation.
+ */
 function sourceOf({ annotations = {}, check }: TimelineLine): Source {
   const id = check === null ? '' : (annotations[ID_ANNOTATION] ?? '');
   return { id, metric: annotations['metric'] ?? '', hasValue: 'value' in annotations };
 }
 
-/** The end of an alert that fired before the range has only its name. */
+/**
+ * Identifies the resolution of an alert that fired before the queried range. Such an event has no annotations, so it is
+ * matched by name.
+ */
 function earlierSource(line: TimelineLine, byName: ReadonlyMap<string, Alert>): Source | null {
   const { alertname = '', series } = line.labels;
   const alert = byName.get(alertname);

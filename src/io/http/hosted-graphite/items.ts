@@ -1,8 +1,8 @@
 /**
- * The definitions that this API has created, by their ids.
+ * Finds the "items" of the Hosted Graphite API: the definitions that it has created, by their ids.
  *
- * Promise: an item says what its definition does. A definition that was edited elsewhere, or that the file has taken over,
- * is no item any more, so this API neither misreports nor overwrites it.
+ * A definition stops being an item if it is edited through another API, or if the configuration file claims its name.
+ * So this API never describes a definition wrongly, and never overwrites somebody else's change.
  */
 
 import { definitionKey, type DefinitionKind } from '../../../commands/definitions.ts';
@@ -18,7 +18,7 @@ export interface Item<Request = unknown> {
   readonly id: string;
   readonly name: string;
   readonly row: DefinitionRow;
-  /** What the definition was translated from. It has no secret. */
+  /** The API request from which the definition was translated, without secrets. */
   readonly request: Request;
 }
 
@@ -26,12 +26,15 @@ interface Attachment {
   readonly hostedGraphite?: {
     readonly id: string;
     readonly request: unknown;
-    /** Of the text that this API has stored. */
+    /**
+     * The hash of the definition's text as this API stored it. A mismatch means that the definition was edited
+     * elsewhere.
+     */
     readonly hash: string;
   };
 }
 
-/** The items of one kind, whose requests have one type. */
+/** The items of one kind of definition, such as alerts or channels. */
 export class Collection<Request> {
   readonly kind: DefinitionKind;
   readonly #noun: string;
@@ -41,26 +44,29 @@ export class Collection<Request> {
     this.#noun = noun;
   }
 
-  /** By id. */
+  /** Returns the items in a state, by id. */
   in(state: State): ReadonlyMap<string, Item<Request>> {
     const items = runToCompletion(itemsInSteps(state)).get(this.kind) ?? new Map();
     return items as ReadonlyMap<string, Item<Request>>;
   }
 
-  /** Throws a {@link Refusal}. */
+  /** Returns the item with this id, or throws a {@link Refusal} with status 404. */
   withId(state: State, id = ''): Item<Request> {
     const item = this.in(state).get(id);
     if (item !== undefined) return item;
     throw new Refusal(404, `${this.#noun} not found: ${id.slice(0, 100)}`);
   }
 
-  /** The id for a name; the name itself for an item of the file or of another API. */
+  /**
+   * Returns the id of the item with this name. If the definition comes from the file or another API, returns the name
+   * itself.
+   */
   idOf(state: State, name: string): string {
     const row = get(state.definitions, definitionKey(this.kind, name));
     return (row && itemOf(row))?.id ?? name;
   }
 
-  /** The changes that store an item, under a free name if it is new or renamed. */
+  /** Returns the changes that store an item. If it is new or renamed, they require its name to be free. */
   stored(
     id: string,
     request: Request,
@@ -78,7 +84,10 @@ export function removal({ kind, name }: Pick<DefinitionRow, 'kind' | 'name'>): W
   return { kind, name, value: null };
 }
 
-/** A change of a definition's text after which it is still the same item, if it was one. */
+/**
+ * Returns a change that replaces a definition's text. If the definition is an item, its hash is updated so that it
+ * stays one.
+ */
 export function rewritten(row: DefinitionRow, value: object): WantedChange {
   const item = itemOf(row);
   const change = { kind: row.kind, name: row.name, value };
@@ -86,7 +95,10 @@ export function rewritten(row: DefinitionRow, value: object): WantedChange {
   return { ...change, attachment: attachmentOf(item.id, item.request, value) };
 }
 
-/** `name` is the first key of `value`, as in a stored text. */
+/**
+ * Returns the attachment that marks a definition as an item. `name` must be the first key of `value`, as in the stored
+ * text, or the hash will not match.
+ */
 function attachmentOf(id: string, request: unknown, value: object): string {
   const hash = keyHashOf(JSON.stringify(value));
   return JSON.stringify({ hostedGraphite: { id, request, hash } } satisfies Attachment);

@@ -1,4 +1,4 @@
-/** The filters and pages of lists. */
+/** Filters and paginates the lists of the Hosted Graphite API. */
 
 import type { Context } from 'hono';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
@@ -8,15 +8,15 @@ import type { Item } from './items.ts';
 
 const PAGE_SIZE_MAX = 100;
 
-/** The values of a parameter under any of its names. An empty one is no filter. */
+/** Returns the values of a query parameter that has several alternative names. Empty values are dropped. */
 export function valuesOf(c: Context<HttpEnv>, ...names: readonly string[]): readonly string[] {
   return names.flatMap((name) => c.req.queries(name) ?? []).filter((value) => value !== '');
 }
 
-/** The wanted values of a field, and those that an item has. */
+/** A filter: the wanted values of a field, and a function that returns an item's value or values for that field. */
 type Filter<Each> = readonly [wanted: readonly unknown[], of: (item: Each) => unknown];
 
-/** The items that match any filter; all if none has a value. */
+/** Returns the items that match at least one filter, or all items if no filter has a value. */
 export function matchingAny<Each>(items: Iterable<Each>, filters: readonly Filter<Each>[]): Each[] {
   const used = filters.flatMap(([wanted, of]) => {
     const set = new Set(wanted);
@@ -25,7 +25,10 @@ export function matchingAny<Each>(items: Iterable<Each>, filters: readonly Filte
   return [...items].filter((item) => used.length === 0 || used.some((matches) => matches(item)));
 }
 
-/** The page that the query names, in the order of names. */
+/**
+ * Sorts the items by name, and returns the page that the parameters `page` and `max` select. `next` is the number of
+ * the next page, or false.
+ */
 export function pageOf<Each extends Item>(
   c: Context<HttpEnv>,
   items: readonly Each[],

@@ -1,17 +1,23 @@
-/** The `metric` of a criterion: a query with functions, or a pattern with an optional data view such as `:max`. */
+/**
+ * Parses the `metric` of an alert's criterion. It is either a Graphite query with functions, or a pattern with an
+ * optional data view such as `:max`.
+ */
 
 import { normalizeDots } from '../../../commands/series-path.ts';
 import { globProblem } from '../../../projections/match/glob.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 
 export interface Metric {
-  /** Null for a query that only Graphite can evaluate. */
+  /** The series pattern, or null for a query with functions, which only Graphite can evaluate. */
   readonly pattern: string | null;
-  /** The expression that gives its value from an input with this name. */
+  /** Returns the check expression for the metric's value, given the name of its input. */
   readonly valueOf: (input: string) => string;
 }
 
-/** A view aggregates 30 seconds. The default, `avg`, is each reading, so that no alert waits for a window. */
+/**
+ * The expression for each data view. A view aggregates over 30 seconds. The default, `avg`, uses each reading directly,
+ * so that ordinary alerts need not wait for a window.
+ */
 const VIEWS = new Map<string, Metric['valueOf']>([
   ['avg', (input) => input],
   ['min', (input) => `min(${input}, 30s)`],

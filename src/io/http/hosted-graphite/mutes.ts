@@ -1,4 +1,7 @@
-/** `…/muted`: a mute is a silence whose only matcher is the `alertname` of the alert. */
+/**
+ * Serves the `…/muted` routes of the Hosted Graphite API. A mute is a silence whose only matcher is the alert's
+ * `alertname`.
+ */
 
 import type { Context, Hono } from 'hono';
 import { actorText } from '../../../commands/actor.ts';
@@ -24,7 +27,7 @@ import { SCHEDULES } from './schedules.ts';
 
 const COMMENT = "Muted through Hosted Graphite's API";
 const FIELDS = ['ids', 'search', 'duration'];
-/** Some tens of milliseconds of the fold. */
+/** The number of silence commands in one log entry. Folding them takes tens of milliseconds. */
 const SILENCES_PER_ENTRY = 256;
 
 export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
@@ -68,7 +71,8 @@ function hasBody(c: Context<HttpEnv>): boolean {
 }
 
 function selected(c: Context<HttpEnv>, state: State, form: Form): readonly Alert[] {
-  // Without a filter all alerts are meant, so a filter in the wrong place must not be ignored.
+  // Without a filter, the request applies to all alerts. So a filter that is misspelled or put into the URL must be an
+  // error, and not be ignored.
   const [stray] = [
     ...Object.keys(form).filter((key) => !FIELDS.includes(key)),
     ...Object.keys(c.req.query()),
@@ -82,7 +86,7 @@ function selected(c: Context<HttpEnv>, state: State, form: Form): readonly Alert
   return alerts.filter((alert) => hasText(alert, text));
 }
 
-/** Its own check, and that for failed queries if it has one. */
+/** Returns the name of the alert's check, and the name of its check for failed queries if it has one. */
 export function checkNamesOf(state: State, { id, name }: Alert): readonly string[] {
   const other = get(state.definitions, definitionKey('checks', failureCheckName(name)));
   return other?.text.includes(monitorName(id, '')) === true ? [name, other.name] : [name];
@@ -90,10 +94,10 @@ export function checkNamesOf(state: State, { id, name }: Alert): readonly string
 
 type Silences = ReadonlyMap<string, readonly (readonly [id: string, silence: Silence])[]>;
 
-/** The mutes of one state, and the commands of a request that change them. */
+/** Reads the mutes in one state, and builds and commits the commands with which a request changes them. */
 export class Mutes {
   readonly state: State;
-  /** Log time. */
+  /** The log time at which the state was read. */
   readonly at: number;
   readonly #c: Context<HttpEnv>;
   readonly #modules: HttpModules;
@@ -118,7 +122,7 @@ export class Mutes {
     );
   }
 
-  /** By a silence or by a schedule. */
+  /** Whether a silence or one of the alert's scheduled mutes is active. */
   isMuted(alert: Alert): boolean {
     const intervals = this.state.config?.command.config.timeIntervals ?? [];
     const holds = (name: string): boolean => {
@@ -128,7 +132,10 @@ export class Mutes {
     return this.#byName.has(alert.name) || schedulesOf(alert).some(holds);
   }
 
-  /** Each replaces the earlier mute of this API, and leaves other silences as they are. */
+  /**
+   * Yields the commands that mute these checks for `durationMs`. They replace this API's earlier mutes, and leave other
+   * silences alone.
+   */
   *set(names: readonly string[], durationMs: number): Generator<Command> {
     const { node, random } = this.#modules;
     const [now, actor] = [clientTime(node), this.#c.get('actor')];
@@ -150,7 +157,7 @@ export class Mutes {
     }
   }
 
-  /** `own` are the silences that this API has made. */
+  /** Yields the commands that unmute these checks. With `own`, only the silences that this API created are expired. */
   *ended(names: readonly string[], which: 'own' | 'all'): Generator<Command> {
     for (const name of names) {
       const silences = which === 'own' ? this.#own(name) : (this.#byName.get(name) ?? []);
@@ -158,7 +165,7 @@ export class Mutes {
     }
   }
 
-  /** Null once all are committed, else the answer. */
+  /** Commits the commands. Resolves to null on success, or else to the error response. */
   async commit(commands: Iterable<Command>): Promise<Response | null> {
     const all = [...commands];
     for (let done = 0; done < all.length; done += SILENCES_PER_ENTRY) {

@@ -1,7 +1,9 @@
 /**
- * Hosted Graphite's API of alerts, notification channels and scheduled mutes, so that its users' scripts work unmodified.
+ * Serves Hosted Graphite's API for alerts, notification channels and scheduled mutes, so that existing scripts work
+ * unmodified.
  *
- * Promise: it has no state. Each item is a definition of the API, a mute is a silence, and the history is the log.
+ * This API has no state of its own. Its items are ordinary definitions, its mutes are silences, and its history comes
+ * from the log.
  */
 
 import { Hono } from 'hono';
@@ -28,7 +30,8 @@ export function hostedGraphiteRoutes(
   const app = new Hono<HttpEnv>();
   app.use(sameSiteChanges, reads.limit, requireReady(modules), async (c, next) => {
     c.header('Cache-Control', 'no-store');
-    // The first reading of thousands of definitions takes long, and a plan cannot pause.
+    // Fill the cache of items now, with yields. Reading thousands of definitions for the first time is slow, and the
+    // routes later read them in code that cannot yield.
     await c.get('work').steps(itemsInSteps(modules.node.view().state));
     await next();
   });
@@ -38,7 +41,7 @@ export function hostedGraphiteRoutes(
   });
   app.get('/alerts/history', (c) => alertHistory(c, modules));
   muteRoutes(app, modules);
-  // After the routes of mutes, whose paths also begin with /alerts.
+  // Registered after the mute routes, so that it does not apply to them. Their paths also begin with /alerts.
   app.use('/alerts/*', warnOfDefinition(modules, 'checks'));
   app.use('/schedules/*', warnOfDefinition(modules, 'time_intervals'));
   app.use('/notifications/*', warnOfDefinition(modules, 'receivers'));

@@ -1,4 +1,7 @@
-/** `/schedules`: a scheduled mute is a time interval in a zone with a fixed offset. */
+/**
+ * Serves `/schedules` of the Hosted Graphite API. A scheduled mute is a time interval in a zone with a fixed UTC
+ * offset.
+ */
 
 import type { Context, Hono } from 'hono';
 import type { State } from '../../../projections/state.ts';
@@ -73,7 +76,7 @@ function list(c: Context<HttpEnv>, state: State): Response {
     [valuesOf(c, 'id'), ({ id }) => id],
     [valuesOf(c, 'duration').map((each) => minutesOf('duration', each)), (s) => s.request.duration],
     [valuesOf(c, 'start_time').map(startTimeOf), ({ request }) => request.start_time],
-    // The plus of `UTC+2` arrives as a space.
+    // In a URL query, the plus of `UTC+2` is decoded as a space.
     [valuesOf(c, 'timezone').map((zone) => zone.replace(' ', '+')), (s) => s.request.timezone],
     [valuesOf(c, 'repeat').map(dayOf), ({ request }) => request.repeat],
   ]);
@@ -110,7 +113,7 @@ function changesOf(
   const request =
     read.repeat.length > 0 ? read : { ...read, startsAt: kept ?? nextStart(read, now) };
   const hours = hoursOf(request);
-  // These zones have the opposite sign.
+  // The names of the `Etc/GMT` zones have the opposite sign: UTC+2 is `Etc/GMT-2`.
   const location = hours === 0 ? 'UTC' : `Etc/GMT${hours > 0 ? '-' : '+'}${Math.abs(hours)}`;
   const value = { name, time_intervals: partsOf(request).map((part) => ({ ...part, location })) };
   return SCHEDULES.stored(id, request, value, before);
@@ -142,12 +145,15 @@ function startMinuteOf({ start_time: time }: ScheduleRequest): number {
   return Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
 }
 
-/** Time intervals have whole minutes. */
+/** Returns the end of a mute. Its duration is rounded up, because time intervals have whole minutes. */
 function endOf(startsAt: number, { duration }: ScheduleRequest): number {
   return startsAt + Math.ceil(duration) * MINUTE_MS;
 }
 
-/** A one-time mute that has not ended keeps its day when only its duration changes. */
+/**
+ * Returns the start to keep when a one-time mute is updated, or undefined to choose a new start. A mute that has not
+ * ended keeps its day unless its start time or zone changes.
+ */
 function unfinishedStart(
   before: ScheduleRequest | undefined,
   after: ScheduleRequest,
@@ -158,7 +164,10 @@ function unfinishedStart(
   return isSame ? before.startsAt : undefined;
 }
 
-/** Today's, or tomorrow's if that is over. Shortly after midnight, the last hour still counts as today. */
+/**
+ * Returns the start of a one-time mute: today, or tomorrow if today's mute would already be over. A start time within
+ * the last hour counts as today, even if that was before midnight.
+ */
 function nextStart(request: ScheduleRequest, now: number): number {
   const offsetMs = hoursOf(request) * HOUR_MS;
   const midnight = Math.floor((now + offsetMs) / DAY_MS) * DAY_MS - offsetMs;
@@ -167,7 +176,7 @@ function nextStart(request: ScheduleRequest, now: number): number {
   return starts.find((start) => endOf(start, request) > now) ?? today + DAY_MS;
 }
 
-/** One part for each day that a mute touches. */
+/** Returns the `time_intervals` of a mute, one for each day that it touches. */
 function partsOf(request: ScheduleRequest): readonly object[] {
   const { duration, repeat, startsAt } = request;
   const start = startMinuteOf(request);
@@ -188,7 +197,7 @@ function partsOf(request: ScheduleRequest): readonly object[] {
   });
 }
 
-/** Cut to the day. */
+/** Formats a minute of the day as `HH:MM`, clamped to the range from 00:00 to 24:00. */
 function clockText(minute: number): string {
   const within = Math.min(Math.max(minute, 0), DAY_MINUTES);
   const parts = [Math.floor(within / 60), within % 60];

@@ -14,7 +14,7 @@ function collection(path: string, scope: Scope): readonly (readonly [string, str
   ];
 }
 
-/** Of two paths that match a request, the first serves it. */
+/** If two paths match a request, the first one in this list serves it. */
 export const HOSTED_GRAPHITE_ROUTES: readonly (readonly [method: string, path: string, Scope])[] = [
   ['GET', '/alerts/history', 'read'],
   ['POST', '/alerts/muted', 'silence'],
@@ -22,7 +22,8 @@ export const HOSTED_GRAPHITE_ROUTES: readonly (readonly [method: string, path: s
   ['GET', '/alerts/:id/muted', 'read'],
   ['POST', '/alerts/:id/muted', 'silence'],
   ['DELETE', '/alerts/:id/muted', 'silence'],
-  // A monitor of an alert has no address of its own, so it needs no more.
+  // Monitors usually need `admin`, but `define` is enough here: an alert's monitors cannot choose the address that they
+  // connect to.
   ...collection('/alerts', 'define'),
   ...collection('/schedules', 'define'),
   ...collection('/notifications', 'admin'),

@@ -1,22 +1,22 @@
 /**
- * The address of a client: that of the connection, or one from `X-Forwarded-For` of a trusted
- * proxy.
+ * Determines a client's IP address: the address of the connection or, behind a trusted proxy, an address from
+ * `X-Forwarded-For`.
  *
- * Promise: the header counts only as far as each hop that added to it is trusted. For a client that
- * is not listed the address of its connection counts, whatever the header says.
+ * The header is followed back only through hops that are trusted. So a client that is not a trusted proxy cannot forge
+ * its address with that header.
  */
 
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP, isIPv4, isIPv6 } from 'node:net';
 
-/** An IP network; an address alone is one with all bits. */
+/** An IP network in CIDR terms. A single address has the full prefix length. */
 export interface Network {
   readonly address: string;
-  /** Leading bits that all addresses of it share: 0 to 32 for IPv4, 0 to 128 for IPv6. */
+  /** The prefix length: 0 to 32 for IPv4, and 0 to 128 for IPv6. */
   readonly prefix: number;
 }
 
-/** Addresses and networks whose `X-Forwarded-For` counts, and whose connections are not limited. */
+/** The proxies whose `X-Forwarded-For` is trusted. They are also exempt from the limit on connections per address. */
 export class TrustedProxies {
   readonly #list = new BlockList();
 
@@ -31,7 +31,7 @@ export class TrustedProxies {
     return isIP(bare) !== 0 && this.#list.check(bare, familyOf(bare));
   }
 
-  /** The address that sent the request; `unknown` once its connection is gone. */
+  /** Returns the address of the client that sent the request, or `unknown` if its connection is already closed. */
   clientOf(incoming: Pick<IncomingMessage, 'headers' | 'socket'>): string {
     let client = withoutMapping(incoming.socket.remoteAddress ?? '');
     if (client === '') return 'unknown';
@@ -49,8 +49,8 @@ export class TrustedProxies {
 }
 
 /**
- * What counts as one client: an IPv4 address, or the /64 of an IPv6 address, because a client
- * usually has all 2^64 addresses of it.
+ * Returns the key under which limits count a client: an IPv4 address, or the /64 network of an IPv6 address. A single
+ * IPv6 client usually controls its whole /64.
  */
 export function networkOf(address: string): string {
   const bare = withoutMapping(address);
@@ -71,12 +71,15 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIPv4(address) ? 'ipv4' : 'ipv6';
 }
 
-/** An IPv4 client of an IPv6 socket has a prefix that is no part of its address. */
+/** Removes the prefix `::ffff:`, with which an IPv6 socket reports an IPv4 client. */
 function withoutMapping(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '');
 }
 
-/** The address of an entry, which some proxies write with a port; null when it holds none. */
+/**
+ * Returns the address in an entry of `X-Forwarded-For`, without the port that some proxies add. Returns null if the
+ * entry is not an IP address.
+ */
 function addressIn(entry: string): string | null {
   const [, bracketed, v4] = /^(?:\[([^\]]+)\](?::\d+)?|([\d.]+):\d+)$/.exec(entry) ?? [];
   const address = withoutMapping(bracketed ?? v4 ?? entry);

@@ -1,11 +1,12 @@
 /**
- * All connections of the HTTP port: which are accepted, which are closed at the limit, and which
- * have waited too long for their client.
+ * Tracks all connections of the HTTP port, enforces the connection limits, and times out clients that stall.
  *
- * Promise: there are never more than {@link HTTP_LIMITS.connections}, of one client never more than
- * {@link HTTP_LIMITS.connectionsPerAddress}, and a few beyond both for probes, the leader lookup and
- * pushes. The connection that has been idle for longest is closed at the limit; one with a request
- * in progress never is. Each refusal and each closing is counted by its reason.
+ * There are at most {@link HTTP_LIMITS.connections} connections, and at most {@link HTTP_LIMITS.connectionsPerAddress}
+ * from one client. At a limit, the connection that has been idle longest is closed to admit a new one. A connection
+ * with a request in progress is never closed for that reason.
+ *
+ * If no connection can be closed, the new one goes into a small reserve, which serves only probes, the leader lookup
+ * and pushes. Every refused or closed connection is counted by reason.
  */
 
 import type { Socket } from 'node:net';
@@ -33,9 +34,12 @@ export class Connections {
   readonly #modules: ConnectionModules;
   readonly #open = new Set<Connection>();
   readonly #reserved = new Set<Connection>();
-  /** Those without a request under way; the one that has waited longest comes first. */
+  /** The connections without a request in progress, longest idle first. */
   readonly #waiting = new Set<Connection>();
-  /** Connections that count for the limit of one client: no reserved ones, and none of trusted proxies. */
+  /**
+   * The number of connections of each client, for the per-address limit. Reserved connections and trusted proxies are
+   * not counted.
+   */
   readonly #byNetwork = new Map<string, number>();
   readonly #byEnds = new Map<string, Connection>();
   readonly #byUpper = new WeakMap<object, Connection>();
@@ -47,7 +51,7 @@ export class Connections {
     this.#modules = modules;
   }
 
-  /** Takes a socket that was accepted; false when it is refused, and closed. */
+  /** Registers a newly accepted socket. Returns false if the socket was refused and closed. */
   admit(raw: Socket, isHandshaking: boolean): boolean {
     const { clock, counters, trusted, limitedLog } = this.#modules;
     const { remoteAddress } = raw;
@@ -77,14 +81,17 @@ export class Connections {
     counters.connectionsOpen(this.#open.size);
     raw.once('close', () => {
       this.#forget(connection);
-      // A client may have connected again from the same port since this one was destroyed.
+      // Check first, because the client may have reconnected from the same port since this socket was destroyed.
       if (this.#byEnds.get(ends) === connection) this.#byEnds.delete(ends);
     });
     this.#lookLater();
     return true;
   }
 
-  /** Registers a TLS socket or an HTTP/2 session for the connection of `socket`. */
+  /**
+   * Associates `upper`, a TLS socket or an HTTP/2 session, with the connection that underlies `socket`. Returns that
+   * connection, or null if it is gone.
+   */
   attach(upper: object, socket: Ends): Connection | null {
     const ends = endsOf(socket);
     const connection = ends === null ? undefined : this.#byEnds.get(ends);
@@ -93,13 +100,13 @@ export class Connections {
     return connection;
   }
 
-  /** The connection of a socket or a session; null once it is closed. */
+  /** Returns the connection of a socket or an HTTP/2 session, or null if it is closed. */
   of(upper: object | undefined): Connection | null {
     const connection = upper === undefined ? undefined : this.#byUpper.get(upper);
     return connection !== undefined && this.#open.has(connection) ? connection : null;
   }
 
-  /** Called when a request begins; null when its connection is already closed. */
+  /** Starts the exchange for a new request. Returns null if its connection is already closed. */
   begin(incoming: Incoming, outgoing: Outgoing): Exchange | null {
     const isStream = 'stream' in incoming;
     const connection = this.of(isStream ? incoming.stream.session : incoming.socket);
@@ -120,7 +127,7 @@ export class Connections {
     return exchange;
   }
 
-  /** The exchange of a response that {@link begin} was given. */
+  /** Returns the exchange that {@link begin} created for this response. */
   exchangeOf(outgoing: object): Exchange {
     const exchange = this.#exchanges.get(outgoing);
     if (exchange === undefined) throw new Error('response without an open connection');
@@ -134,7 +141,7 @@ export class Connections {
     connection.raw.destroy();
   }
 
-  /** Ends an exchange: only the stream, if its connection still transfers data. */
+  /** Aborts an exchange. With HTTP/2 only its stream is cancelled. With HTTP/1.1 the whole connection is closed. */
   cut(exchange: Exchange, reason: ClosingReason): void {
     if (exchange.isOver) return;
     if (exchange.stream === null) return this.close(exchange.connection, reason);
@@ -144,16 +151,16 @@ export class Connections {
   }
 
   /**
-   * Closes a connection if one can be closed; `network` is null for a client that only the total
-   * limits.
+   * Whether a new connection fits within the limits, if necessary after closing an idle one. `network` is null for a
+   * trusted proxy, to which only the total limit applies.
    */
   #hasSpaceFor(network: string | null): boolean {
     const { connections, connectionsPerAddress } = this.#limits;
     const isOverOwn =
       network !== null && (this.#byNetwork.get(network) ?? 0) >= connectionsPerAddress;
     if (isOverOwn) {
-      // A proxy may be in the same IPv6 network as other clients, and does not count as one of
-      // them.
+      // Never close a trusted proxy's connection here. It may share an IPv6 network with the client, but does not count
+      // towards its limit.
       return this.#closeLongestWaiting((each) => !each.isTrusted && each.network === network);
     }
     const isOverSum = this.#open.size - this.#reserved.size >= connections;
@@ -164,7 +171,7 @@ export class Connections {
     const nowMs = this.#modules.clock.monotonicMs();
     for (const connection of this.#waiting) {
       if (connection.isReserved || !isWanted(connection)) continue;
-      // Its first request has not arrived yet. Until then new clients use the reserve.
+      // Spare a new connection whose first request has not arrived yet. Further clients use the reserve meanwhile.
       const isFresh = nowMs - connection.openedAtMs < HTTP_LIMITS.freshMs;
       if (isFresh && !connection.hasSentRequest) continue;
       const { network } = connection;
@@ -177,7 +184,10 @@ export class Connections {
     return false;
   }
 
-  /** In the reserve an incomplete request may also be closed, because it has no effect yet. */
+  /**
+   * Whether the reserve has capacity, if necessary after closing one of its connections. Even a connection with an
+   * incomplete request may be closed, because that request has had no effect yet.
+   */
   #freeReserved(): boolean {
     if (this.#reserved.size < this.#limits.reservedConnections) return true;
     for (const connection of this.#reserved) {
@@ -206,7 +216,7 @@ export class Connections {
     this.#modules.clock.after(LOOK_EVERY_MS, () => this.#look());
   }
 
-  /** Finds connections whose clients do not read or write. */
+  /** Times out the connections whose clients have stopped reading or writing. */
   #look(): void {
     const { clock } = this.#modules;
     const nowMs = clock.monotonicMs();
@@ -226,7 +236,7 @@ export class Connections {
     }
     for (const exchange of connection.exchanges) {
       if (exchange.stalledMs(nowMs) >= exchange.stallMs) this.cut(exchange, 'write-timeout');
-      // For HTTP/1.1 Node.js checks this, and answers with 408.
+      // Only HTTP/2 needs this check. For HTTP/1.1, Node.js enforces the request timeout and responds with 408.
       else if (
         exchange.stream !== null &&
         !exchange.isArrived &&
@@ -240,7 +250,10 @@ export class Connections {
 
 type Ends = Pick<Socket, 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort'>;
 
-/** Both ends of a connection name it, also through TLS and HTTP/2; null once it is closed. */
+/**
+ * Returns a key made of both endpoints of a connection, which is the same for its TCP socket, TLS socket and HTTP/2
+ * session. Returns null once the connection is closed.
+ */
 function endsOf({ localAddress, localPort, remoteAddress, remotePort }: Ends): string | null {
   if (remoteAddress === undefined || remotePort === undefined) return null;
   return `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;

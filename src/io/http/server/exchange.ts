@@ -1,9 +1,9 @@
 /**
- * A connection, and each request on it with its response: an *exchange*.
+ * The server's records of a connection and of an exchange, which is one request with its response.
  *
- * Promise: every exchange ends exactly once, with its response or with its connection. Node emits
- * no `close` for the responses of pipelined requests that wait behind another one when their
- * connection breaks, so the resources of a request are released here.
+ * Every exchange ends exactly once: when its response is finished, or when its connection closes. Release a request's
+ * resources through `Exchange.onEnd`, and not on Node's `close` event. Node does not emit that event for a pipelined
+ * response that is still queued when the connection breaks.
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -18,19 +18,19 @@ import { HTTP_LIMITS } from '../limits.ts';
 
 /** One accepted socket, with any protocol. */
 export class Connection {
-  /** The TCP socket, also below TLS. */
+  /** The TCP socket, even if TLS runs on top of it. */
   readonly raw: Socket;
-  /** The client for limits. */
+  /** The key under which limits count this client. See `networkOf`. */
   readonly network: string;
   readonly isTrusted: boolean;
-  /** Whether it was accepted over a limit, for requests that must not wait. */
+  /** True if the connection was admitted beyond the limits, so that it may carry only urgent requests. */
   readonly isReserved: boolean;
   readonly openedAtMs: number;
   /** Whether a TLS handshake is under way. */
   isHandshaking = false;
   /** Whether a request has begun on it. */
   hasSentRequest = false;
-  /** Bytes that the bodies of its requests hold. */
+  /** The memory that the bodies of this connection's requests currently hold, in bytes. */
   heldBytes = 0;
   readonly exchanges = new Set<Exchange>();
 
@@ -44,14 +44,14 @@ export class Connection {
     this.openedAtMs = facts.openedAtMs;
   }
 
-  /** Whether all requests have arrived whole, and there is at least one. */
+  /** True if the connection has at least one request in progress, and all its requests have arrived completely. */
   get isBeingServed(): boolean {
     return this.exchanges.size > 0 && [...this.exchanges].every(({ isArrived }) => isArrived);
   }
 
   /**
-   * Bytes that the kernel has taken. A write counts as written when it begins; the queue of the
-   * handle, by which Node's own timeouts notice progress, says how much of it is still here.
+   * The number of bytes that the kernel has accepted. Node's `bytesWritten` counts a write as soon as it starts, so the
+   * bytes still in the handle's queue are subtracted. Node's own timeouts use that queue in the same way.
    */
   get sentBytes(): number {
     const { _handle: handle } = this.raw as { readonly _handle?: Handle | null };
@@ -72,7 +72,7 @@ export type Outgoing = ServerResponse | Http2ServerResponse;
 export class Exchange {
   readonly connection: Connection;
   readonly startedAtMs: number;
-  /** How long its client may take no byte of the response. */
+  /** How long the client may go without reading the response before the exchange is aborted. */
   stallMs: number = HTTP_LIMITS.writeStallMs;
   readonly #incoming: Incoming;
   readonly #outgoing: Outgoing;
@@ -95,12 +95,12 @@ export class Exchange {
     return this.#isOver;
   }
 
-  /** Whether the request has arrived whole. */
+  /** Whether the request has arrived completely. */
   get isArrived(): boolean {
     return this.#incoming.complete;
   }
 
-  /** The stream of HTTP/2; null for HTTP/1.1. */
+  /** The HTTP/2 stream, or null for HTTP/1.1. */
   get stream(): ServerHttp2Stream | null {
     return 'stream' in this.#outgoing ? this.#outgoing.stream : null;
   }
@@ -118,10 +118,10 @@ export class Exchange {
     for (const task of this.#onEnd.splice(0)) task();
   }
 
-  /** How long the client has read nothing although data is waiting for it; in milliseconds. */
+  /** Returns for how many milliseconds the client has made no progress in reading, although data is waiting for it. */
   stalledMs(nowMs: number): number {
     const { stream } = this;
-    // Streams share a connection, so the unsent bytes of a stream show its own progress.
+    // HTTP/2 streams share a connection, so a stream's progress is measured by its own unsent bytes.
     const pending = stream === null ? this.#outgoing.writableLength : stream.writableLength;
     const mark = stream === null ? this.connection.sentBytes : pending;
     const moved = Math.abs(mark - this.#progressMark);

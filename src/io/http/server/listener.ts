@@ -1,9 +1,9 @@
 /**
- * The port: accepts connections and passes each to the server for the present settings, with plain
- * HTTP, or TLS with HTTP/1.1 and HTTP/2.
+ * Listens on the HTTP port, and passes each connection to a server for the current settings: plain HTTP, or TLS with
+ * HTTP/1.1 and HTTP/2.
  *
- * Promise: a new certificate is used from the next connection on; earlier connections end in order
- * within {@link HTTP_LIMITS.drainMs}, so that withdrawn certificates do not stay in use.
+ * After a change of the TLS settings, new connections use the new certificate. Existing connections are closed
+ * gracefully within {@link HTTP_LIMITS.drainMs}, so that a withdrawn certificate does not stay in use.
  */
 
 import { constants } from 'node:crypto';
@@ -55,7 +55,7 @@ export class Listener {
     this.#speaker = this.#make(settings);
     this.#fingerprint = fingerprintOf(settings);
     const sockets = {
-      // As node:http makes its own sockets.
+      // The socket options that node:http uses for its own listeners, plus TCP keep-alive.
       allowHalfOpen: true,
       noDelay: true,
       keepAlive: true,
@@ -64,7 +64,7 @@ export class Listener {
     this.#port = createServer(sockets, (socket) => this.#speaker.take(socket));
   }
 
-  /** Resolves once it listens, with the address; rejects when it cannot. */
+  /** Resolves to the bound address once it listens. Rejects if it cannot listen. */
   listen({ host, port }: Pick<HttpOptions, 'host' | 'port'>): Promise<string> {
     return new Promise((resolve, reject) => {
       this.#port.once('error', reject);
@@ -96,7 +96,10 @@ function fingerprintOf({ http2, tls }: WebSettings): string {
   return tls === null ? '' : `${http2} ${tls.fingerprint}`;
 }
 
-/** Serves the connections that it gets. It does not listen itself. */
+/**
+ * An HTTP server for one set of TLS settings. It does not listen itself, but gets its connections from the {@link
+ * Listener}.
+ */
 class ProtocolServer {
   readonly #parts: ListenerParts;
   readonly #isTls: boolean;
@@ -134,19 +137,18 @@ class ProtocolServer {
           ...limits,
           ...serverOptions(tls),
           ALPNProtocols: protocols,
-          // Our own time limit counts from the first byte, so this one would only apply later.
+          // Only a backstop. `Connections` enforces the real handshake timeout, which expires earlier.
           handshakeTimeout: 2 * headersTimeoutMs,
         },
         onRequest,
       );
       this.#dispatch(second, tls);
     }
-    // Their size is limited. By default Node.js ignores those after the two thousandth, and a client could
-    // hide what a proxy adds.
+    // No limit on the number of headers, since their total size is limited. By default Node.js silently ignores headers
+    // after the 2,000th, so a client could hide the headers that a proxy appends.
     this.#server.maxHeadersCount = 0;
     this.#watchFaults();
-    // Node.js starts the timeout checks of a server when it listens, and this server gets its
-    // connections from another one.
+    // Node.js starts a server's timeout checks on this event. This server never listens, so emit the event by hand.
     this.#server.emit('listening');
   }
 
@@ -157,7 +159,7 @@ class ProtocolServer {
     this.#server.emit('connection', socket);
   }
 
-  /** Lets answers in progress end, then closes all connections. */
+  /** Waits for responses in progress, for at most `drainMs`, and then closes all connections. */
   async close(): Promise<void> {
     // The server does not listen, so `close` reports an error that is ignored.
     this.#server.close(() => undefined);
@@ -166,7 +168,7 @@ class ProtocolServer {
       const cut = setTimeout(() => {
         for (const socket of this.#sockets) socket.destroy();
       }, HTTP_LIMITS.drainMs);
-      // A connection becomes idle after its answer; there is no event for this, so it is polled.
+      // Poll, because there is no event for a connection that becomes idle after its response.
       const look = setInterval(() => {
         this.#server.closeIdleConnections();
         if (this.#sockets.size > 0) return;
@@ -206,7 +208,10 @@ class ProtocolServer {
     return server;
   }
 
-  /** Whether a request continues to its route; if not, it has been answered. */
+  /**
+   * Starts the exchange for a request, and returns whether the request may go on to its route. If not, it has already
+   * been rejected here.
+   */
   #begins(request: Incoming, response: Outgoing): boolean {
     const { connections, counters, isUrgent } = this.#parts;
     const exchange = connections.begin(request, response);
@@ -234,7 +239,10 @@ class ProtocolServer {
     return true;
   }
 
-  /** Passes each connection to the negotiated protocol, after checking its certificate. */
+  /**
+   * Checks the client certificate of each new TLS connection, and then passes the connection to the server for the
+   * negotiated protocol.
+   */
   #dispatch(http2: Http2Server | null, tls: TlsSettings): void {
     const { connections, counters, limitedLog } = this.#parts;
     const server = this.#server;
@@ -252,7 +260,7 @@ class ProtocolServer {
         });
         socket.destroy();
       } else if (http2 !== null && socket.alpnProtocol === 'h2') {
-        // A session cannot use a half-closed connection, and would keep its streams for ever.
+        // An HTTP/2 session cannot use a half-closed connection, and would keep its streams open for ever.
         socket.allowHalfOpen = false;
         http2.emit('connection', socket);
       } else {
@@ -261,7 +269,7 @@ class ProtocolServer {
     });
   }
 
-  /** Closes and counts connections that Node's own timeouts and parser report. */
+  /** Closes and counts the connections for which Node's own timeouts or parser report an error. */
   #watchFaults(): void {
     const { connections } = this.#parts;
     this.#server.on('timeout', (socket: Socket) => {
@@ -287,14 +295,14 @@ class ProtocolServer {
   }
 }
 
-/** The answer that Node.js gives without a listener. */
+/** Returns the status that Node.js itself would send for this client error. */
 function statusOf({ code }: NodeJS.ErrnoException): number {
   if (code === 'HPE_HEADER_OVERFLOW') return 431;
   if (code === 'HPE_CHUNK_EXTENSIONS_OVERFLOW') return 413;
   return code === 'ERR_HTTP_REQUEST_TIMEOUT' ? 408 : 400;
 }
 
-/** Closes the connection after this answer. */
+/** Makes the connection close after this response. */
 function closeAfter(response: Outgoing): void {
   if (!('stream' in response)) {
     response.setHeader('Connection', 'close');
@@ -304,7 +312,7 @@ function closeAfter(response: Outgoing): void {
   response.stream.once('close', () => session?.close());
 }
 
-/** An answer without a route, which takes very little time. */
+/** Responds with 503 without running any route or middleware, so that a rejection is cheap. */
 function refuse(response: Outgoing, message: string): void {
   const head = { 'Content-Type': 'application/json', 'Retry-After': '1' };
   response.writeHead(503, head);
@@ -317,12 +325,13 @@ function serverOptions({ clientAuth, context }: TlsSettings): object {
     ...context,
     requestCert,
     rejectUnauthorized: clientAuth === 'RequireAndVerifyClientCert',
-    // A resumed session has no certificate that can be checked.
+    // Disable session tickets if client certificates are requested, because a resumed session has no certificate to
+    // check.
     secureOptions: (context.secureOptions ?? 0) | (requestCert ? constants.SSL_OP_NO_TICKET : 0),
   };
 }
 
-/** Why a client may not connect; null when it may. */
+/** Returns why a client's certificate is rejected, or null if the client may connect. */
 function certificateProblem(
   socket: TLSSocket,
   { clientAuth, clientSans }: TlsSettings,
@@ -341,7 +350,10 @@ function certificateProblem(
     : 'the certificate has no allowed name';
 }
 
-/** What a subjectAltName names, without the kinds. An entry in quotes could pretend to be several. */
+/**
+ * Returns the names in a subjectAltName, without their type prefixes such as `DNS:`. Commas within quotes do not split
+ * an entry, or one crafted entry could pose as several.
+ */
 function namesIn(subjectAltName: string): string[] {
   const entries = subjectAltName.match(/(?:[^,"]|"(?:[^"\\]|\\[^]?)*"?)+/g) ?? [];
   return entries.map((entry) => entry.trim().replace(/^[^:]*:/, ''));

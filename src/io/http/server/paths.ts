@@ -1,9 +1,9 @@
 /**
- * Paths as Alertmanager's server accepts them: `/api/v2/alerts/` is `/api/v2/alerts`, and a path
- * with doubled slashes is redirected to the normal one.
+ * Normalizes paths as Alertmanager's server does: `/api/v2/alerts/` is the same as `/api/v2/alerts`, and a path with
+ * doubled slashes is redirected to its clean form.
  *
- * Promise: nothing is served under a path that a proxy in front of this server reads differently,
- * and no redirect leads to another host.
+ * Unclean paths are redirected and not served, because a proxy in front of this server might interpret them
+ * differently. A redirect never leads to another host.
  */
 
 import path from 'node:path';
@@ -11,7 +11,7 @@ import type { MiddlewareHandler } from 'hono';
 import { getPath } from 'hono/utils/url';
 import type { HttpEnv } from '../env.ts';
 
-/** How requests are routed: below one of `roots` a slash at the end means nothing. */
+/** Returns the function that gives the router a request's path. Below one of `roots`, a trailing slash is ignored. */
 export function pathReader(roots: readonly string[]): (request: Request) => string {
   return (request) => {
     const asked = getPath(request);
@@ -22,8 +22,10 @@ export function pathReader(roots: readonly string[]): (request: Request) => stri
 }
 
 /**
- * Redirects below `root` to the path without doubled slashes and dots. A change is redirected so that
- * it stays a change: after Alertmanager's 301 a client sends a GET, and its alerts are lost.
+ * Returns middleware that redirects an unclean path below `root` to the path without doubled slashes and dot segments.
+ *
+ * A write gets a 308, which keeps its method. After the 301 that Alertmanager sends, a client would switch to GET and
+ * lose its alerts.
  */
 export function cleanPaths(root: string): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
@@ -38,5 +40,5 @@ export function cleanPaths(root: string): MiddlewareHandler<HttpEnv> {
   };
 }
 
-/** A doubled slash, or a part that begins with a dot. */
+/** Matches a doubled slash, or a segment that begins with a dot. */
 const MAY_BE_UNCLEAN = /\/[/.]/;

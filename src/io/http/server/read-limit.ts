@@ -1,11 +1,12 @@
 /**
- * Limits the number of concurrent reads. The others wait in a bounded queue.
+ * Limits the number of concurrent reads. Further reads wait in a bounded queue.
  *
- * Promise: a read keeps its slot until its response was sent or its connection ended. While others
- * wait, a client that reads nothing loses its slot after {@link HTTP_LIMITS.readStallMs}, so
- * clients that do not read delay others by little more than that. One address never has all slots
- * nor, while others wait, the whole queue; a free slot goes to the address with the fewest reads
- * in progress.
+ * A read holds its slot until its response is sent or its connection closes. While others are waiting, a client that
+ * stops reading loses its slot after {@link HTTP_LIMITS.readStallMs}, so such clients cannot delay others for much
+ * longer than that.
+ *
+ * One address can never hold all slots, or keep others out of the queue. A free slot goes to the address with the
+ * fewest reads in progress.
  */
 
 import type { MiddlewareHandler } from 'hono';
@@ -19,7 +20,7 @@ import type { HttpEnv } from '../env.ts';
 
 const LOOK_EVERY_MS = 100;
 
-/** A read and its client: a network, or null for a proxy that names no client. */
+/** One read request. `client` is its network, or null if it comes from a trusted proxy that names no client. */
 interface Read {
   readonly exchange: Exchange;
   readonly client: string | null;
@@ -50,7 +51,7 @@ export class ReadLimit {
     this.#connections = connections;
   }
 
-  /** Middleware for routes with reads; requests that make changes are not limited. */
+  /** Middleware that limits GET and HEAD requests. Other methods are not limited. */
   readonly limit: MiddlewareHandler<HttpEnv> = async (c, next) => {
     if (c.req.method !== 'GET' && c.req.method !== 'HEAD') return next();
     const exchange = c.get('exchange');
@@ -64,17 +65,20 @@ export class ReadLimit {
     return problem(c, 503, message);
   };
 
-  /** Whether `read` has a slot; false when there is none within {@link HTTP_LIMITS.readWaitMs}. */
+  /**
+   * Acquires a slot for `read`. The result is false if the queue is full, or if no slot becomes free within {@link
+   * HTTP_LIMITS.readWaitMs}.
+   */
   #enter(read: Read): Promise<boolean> | boolean {
     const nowMs = this.#clock.monotonicMs();
     if (!this.#hasPlaceFor(read)) this.#cutStalled(nowMs, read);
-    // Reads that wait for a slot of their own client do not delay others.
+    // A read may overtake waiting reads that are blocked only by the limit of their own client.
     const isNext = !this.#queue.some((waiter) => this.#hasPlaceFor(waiter));
     if (isNext && this.#hasPlaceFor(read)) return this.#take(read);
     if (this.#queue.length >= HTTP_LIMITS.readsWaiting && !this.#displace(read)) return false;
     return new Promise((resolve) => {
       this.#queue.push({ ...read, untilMs: nowMs + HTTP_LIMITS.readWaitMs, resolve });
-      // The slot of a disconnected client in the queue becomes free.
+      // If the client disconnects while it waits, remove it from the queue.
       read.exchange.onEnd(() => this.#advance());
       this.#lookLater();
     });
@@ -94,7 +98,10 @@ export class ReadLimit {
     return true;
   }
 
-  /** Ends the wait of the last read of the client that has most of the queue, if `read` has less of it. */
+  /**
+   * Tries to free a position in a full queue, by rejecting the newest read of the client that has the most waiting.
+   * Returns false if the new read's client has nearly as many waiting.
+   */
   #displace({ client }: Read): boolean {
     const waiting = new Map<string | null, number>();
     for (const each of this.#queue) waiting.set(each.client, (waiting.get(each.client) ?? 0) + 1);
@@ -122,7 +129,7 @@ export class ReadLimit {
     }
   }
 
-  /** The next read: the first one of the clients with the fewest reads in progress. */
+  /** Returns the read that gets the next slot: the oldest one among the clients with the fewest reads in progress. */
   #next(): Waiter | undefined {
     let next: Waiter | undefined;
     let fewest = Infinity;
@@ -137,8 +144,8 @@ export class ReadLimit {
   }
 
   /**
-   * Frees the slot of the client that has read nothing for longest; a client at its own limit
-   * frees one of its own.
+   * Aborts the read whose client has stalled longest, if that is at least `readStallMs`. If the waiting client is at
+   * its own limit, only its own reads are considered.
    */
   #cutStalled(nowMs: number, { client }: Read): void {
     const isOwn = client !== null && countOf(client, this.#underWay) >= this.#ofOneClient;
@@ -165,7 +172,7 @@ export class ReadLimit {
   }
 }
 
-/** Slots that one client may have; the rest is for others. */
+/** Returns how many of the slots one client may hold. The rest stay available for other clients. */
 export function readsOfOneClient(atOnce: number): number {
   return Math.max(1, Math.floor((atOnce * 3) / 4));
 }

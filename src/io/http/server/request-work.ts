@@ -1,10 +1,11 @@
 /**
- * Limits of all requests together: the bytes of their bodies, and their turns on the event loop.
+ * Limits the resources of all requests together: the memory for their bodies, and their time on the event loop.
  *
- * Promise: bodies in progress never use more than {@link HTTP_LIMITS.bytesInFlight}, in addition to
- * a small share for each connection, so that a push of the usual size is never refused because of
- * others. Reading bodies never blocks the event loop for longer than one part and {@link
- * HTTP_LIMITS.turnMs}; small bodies go first, so that they do not wait for large ones.
+ * Each connection may always hold a small amount of body memory, so a push of the usual size is never rejected because
+ * of other clients. Beyond that, all bodies share {@link HTTP_LIMITS.bytesInFlight}.
+ *
+ * Work on requests blocks the event loop for at most {@link HTTP_LIMITS.turnMs} plus one piece of work. Small bodies go
+ * first, so that they do not wait behind large ones.
  */
 
 import { setImmediate as nextTurn } from 'node:timers';
@@ -15,14 +16,14 @@ import type { Exchange } from './exchange.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 
 export class RequestWork {
-  /** Those of {@link HTTP_LIMITS}, or less in a process with little memory. */
+  /** These three limits come from {@link HTTP_LIMITS}, scaled down in a process with little memory. */
   readonly bodyBytesMax: number;
   readonly bytesInFlightMax: number;
   readonly sharedChunksMax: number;
   readonly #counters: Pick<HttpCounters, 'bytesInFlight' | 'overLimit'>;
   readonly #waiting: Turn[] = [];
   #isRunning = false;
-  /** Work that ran without waiting since the event loop last ran other tasks. */
+  /** The time spent on work that ran immediately, in the current turn of the event loop. */
   #spentMs = 0;
   #heldBytes = 0;
 
@@ -37,12 +38,12 @@ export class RequestWork {
     this.sharedChunksMax = Math.ceil(HTTP_LIMITS.sharedChunks * part);
   }
 
-  /** Counts a request, or a part of one, that was refused because of a limit. */
+  /** Counts a request, or a part of one, that was rejected or truncated because of a limit. */
   over(limit: LimitName): void {
     this.#counters.overLimit(limit);
   }
 
-  /** The memory of one request, until its answer was sent. */
+  /** Returns the memory account of one request. Its memory is released when the exchange ends. */
   holding(exchange: Exchange): Holding {
     const { connection } = exchange;
     let bytes = 0;
@@ -59,7 +60,7 @@ export class RequestWork {
     exchange.onEnd(() => change(-bytes));
     return {
       take: (more) => {
-        // A disconnected client gets no memory, because nothing would release it.
+        // An exchange that has ended gets no more memory, because nothing would release it.
         if (exchange.isOver) return false;
         change(more);
         return shared() === 0 || this.#heldBytes <= this.bytesInFlightMax;
@@ -67,7 +68,10 @@ export class RequestWork {
     };
   }
 
-  /** Runs a piece of work when it is its turn; `size` is that of the whole, small ones go first. */
+  /**
+   * Runs `work` at once if the event loop has time left, and otherwise queues it. `size` is the size of the whole
+   * request, and smaller requests go first.
+   */
   async turn<T>(size: number, work: () => T): Promise<T> {
     if (!this.#isRunning && this.#spentMs < HTTP_LIMITS.turnMs) return this.#atOnce(work);
     return new Promise((resolve, reject) => {
@@ -83,7 +87,7 @@ export class RequestWork {
     });
   }
 
-  /** Does long work in pieces, each in its turn. */
+  /** Runs a generator to its end in short slices, at the lowest priority, and resolves to its result. */
   async steps<Result>(steps: Steps<Result>): Promise<Result> {
     for (;;) {
       const step = await this.turn(Infinity, () => {
@@ -97,7 +101,10 @@ export class RequestWork {
     }
   }
 
-  /** No other work waits, and little was done, so a separate turn would only delay the answer. */
+  /**
+   * Runs work immediately and records its duration. When nothing is queued and little time has been used, waiting for
+   * another turn would only delay the response.
+   */
   #atOnce<T>(work: () => T): T {
     if (this.#spentMs === 0) nextTurn(() => (this.#spentMs = 0));
     const startedAt = performance.now();
@@ -115,14 +122,17 @@ export class RequestWork {
       const startedAt = performance.now();
       do {
         this.#smallest()?.run();
-        // The request whose part has ended asks for its next one here.
+        // Give the request whose work has just finished the chance to queue its next piece.
         await Promise.resolve();
       } while (this.#waiting.length > 0 && performance.now() - startedAt < HTTP_LIMITS.turnMs);
     }
     this.#isRunning = false;
   }
 
-  /** The first of the smallest. There are no more of them than connections. */
+  /**
+   * Removes and returns the queued work with the smallest size, oldest first. A linear search is enough, because the
+   * queue is no longer than the number of connections.
+   */
   #smallest(): Turn | undefined {
     let best = 0;
     for (let i = 1; i < this.#waiting.length; i++) {
@@ -132,7 +142,7 @@ export class RequestWork {
   }
 }
 
-/** Begins a piece of work; the result says whether it has taken as long as one may. */
+/** Starts a time slice, and returns a function that says whether the slice is used up. */
 export function pieceOfWork(): () => boolean {
   const endMs = performance.now() + HTTP_LIMITS.pieceMs;
   return () => performance.now() >= endMs;
@@ -144,6 +154,9 @@ interface Turn {
 }
 
 export interface Holding {
-  /** Whether that many more bytes may be held; if not, the request ends with an answer. */
+  /**
+   * Charges more bytes to the request. Returns false if that exceeds the limit, and the caller must then reject the
+   * request.
+   */
   readonly take: (bytes: number) => boolean;
 }

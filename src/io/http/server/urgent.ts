@@ -1,6 +1,6 @@
 /**
- * Requests that never wait for others: probes, the leader lookup, pushes, pings and links. Only these are served
- * on connections beyond the limits.
+ * Identifies urgent requests: health probes, the leader lookup, pushes, pings and acknowledgement links. Only these are
+ * served on the reserved connections beyond the connection limits.
  */
 
 const READS: ReadonlySet<string> = new Set([
@@ -14,7 +14,7 @@ const PUSHES: ReadonlySet<string> = new Set(['/api/v2/alerts', '/tocsin/v1/obser
 
 export type IsUrgent = (method: string, url: string) => boolean;
 
-/** Judges requests to a server with this prefix; `url` is the path with the query. */
+/** Returns the test for a server with this path prefix. Its `url` is the path with the query. */
 export function urgentUnder(prefix: string): IsUrgent {
   return (method, url) => {
     const [path = ''] = url.split('?', 1);

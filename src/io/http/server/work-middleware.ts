@@ -1,4 +1,6 @@
-/** Gives each request its memory and its turns of {@link RequestWork}. */
+/**
+ * Connects requests to the server's {@link RequestWork}, which limits their memory and their time on the event loop.
+ */
 
 import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
@@ -8,7 +10,7 @@ import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { RequestWork } from './request-work.ts';
 
-/** Gives all requests of a server the same {@link RequestWork}. */
+/** Returns the middleware that sets `work` and `exchange` in the context of each request. */
 export function requestWork(
   work: RequestWork,
   connections: Pick<Connections, 'exchangeOf'>,
@@ -21,8 +23,8 @@ export function requestWork(
 }
 
 /**
- * Parses input that may have regular expressions in a separate turn: compiling them may take some
- * ten milliseconds, so bodies of alerts and readings go first.
+ * Runs `read` in a turn with low priority. Use it to parse input that may contain regular expressions: compiling them
+ * can take tens of milliseconds, so pushes of alerts and readings should go first.
  */
 export async function expressionTurn<T extends Readable>(
   c: Context<HttpEnv>,

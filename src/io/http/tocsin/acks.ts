@@ -1,8 +1,8 @@
 /**
- * `acks` and `escalations`: acknowledges alerts, and lists what is acknowledged and what escalates.
+ * Serves `/acks` and `/escalations`: acknowledges alerts, and lists acknowledgements and running escalations.
  *
- * Promise: a change is judged by a state that has everything that any member had confirmed before the request, and its
- * answer is what is in force after the commit.
+ * A write is validated against a state that includes everything committed before the request. Its response shows the
+ * acknowledgements that are in force after the commit.
  */
 
 import type { Context, Hono } from 'hono';
@@ -26,7 +26,7 @@ import { readingTime, type HttpModules } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
 import { expressionTurn } from '../server/work-middleware.ts';
 
-/** Fingerprints in the body of one request; a filter selects more. */
+/** The maximum number of fingerprints in one request. A filter can select more alerts. */
 const NAMED_MAX = 10_000;
 
 const FINGERPRINT = /^[0-9a-f]{16}$/;
@@ -76,7 +76,7 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const actor = c.get('actor');
   const proposed = await proposeAcks(node, { ...terms, alerts, before: index + 1, actor });
   if (proposed?.ok === false) return refused(c, proposed);
-  // At the time of the commit, so that a short duration has not ended.
+  // Use the time of the commit, so that an acknowledgement with a short duration has not expired yet.
   const [after, at] = [node.view().state, proposed?.at ?? now];
   const left = await c.get('work').steps(firingAmong(after, at, alerts, index + 1));
   if (left.length === 0) return problem(c, 404, 'none of these alerts is firing');
@@ -107,7 +107,7 @@ function refusalOfChange(c: Context<HttpEnv>, node: NodeHandle): Response | null
   return tooNew === null ? null : problem(c, 409, tooNew);
 }
 
-/** Null if there is no alert. */
+/** Proposes the acknowledgement, split into as many commands as needed. Resolves to null if it has no alerts. */
 export function proposeAcks(
   node: NodeHandle,
   ack: Omit<Acknowledge, 'kind'>,
@@ -125,7 +125,7 @@ function readRequest(body: unknown, modules: HttpModules): Query<Asked> {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     return bad(`the body is not an object: ${SHAPE}`);
   }
-  // Clients in Go and Python write null for an absent field.
+  // Drop null values, which clients in Go and Python write for an absent field.
   const given = Object.fromEntries(Object.entries(body).filter(([, value]) => value !== null));
   const parsed = ackRequestSchema.safeParse({ author: '', ...given });
   if (!parsed.success) {

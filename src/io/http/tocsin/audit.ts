@@ -1,4 +1,4 @@
-/** `GET audit`: the recorded actions with their actors, the newest first. */
+/** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
 
 import type { Context } from 'hono';
 import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';

@@ -1,10 +1,11 @@
 /**
- * `GET backup`: the state of this node at one index as one file, for `tocsin backup`.
+ * Serves `GET /backup` for `tocsin backup`: this node's state at one log index, as one file.
  *
- * Promise: a few pages are encoded at a time, and only as fast as the client reads; one backup runs
- * at a time, and a client that stops reading is disconnected. The file contains the secrets of the
- * configuration, so it is given only to a client that has read the key of backups in the data
- * directory of this node.
+ * The file contains the secrets of the configuration. So it is given only to a local client that can read the backup
+ * key in this node's data directory.
+ *
+ * The state is encoded a few pages at a time, and only as fast as the client reads. One backup runs at a time, and a
+ * client that stops reading is disconnected.
  */
 
 import { timingSafeEqual } from 'node:crypto';
@@ -19,7 +20,7 @@ import type { BackupKey, HttpModules } from '../modules.ts';
 
 const PROXY_HEADERS = ['forwarded', 'x-forwarded-for', 'via'] as const;
 
-/** The route; it counts the backups of one server. */
+/** Returns the route's handler. It allows one backup at a time. */
 export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Response {
   let isRunning = false;
   return (c) => {
@@ -47,7 +48,8 @@ export function backupRoute(modules: HttpModules): (c: Context<HttpEnv>) => Resp
     const stream = streamOf(modules, () => {
       isRunning = false;
     });
-    // A cluster without a majority can also make a backup, but cannot record it.
+    // Do not wait for the audit record. A backup must also work without a majority, although it then cannot be
+    // recorded.
     const { nodeId: subject, name: detail } = modules.node.status();
     modules.node.record({ action: 'backup', subject, detail, actor: c.get('actor') });
     return c.body(stream as globalThis.ReadableStream);
@@ -107,7 +109,7 @@ function streamOf(
   );
 }
 
-/** Small pages go together; null at the end. */
+/** Returns the next chunk of the backup, which combines several small pages. Returns null at the end. */
 async function nextSlice(parts: Iterator<Uint8Array>): Promise<Uint8Array | null> {
   const slice: Uint8Array[] = [];
   let bytes = 0;

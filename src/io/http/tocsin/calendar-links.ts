@@ -1,7 +1,7 @@
 /**
- * Secret links to calendars: the routes that create, list and revoke them, and the route of the link itself.
+ * Serves secret calendar links: the API that creates, lists and revokes them, and the links themselves.
  *
- * Promise: a link reads one calendar and nothing else. Its token is only in the answer that creates the link.
+ * A link gives access to one calendar and nothing else. Its token appears only in the response that creates it.
  */
 
 import { Hono, type Context } from 'hono';
@@ -37,7 +37,7 @@ import { feedAnswer, noSchedule, peopleOf, rostersOf } from './schedules.ts';
 
 const FORM = 'write {"schedule": NAME, "person"?: NAME, "author": TEXT, "comment"?: TEXT}';
 
-/** The routes below `/tocsin/v1`. */
+/** Adds the routes that manage links, below `/tocsin/v1`. */
 export function calendarLinkRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   app.get('/calendar-links', async (c) => {
     const links = listLinks(modules.node.view().state, c.req.query('schedule') || undefined);
@@ -47,7 +47,10 @@ export function calendarLinkRoutes(app: Hono<HttpEnv>, modules: HttpModules): vo
   app.delete('/calendar-links/:id', (c) => deleteLink(c, modules));
 }
 
-/** The route of the links, below {@link CALENDAR_PATH}. The token is the credential. */
+/**
+ * Returns the routes that serve the links themselves, below {@link CALENDAR_PATH}. The token in the path is the
+ * credential.
+ */
 export function calendarFeedRoutes(
   modules: HttpModules,
   reads: Pick<ReadLimit, 'limit'>,
@@ -72,8 +75,9 @@ async function getFeed(
 ): Promise<Response> {
   const token = tokenOfFileName(c.req.param('file') ?? '');
   if (token === null) return invalidLink(c);
-  // Another member may have created or revoked the link just now. Without a leader, this member serves the links that
-  // it knows: if it has missed a revocation, it has also missed every later change of the schedule.
+  // Catch up first, because another member may have just created or revoked the link. Without a leader, this member
+  // serves the links that it knows. That reveals nothing new: if it has missed a revocation, it has also missed every
+  // later change of the schedule.
   const behind = await modules.node.linearizableRead();
   const link = get(modules.node.view().state.calendarLinks, calendarLinkId(token));
   const [roster] = link === undefined ? [] : rostersOf(modules, link.schedule);
@@ -82,7 +86,7 @@ async function getFeed(
   if (roster === undefined) {
     return problem(c, 404, 'the schedule of this link is no longer in the configuration');
   }
-  // Only a valid link takes one of the slots for reads, and not while it waits for the leader.
+  // Take a read slot only now, so that neither an invalid link nor the wait for the leader occupies one.
   const overLimit = await reads.limit(c, () => Promise.resolve());
   return overLimit ?? feedAnswer(c, modules, roster, link.person);
 }
@@ -133,7 +137,7 @@ async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const [id, actor] = [calendarLinkId(token), c.get('actor')];
   const proposed = await node.propose([{ kind: 'calendarLink', id, ...posted.value, actor }]);
   if (!proposed.ok) return refused(c, proposed);
-  // Another request may have reached the limit first.
+  // The fold drops the command if a concurrent request has reached the limit first.
   if (!hasLink(modules, id)) return tooMany(c);
   const externalUrl = state.config?.command.externalUrl ?? modules.externalUrl();
   const url = `${externalUrl.replace(/\/+$/, '')}${CALENDAR_PATH}/${token}.ics`;
@@ -143,7 +147,7 @@ async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
 function readPostedLink(
   body: unknown,
 ): Parsed<Pick<CreateCalendarLink, 'author' | 'comment' | 'person' | 'schedule'>> {
-  // With a misspelt `person`, the link would show the shifts of all people.
+  // Reject unknown keys. With a misspelt `person`, the link would show the shifts of all people.
   const parsed = postedCalendarLinkSchema.strict().safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
   const { author, person = null, schedule } = parsed.data;
@@ -160,7 +164,7 @@ function readPostedLink(
 
 async function deleteLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const id = c.req.param('id') ?? '';
-  // The answer does not repeat the id, because a client may have sent the token in its place.
+  // The error does not quote the id, because the client may have sent the secret token by mistake.
   if (!hasLink(modules, id)) return problem(c, 404, 'there is no calendar link with this id');
   const actor = c.get('actor');
   const proposed = await modules.node.propose([{ kind: 'revokeCalendarLink', id, actor }]);

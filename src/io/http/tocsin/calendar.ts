@@ -1,7 +1,8 @@
 /**
- * Shifts as iCalendar (RFC 5545).
+ * Formats shifts as iCalendar (RFC 5545).
  *
- * Promise: names and comments stay text, and the UID of a shift does not depend on the range that was asked for.
+ * Names and comments are escaped, so they cannot inject properties. The UID of a shift does not depend on the requested
+ * range.
  */
 
 import type { Roster } from '../../../projections/on-call/shifts.ts';
@@ -21,7 +22,10 @@ const UTC_ZONE = [
   'END:VTIMEZONE',
 ];
 
-/** One event for each shift; undefined is a pause. `person` is for the title of the calendar. */
+/**
+ * Generates the calendar, with one event for each shift. An undefined piece only lets the caller yield. `person` is
+ * used in the calendar's title.
+ */
 export function* calendarText(
   roster: Roster,
   shifts: CalendarShifts,
@@ -35,7 +39,7 @@ export function* calendarText(
     'VERSION:2.0',
     'PRODID:-//Tocsin//On-call//EN',
     `X-WR-CALNAME:${escaped(title)}`,
-    // How often an app should fetch the calendar: the property of RFC 7986, and the property that Outlook reads.
+    // How often an app should refetch the calendar. The first property is from RFC 7986, and Outlook reads the second.
     'REFRESH-INTERVAL;VALUE=DURATION:PT1H',
     'X-PUBLISHED-TTL:PT1H',
   ]);
@@ -60,7 +64,7 @@ export function* calendarText(
       `DTEND:${dateTime(Math.max(shift.endsAt, shift.startsAt - (shift.startsAt % 1_000) + 1_000))}`,
       `SUMMARY:${escaped(`${shift.person} on call (${name})`)}`,
       ...(notes.length === 0 ? [] : [`DESCRIPTION:${escaped(notes.join('\n'))}`]),
-      // A week on call must not block a week of meetings.
+      // Mark the event as free time, so that a week on call does not block a week of meetings.
       'TRANSP:TRANSPARENT',
       'END:VEVENT',
     ]);
@@ -72,7 +76,9 @@ function dateTime(epochMs: number): string {
   return new Date(epochMs).toISOString().replaceAll(/[-:]|\.\d+/g, '');
 }
 
-/** The format has no escape for control characters other than a line break. */
+/**
+ * Escapes a text value. Control characters other than line breaks become spaces, because the format cannot escape them.
+ */
 function escaped(text: string): string {
   return text
     .replaceAll(/[\\;,]/g, '\\$&')
@@ -84,7 +90,7 @@ function lines(all: readonly string[]): string {
   return all.map((line) => `${folded(line)}\r\n`).join('');
 }
 
-/** Breaks between characters, never within one. */
+/** Folds a long line as RFC 5545 requires, without splitting a character. */
 function folded(line: string): string {
   if (Buffer.byteLength(line) <= LINE_BYTES_MAX) return line;
   let [text, bytes] = ['', 0];

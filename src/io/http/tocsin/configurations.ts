@@ -1,4 +1,7 @@
-/** `GET configurations`: which configurations were applied and which definitions changed, when and by whom, as far as the state knows. */
+/**
+ * Serves `GET /configurations`: which configurations were applied and which definitions changed, when and by whom. It
+ * goes back as far as the audit log in the state does.
+ */
 
 import { auditEvents } from '../../../projections/cluster/audit.ts';
 import type { State } from '../../../projections/state.ts';
@@ -6,7 +9,7 @@ import type { AuditAction, AuditEvent } from '../../../projections/tables/audit.
 import type { ConfigurationsAnswer } from '../../api/administration.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 
-/** The newest first. */
+/** Returns the applied configurations, newest first. */
 export function configurations(state: State): ConfigurationsAnswer {
   const events = auditEvents(state, { before: Infinity, limit: Infinity });
   const files = filesIn(events, state);
@@ -35,7 +38,8 @@ function filesIn(events: readonly AuditEvent[], { config }: State): Configuratio
     .map(({ actor, at, index, subject }) => {
       return { index, at: timeOrNull(at), origin: subject, actor };
     });
-  // Early builds did not record it, and later events may have replaced the record.
+  // The configuration in force may be missing from the audit log: early builds did not record it, and later events may
+  // have evicted it.
   if (config === null || applied[0]?.index === config.index) return applied;
   const { at, command, index } = config;
   return [{ index, at: timeOrNull(at), origin: command.origin, actor: null }, ...applied];

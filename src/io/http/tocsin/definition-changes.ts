@@ -1,4 +1,7 @@
-/** `PUT` and `DELETE /KIND/NAME`, with their preconditions, and the export of all that the API owns. */
+/**
+ * Serves `PUT` and `DELETE /KIND/NAME`, including their `If-Match` and `If-None-Match` preconditions, and the export of
+ * all definitions that the API owns.
+ */
 
 import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono } from 'hono';
@@ -68,7 +71,7 @@ async function put(
   const warnings = [...changed.warnings, ...ofShards];
   const key = definitionKey(kind, name);
   const row = get(state.definitions, key);
-  // The answer shows this change, even if the same turn of the fold had a later one.
+  // Show the definition as this request stored it, even if a later change has already been applied.
   const { text } = changed.definitions[0] ?? row ?? { text: '{}' };
   const item = definedItem({ kind, name, text, version }, modules);
   const itemText = await c.get('work').steps(oneItemText(state, kind, item, modules));
@@ -78,7 +81,7 @@ async function put(
   return jsonText(c, [`${itemText.slice(0, -1)}${more}}`]);
 }
 
-/** Infinite for a value that is nested too deep to be written. */
+/** Returns the length of a value as JSON, or Infinity if it is nested too deeply to be serialized. */
 function lengthOf(value: object): number {
   try {
     return JSON.stringify(value).length;
@@ -97,7 +100,7 @@ async function change(
     const config = state.config?.command.config;
     const isOfFile = config !== undefined && isInFile(fileConfigOf(config), kind, name);
     const version = get(state.definitions, definitionKey(kind, name))?.version;
-    // RFC 9110, 13.2.1: an answer that does not depend on the precondition comes first.
+    // Skip the preconditions if the request fails anyway. RFC 9110, 13.2.1 gives that error precedence over a 412.
     const isMoot = isOfFile || (wanted.value === null && version === undefined);
     const failure = isMoot ? null : failedPrecondition(c, wanted, version);
     return failure === null ? [wanted] : { declined: failure };
@@ -111,7 +114,7 @@ function failedPrecondition(
   { kind, name }: WantedChange,
   version: number | undefined,
 ): string | null {
-  // A proxy that compresses makes a tag weak, and people leave out the quotes.
+  // Accept weak and unquoted entity tags too: a compressing proxy weakens a tag, and people omit the quotes.
   const matches = (header: string): boolean =>
     version !== undefined &&
     header.split(',').some((tag) => ['*', `${version}`].includes(tag.replace(/W\/|["\s]/g, '')));

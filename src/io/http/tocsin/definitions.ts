@@ -1,7 +1,8 @@
 /**
- * The definitions of the applied configuration with their status: `GET /KIND` and `GET /KIND/NAME`.
+ * Serves `GET /KIND` and `GET /KIND/NAME`: the definitions of the applied configuration, each with its status.
  *
- * Promise: an answer shows one state. The file is parsed once for each configuration, and not on the event loop.
+ * Each response shows one consistent state. The configuration file is parsed once per configuration, off the event
+ * loop.
  */
 
 import type { Hono } from 'hono';
@@ -34,7 +35,7 @@ interface Item extends WrittenDefinition {
   readonly version: number;
 }
 
-/** Gives the status of each item of one answer. It must be called in the order of the file. */
+/** Computes the status of each item in one response. It must be called for the items in the order of the file. */
 type StatusOf = (item: Item) => Steps<object>;
 
 const STATUS_OF: Readonly<
@@ -102,7 +103,7 @@ export function notFoundText(kind: DefinitionKind, name: string): string {
 
 const indexes = new WeakMap<readonly WrittenDefinition[], Map<string, WrittenDefinition[]>>();
 
-/** Only checks of the file can share a name. */
+/** Returns the definitions with this name. There can be several only for checks from the file. */
 export async function itemsNamed(
   state: State,
   kind: DefinitionKind,
@@ -132,7 +133,7 @@ export function definedItem(
   return { name, json: shownDefinition(kind, text), plainKey: null, owner: 'api', version };
 }
 
-/** By name, so that two exports can be compared. */
+/** Returns the definitions of this kind that the API owns, sorted by name so that two exports can be compared. */
 export function definedRows(state: State, kind: DefinitionKind): readonly DefinitionRow[] {
   const config = state.config?.command.config;
   if (config === undefined) return [];
@@ -151,7 +152,9 @@ function* listText(items: Iterable<Item>, statuses: Steps<StatusOf>): Generator<
   yield ']';
 }
 
-/** Among more series, the search for names that a pattern may mean would delay the answer to a PUT. */
+/**
+ * With more series than this, the response to a PUT skips the search for similar series names, which would delay it.
+ */
 const SEARCHED_AT_ONCE_MAX = 10_000;
 
 export function* oneItemText(
@@ -163,7 +166,7 @@ export function* oneItemText(
 ): Steps<string> {
   const statusOf = yield* STATUS_OF[kind](state, modules, searchedMax);
   const status = yield* statusOf(item);
-  // The list of all heartbeats leaves the pings out, because they would make it many times as long.
+  // Only a single heartbeat is shown with its pings. They would make the list of all heartbeats many times as long.
   const pings = kind === 'heartbeats' ? recentPingsOf(state, item.name) : [];
   return itemText(item, pings.length === 0 ? status : { ...status, pings });
 }
@@ -174,8 +177,9 @@ function itemText({ json, name, owner, version }: Item, status: object): string 
 }
 
 /**
- * Finds the check of each item, if it is called in the order of the file. Several may have one name, and the
- * configuration keeps plain checks and expression checks in two lists.
+ * Returns a function that finds the compiled check for an item. It must be called for the items in the order of the
+ * file. That order tells apart checks with the same name, which the configuration keeps in two lists: plain checks and
+ * expression checks.
  */
 export function checkFinder(state: State): (item: Item) => AnyCheck | undefined {
   let isFirst = true;

@@ -1,9 +1,9 @@
-/** Disk usage and free space of a node. */
+/** Reports the size and free space of the file system that holds a node's data. */
 
 import { statfs } from 'node:fs/promises';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 
-/** Null where the system does not say. */
+/** Resolves to null if the system does not report them. */
 export async function diskOf(folder: string): Promise<NodeStatusAnswer['disk']> {
   const found = await statfs(folder).catch(() => null);
   if (found === null) return null;

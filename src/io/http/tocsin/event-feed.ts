@@ -1,11 +1,9 @@
 /**
- * Changes of the state, collected once for all event streams, and kept for a while for clients that
- * reconnect.
+ * Collects the changes of the state once for all event streams, and keeps recent changes for clients that reconnect.
  *
- * Promise: the index of an event is that of the log, so that a client can continue at another
- * member: it gets all changes after the index that it names, or the instruction to read everything
- * again. The work is the same for one client and for hundreds; memory is bounded by {@link
- * HTTP_LIMITS}.
+ * An event's id is a log index, so a client can resume at any member. It then gets all changes after the index that it
+ * names, or a `reload` event if they are no longer kept. The work is the same for one client as for hundreds, and
+ * {@link HTTP_LIMITS} bounds the memory.
  */
 
 import type { AppliedTransition, AppliedTransitions, NodeHandle, View } from '../../ports/node.ts';
@@ -18,7 +16,7 @@ import { HTTP_LIMITS } from '../limits.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
 import { forwardingShardOf } from '../../queries/shard-writes.ts';
 
-/** What changed up to `index`, behind the change before it. */
+/** The changes since the previous `Change`, up to log index `index`. */
 interface Change {
   readonly index: number;
   readonly changed: Changed;
@@ -49,20 +47,20 @@ export class EventFeed {
   readonly #stopListening: () => void;
   #hasClients = false;
   #cancelBeat: () => void = () => undefined;
-  /** Set while changes are being collected. */
+  /** Cancels the timer that ends the current collection period. Null if no period is running. */
   #cancelCollecting: (() => void) | null = null;
   #collectedAtMs = -Infinity;
-  /** The state up to which changes are collected. */
+  /** The state whose changes were collected last. The next collection compares with it. */
   #seen: View;
   #seenMembers: string;
   #lines: EventLine[] = [];
   #omitted = 0;
-  /** The latest changes, the oldest first; those up to `#keptFrom` were dropped. */
+  /** The most recent changes, oldest first. Changes up to the index `#keptFrom` have been dropped. */
   #kept: Change[] = [];
   #keptFrom: number;
   #keptSize = 0;
 
-  /** `publish` is called with each event and its index; it must not throw. */
+  /** `publish` is called with each event and its index. It must not throw. */
   constructor(modules: Modules, publish: (bytes: Uint8Array, index: number) => void) {
     this.#modules = modules;
     this.#publish = publish;
@@ -70,7 +68,8 @@ export class EventFeed {
     this.#seenMembers = this.#members();
     this.#keptFrom = this.#seen.index;
     this.#stopListening = modules.node.onApplied(({ index }, happened) => {
-      // The node has given up its state to read a snapshot, and needs the memory now.
+      // The node has dropped its state to install a snapshot. Release the old state in `#seen` at once, because the
+      // node needs that memory.
       if (index < this.#seen.index) this.#collect();
       this.#applied(happened);
     });
@@ -82,7 +81,9 @@ export class EventFeed {
     this.#cancelCollecting?.();
   }
 
-  /** Heartbeats run only while there are clients, so that an idle node does no work. */
+  /**
+   * Starts or stops the stream's heartbeats. They run only while there are clients, so that an idle node does no work.
+   */
   setHasClients(hasClients: boolean): void {
     if (hasClients === this.#hasClients) return;
     this.#hasClients = hasClients;
@@ -90,7 +91,7 @@ export class EventFeed {
     else this.#cancelBeat();
   }
 
-  /** The index of the last event that was sent to all clients. */
+  /** The log index up to which changes have been published. */
   get index(): number {
     return this.#seen.index;
   }
@@ -100,17 +101,22 @@ export class EventFeed {
     this.#collect();
   }
 
-  /** Publishes changes that no entry has made, with those that are pending. */
+  /**
+   * Publishes changes that no log entry caused, such as a silence that has started, together with any pending changes.
+   */
   add(changed: Partial<Changed>): void {
     this.#collect({ ...NO_CHANGE, ...changed });
   }
 
-  /** The present state, for a new client. */
+  /** Returns an event with the current counts and no changes, for a new client. */
   present(): Uint8Array {
     return this.#event({ index: this.#seen.index, changed: NO_CHANGE, lines: [], omitted: 0 });
   }
 
-  /** All changes after an index that a client has got, here or at another member. */
+  /**
+   * Returns one event with all changes after `seenIndex`, which the client may have got from any member. Returns a
+   * `reload` event if they are no longer kept.
+   */
   since(seenIndex: number): Uint8Array {
     const { index } = this.#seen;
     if (seenIndex < this.#keptFrom) {
@@ -119,7 +125,7 @@ export class EventFeed {
     const missed = this.#kept.filter((change) => change.index > seenIndex);
     let changed: Changed = { ...NO_CHANGE, members: true };
     for (const change of missed) changed = bothChanges(changed, change.changed);
-    // Another member may have combined other entries into one event.
+    // Filter by index again, because another member may have grouped the entries into events differently.
     const lines = missed.flatMap((change) => change.lines).filter((line) => line.index > seenIndex);
     const newest = lines.slice(-HTTP_LIMITS.missedLines);
     const omitted = missed.reduce(
@@ -135,11 +141,12 @@ export class EventFeed {
   }
 
   #applied({ transitions: all, omitted }: AppliedTransitions): void {
-    // Routine pings would crowd out everything else, as readings would.
+    // Leave out pings other than failures. Like readings, they are so frequent that they would crowd out all other
+    // lines.
     const facts = all.filter(
       ({ transition: each }) => each.kind !== 'ping' || each.signal === 'fail',
     );
-    // One transition may be two lines.
+    // The limit is approximate, because one transition may give two lines.
     const room = Math.max(0, HTTP_LIMITS.eventLines - this.#lines.length);
     const lines = facts.slice(0, room).flatMap(linesOf);
     this.#lines.push(...lines);
@@ -157,7 +164,7 @@ export class EventFeed {
     this.#collect();
   }
 
-  /** Makes one event of all changes; false if there were none. */
+  /** Combines all pending changes into one event and publishes it. Returns false if nothing has changed. */
   #collect(more = NO_CHANGE): boolean {
     const { node } = this.#modules;
     const before = this.#seen;
@@ -168,7 +175,7 @@ export class EventFeed {
       members: members !== this.#seenMembers || before.state.members !== this.#seen.state.members,
     });
     this.#seenMembers = members;
-    // A node that has just started: the transitions of its log before that are not known here.
+    // The node has just started, so it does not know the transitions before this index.
     if (before.index === 0) this.#keptFrom = this.#seen.index;
     const isQuiet = this.#lines.length === 0 && this.#omitted === 0 && isNothing(changed);
     if (!isQuiet) this.#keep(changed);
@@ -194,7 +201,7 @@ export class EventFeed {
     this.#beatLater();
   }
 
-  /** A client must see that a stream without events works, and the last index. */
+  /** Schedules the next heartbeat, which shows a client that a quiet stream is alive, and gives it the latest index. */
   #beatLater(): void {
     this.#cancelBeat();
     if (!this.#hasClients) return;
@@ -205,7 +212,10 @@ export class EventFeed {
     });
   }
 
-  /** Changes whenever a member is added or removed or changes its role or health. */
+  /**
+   * Returns a string that changes whenever the leader changes, or a member is added, removed, or changes its role or
+   * health.
+   */
   #members(): string {
     const { leader, members } = this.#modules.node.status();
     return [
@@ -240,7 +250,7 @@ export class EventFeed {
   }
 }
 
-/** Keys and lines that it holds. */
+/** Returns the number of row keys and timeline lines in a change. */
 function sizeOf({ changed, lines }: Change): number {
   const lists = [changed.alerts, changed.silences, changed.notifications, lines];
   return lists.reduce((sum, list) => sum + (list?.length ?? 0), 0);
@@ -252,10 +262,10 @@ function eventBytes(name: string, index: number, data: AppliedEvent | ReloadEven
   return utf8.encode(`id: ${index}\nevent: ${name}\ndata: ${JSON.stringify(data)}\n\n`);
 }
 
-/** Characters of a detail, which may name a group of any length. */
+/** `who` and `detail` are truncated to this length, because they may contain a group key of any length. */
 const DETAIL_MAX = 300;
 
-/** A transition as the timeline of a replay prints it. */
+/** Converts a transition to the lines that the timeline of `tocsin replay` prints for it. */
 function linesOf({ at, index, term, transition }: AppliedTransition): readonly EventLine[] {
   return eventsOf(transition, { index, at }, { term, before: null, after: null }).map((event) => ({
     index: event.index,

@@ -1,10 +1,12 @@
 /**
- * `GET events`: server-sent events, with the index of the log as `id:`, for web pages and programs.
+ * Serves `GET /events`, a stream of server-sent events for web pages and programs. The `id:` of an event is a log
+ * index.
  *
- * Promise: a client that reconnects with its last index misses no entry, at any member. A slow
- * client has a bounded queue and is then disconnected; a stream without events has heartbeats; all
- * streams end when the server closes, and the stream of a client ends when its credentials are
- * removed.
+ * Guarantees:
+ * - A client that reconnects to any member with its last index misses no change, or is told to reload.
+ * - A slow client is disconnected once its bounded queue is full.
+ * - A quiet stream has heartbeats.
+ * - A stream ends when the server closes, or when its client's credentials are revoked.
  */
 
 import { ReadableStream, type ReadableStreamDefaultController } from 'node:stream/web';
@@ -18,11 +20,13 @@ import { EventFeed } from './event-feed.ts';
 import { MutingWatch } from './muting-watch.ts';
 
 interface Client {
-  /** Null until its stream has begun. */
+  /** Null until the stream has started. */
   controller: ReadableStreamDefaultController<Uint8Array> | null;
   readonly mayStay: () => boolean;
   readonly openedAtMs: number;
-  /** The last index that the client got from another member, while this member is behind it. */
+  /**
+   * The index that the client last got from another member, as long as this member has not reached it. Otherwise null.
+   */
   isAheadAt: number | null;
 }
 
@@ -63,8 +67,8 @@ export class EventStreams {
   }
 
   /**
-   * Ends the streams of clients that no longer have the scope, because a stream lasts longer than
-   * the check of its request.
+   * Ends the streams of clients that no longer have the scope. Credentials are otherwise checked only when a stream is
+   * opened.
    */
   closeRevoked(): void {
     for (const client of this.#clients) if (!client.mayStay()) this.#end(client);
@@ -110,7 +114,8 @@ export class EventStreams {
   }
 
   /**
-   * A client that does not read is disconnected: it can reconnect and continue with its last index.
+   * Queues an event for a client. If the queue is full, the client is disconnected; it can reconnect and resume from
+   * its last index.
    */
   #send(client: Client, bytes: Uint8Array): void {
     const { controller } = client;
@@ -141,8 +146,8 @@ export class EventStreams {
 const RETRY = new TextEncoder().encode('retry: 2000\n\n');
 
 /**
- * Browsers send the header when they reconnect by themselves; a web page that connects to another
- * member cannot set it.
+ * Returns the index from which the client wants to resume, or null for a new client. A browser sends `Last-Event-ID`
+ * when it reconnects by itself. A web page that switches to another member cannot set that header, and uses `after`.
  */
 function seenIndexOf(c: Context<HttpEnv>): number | null | 'malformed' {
   const text = c.req.query('after') ?? c.req.header('last-event-id') ?? '';

@@ -1,8 +1,8 @@
 /**
- * `POST /tocsin/v1/import`: silences and sent notifications of another alerter.
+ * Serves `POST /tocsin/v1/import`, which imports the silences and the notification log of another alerter.
  *
- * Promise: a silence keeps its times and its id, so the same import may be repeated; one that cannot be
- * stored is named and does not affect the others.
+ * A silence keeps its id and its times, so repeating an import is harmless. A silence that cannot be stored is
+ * reported, and does not affect the others.
  */
 
 import type { Context } from 'hono';
@@ -49,7 +49,10 @@ export async function postImport(
   return proposed?.ok === false ? refused(c, proposed) : c.json(response);
 }
 
-/** The import, or its first problem. Item by item, because describing all problems takes long. */
+/**
+ * Returns the validated import, or a message about its first problem. Items are validated one at a time, because
+ * describing all problems at once would be slow.
+ */
 function* readImport(body: unknown): Steps<ImportRequest | string> {
   for (const list of ['silences', 'notifications'] as const) {
     const items = (Object(body) as Readonly<Record<string, unknown>>)[list];
@@ -65,7 +68,7 @@ function* readImport(body: unknown): Steps<ImportRequest | string> {
   return data ?? `${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not readable'}`;
 }
 
-/** The commands of an import, and what to answer once they are committed. */
+/** Returns the commands of an import, and the response to send once they are committed. */
 export function* importCommands(
   { notifications, silences }: ImportRequest,
   rules: PostedSilenceRules,
@@ -78,7 +81,7 @@ export function* importCommands(
   for (const silence of silences) {
     const { id } = silence;
     if (get(state.silences, id) !== undefined) {
-      // It may have been expired or changed here since.
+      // Do not overwrite an existing silence, which may have been expired or edited here since the last import.
       known++;
       continue;
     }
@@ -90,7 +93,7 @@ export function* importCommands(
     const updatedAt = storedTime(readTime(silence['updatedAt']) ?? 0) || rules.now;
     if (read.ok) commands.push({ kind: 'silence', ...read.value, freshId: id, updatedAt });
     else refusals.push({ id, reason: read.message });
-    // Compiling the expressions of one silence may take some ten milliseconds.
+    // Yield after each silence, because compiling its regular expressions can take tens of milliseconds.
     yield;
   }
   const stored = commands.length;
@@ -101,7 +104,7 @@ export function* importCommands(
   };
 }
 
-/** One command for each group with its receiver, without expired records. */
+/** Returns one command for each pair of group and receiver. Expired records are skipped. */
 function groupsOf(notifications: ImportRequest['notifications'], now: number): readonly Imported[] {
   const groups = new Map<string, Imported>();
   for (const each of notifications) {

@@ -1,4 +1,4 @@
-/** Changes of the cluster: the removal of a member, the transfer of leadership, the end of an upgrade. */
+/** Serves the routes that change the cluster: removing a member, transferring leadership, and finalizing an upgrade. */
 
 import type { Context } from 'hono';
 import type { MembershipAnswer } from '../../ports/membership.ts';
@@ -9,7 +9,7 @@ import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 
-/** `DELETE /tocsin/v1/members/:node`, with a name or a node id. */
+/** Handles `DELETE /tocsin/v1/members/:node`. `node` is a member's name or node id. */
 export async function removeMember(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const found = memberCalled(c.req.param('node') ?? '', node);
   if (!found.ok) return problem(c, found.status, found.message);
@@ -17,7 +17,7 @@ export async function removeMember(c: Context<HttpEnv>, { node }: HttpModules): 
   return answerOf(c, await node.changeMembership({ op: 'remove', node: found.nodeId, actor }));
 }
 
-/** `POST /tocsin/v1/leader` with `{"to": NODE}`, or null to leave the choice to the leader. */
+/** Handles `POST /tocsin/v1/leader`. The body is `{"to": NODE}`, or `{"to": null}` to let the leader choose. */
 export async function transferLeadership(
   c: Context<HttpEnv>,
   { node }: HttpModules,
@@ -29,7 +29,7 @@ export async function transferLeadership(
   const { to } = parsed.data;
   const found = to === null ? LEADER_CHOOSES : memberCalled(to, node);
   if (!found.ok) return problem(c, found.status, found.message);
-  // The leader accepts no input while it waits for its successor.
+  // Refuse a target that is down, because the leader accepts no input while it waits for the transfer.
   const target = node.status().members.find(({ nodeId }) => nodeId === found.nodeId);
   if (target?.health === 'down') {
     return answerOf(c, { code: 'retry', message: `${target.name} is down: start it first` });
@@ -38,7 +38,7 @@ export async function transferLeadership(
   return answerOf(c, await node.changeMembership({ op: 'transfer', node: found.nodeId, actor }));
 }
 
-/** `POST /tocsin/v1/finalize`. */
+/** Handles `POST /tocsin/v1/finalize`. */
 export async function finalizeUpgrade(
   c: Context<HttpEnv>,
   { node }: HttpModules,

@@ -1,4 +1,4 @@
-/** Who polls each monitor and whether that fails, and which checks, monitors and rules need attention. */
+/** Reports the status of each monitor, and which checks, monitors and Prometheus rules need attention. */
 
 import { unmatchedChecks } from '../../../projections/census/checks.ts';
 import { failingRuleNames } from '../../../projections/census/rules.ts';
@@ -11,7 +11,10 @@ import { timeOrNull } from '../../lib/time/time-text.ts';
 import { monitorStatus } from '../../queries/monitors.ts';
 import { readingTime, type HttpModules } from '../modules.ts';
 
-/** The result gives null for a name that the applied configuration lacks. */
+/**
+ * Returns a function that gives the status of a monitor by name, or null if the applied configuration has no such
+ * monitor.
+ */
 export function monitorStatuses(
   state: State,
   { monitors, node }: HttpModules,

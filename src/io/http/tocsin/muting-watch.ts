@@ -1,9 +1,9 @@
 /**
- * Finds alerts and silences whose status changes although their rows do not: a silence or a time interval begins or
- * ends, or another alert begins or ceases to inhibit.
+ * Finds alerts and silences whose status has changed although their rows have not, for the event stream. That happens
+ * when a silence or a time interval starts or ends, or when another alert starts or stops inhibiting.
  *
- * Promise: it asks the same suppressors as the lists do, so it needs no rule for each kind of cause. It works in
- * turns, once for all clients, and only while it is started.
+ * It periodically recomputes muting with the same code as the lists of alerts, so it needs no logic for each kind of
+ * cause. One search serves all clients, and none runs without clients.
  */
 
 import { hash } from 'node:crypto';
@@ -22,12 +22,12 @@ import type { RequestWork } from '../server/request-work.ts';
 export type StatusChanges = Pick<Changed, 'alerts' | 'silences'>;
 
 /**
- * The status of each silence that has not expired, and a hash of the causes of each muted alert, which may be
- * thousands.
+ * The status of each unexpired silence, and for each muted alert a hash of its causes. A hash is used because one alert
+ * may have thousands of causes.
  */
 type Statuses = Readonly<Record<keyof StatusChanges, ReadonlyMap<string, string>>>;
 
-/** A pause is this many times as long as the search before it, so that searches take 2 % of a core. */
+/** The pause after a search is this many times as long as the search took, so that searches use 2 % of a core. */
 const PAUSE_FACTOR = 50;
 
 export class MutingWatch {
@@ -35,7 +35,9 @@ export class MutingWatch {
   readonly #work: RequestWork;
   readonly #report: (changes: StatusChanges) => void;
   #isWatched = false;
-  /** Whether a search runs or is planned. Clients that come and go therefore cause no additional ones. */
+  /**
+   * True while a search is running or scheduled. It keeps clients that come and go from starting additional searches.
+   */
   #isRunning = false;
   #cancelPause: () => void = () => undefined;
 
@@ -45,7 +47,9 @@ export class MutingWatch {
     this.#report = report;
   }
 
-  /** Starts the searches, or lets them end after the next pause. */
+  /**
+   * Starts searching when the first client arrives. Without clients, searching stops at the end of the current pause.
+   */
   setHasClients(hasClients: boolean): void {
     this.#isWatched = hasClients;
     if (!this.#isRunning) void this.#search(null);
@@ -104,7 +108,7 @@ function* statusesAt(moment: StateAtTime): Steps<Statuses> {
   return { alerts, silences };
 }
 
-/** Null if they are too many to name. */
+/** Returns the keys whose status differs, or null if there are too many to list. */
 function* differingKeys(
   before: ReadonlyMap<string, string>,
   after: ReadonlyMap<string, string>,

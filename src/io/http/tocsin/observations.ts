@@ -1,12 +1,13 @@
 /**
- * `POST observations`: readings from scripts and agents, as JSON or as carbon lines, committed
- * before the answer.
+ * Parses the body of `POST /observations`: readings from scripts and agents, as JSON or as carbon lines. The response
+ * comes after the commit.
  *
- * Promise: no reading is accepted if one is malformed, and every error is named with its position (the
- * carbon port has no answers). A reading that is too old to be judged is not an error: it is
- * counted, and its series is known from then on. A series that occurs twice in one body is judged
- * twice, in the order of the body, because the order of a sender is meaningful, unlike that of a
- * Graphite answer.
+ * If one reading is malformed, none is accepted, and the errors are reported with their positions. The carbon port
+ * cannot do that, since it sends no replies. A reading that is too old to be evaluated is not an error: it is counted,
+ * and its series is registered.
+ *
+ * A series that occurs twice in one body is evaluated twice, in the order of the body. Unlike in a Graphite answer, a
+ * sender's order is meaningful.
  */
 
 import { NO_TIME, timesField, type Observe } from '../../../commands/observe.ts';
@@ -23,15 +24,18 @@ import type { HttpModules } from '../modules.ts';
 export interface Reading {
   readonly series: string;
   readonly value: number;
-  /** The time that the sender gave it, in epoch milliseconds; absent or `NO_TIME` without one. */
+  /** The sender's timestamp in epoch milliseconds. Absent or `NO_TIME` if the sender gave none. */
   readonly time?: number;
-  /** Its own time is too far back: it is not judged (docs/adr/0014). */
+  /** True if the timestamp is too old, so that the reading is not evaluated (docs/adr/0014). */
   readonly isLate: boolean;
 }
 
 type Names = Pick<HttpModules, 'lateness' | 'normalSeriesName'>;
 
-/** Makes the test for readings of other shards, which counts and logs each of them. */
+/**
+ * Returns a function that says whether a reading belongs to another shard. It also counts and logs each such reading as
+ * dropped.
+ */
 export function foreignDropper(modules: HttpModules): (reading: Reading) => boolean {
   const log = new LogLimiter(modules);
   return ({ series }) => {
@@ -48,7 +52,7 @@ export function foreignDropper(modules: HttpModules): (reading: Reading) => bool
   };
 }
 
-/** The readings of one body, which is parsed in slices. */
+/** Collects the readings of one request body, which is parsed in slices. */
 export class Readings {
   readonly #names: Names;
   readonly #over: (limit: LimitName) => void;
@@ -69,14 +73,17 @@ export class Readings {
     return this.#readings.length + this.problems.count;
   }
 
-  /** Reads a slice of the list in JSON; `first` is the position of its first item in the body. */
+  /** Validates and adds a slice of a JSON list. `first` is the index of its first item in the body. */
   readJson(posted: readonly unknown[], first: number): void {
     for (let i = 0; i < posted.length; i++) {
       this.#add(ofJson(posted[i], this.#names), () => `readings[${first + i}]`);
     }
   }
 
-  /** Reads `name value [time]` lines, as carbon takes them. */
+  /**
+   * Validates and adds a slice of carbon lines, `name value [time]`. `first` is the index of its first line in the
+   * body.
+   */
   readLines(lines: readonly string[], first: number): void {
     for (let i = 0; i < lines.length; i++) {
       const line = (lines[i] ?? '').trim();
@@ -102,7 +109,7 @@ function tooMany(): BodyFault {
   return new BodyFault(413, message, 'items');
 }
 
-/** The readings as commands, each small enough for one log entry. */
+/** Splits the readings into commands that each fit into one log entry. */
 export function* observeCommands(
   ingest: Ingest,
   readings: readonly Reading[],
@@ -154,7 +161,10 @@ function ofLine(line: string, names: Names): Reading | string {
   return named(series, Number(value), { time: Number(time), text: time }, names);
 }
 
-/** A reading keeps its time, and is late if that time is too far back (docs/adr/0014). */
+/**
+ * Validates the name and the timestamp, and returns the reading or an error message. A reading whose timestamp is too
+ * old is marked as late (docs/adr/0014).
+ */
 function named(
   series: string,
   value: number,
@@ -197,7 +207,7 @@ function observe(ingest: Ingest, readings: readonly Reading[], source: string): 
   };
 }
 
-/** What such readings name as their source in the log. */
+/** The source name under which pushed readings are logged. */
 const SOURCE = 'push';
 
 function fieldOf(value: unknown, name: string): unknown {

@@ -1,4 +1,4 @@
-/** Reads the body of `POST /schedules/{name}/overrides`, and the times of the routes of schedules. */
+/** Validates the body of `POST /schedules/{name}/overrides`, and parses the times that the schedule routes accept. */
 
 import type { ZodError } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -16,11 +16,11 @@ type Content = Pick<SetOverride, 'author' | 'comment' | 'endsAt' | 'person' | 's
 
 const FORM =
   'write {"person": NAME, "startsAt"?: TIME, "endsAt": TIME, "author": TEXT, "comment"?: TEXT}';
-/** A range of shifts that begins before it still ends in a year of four digits. */
+/** The latest accepted time. The default range of shifts that starts before it still ends in a four-digit year. */
 const TIME_MAX = Date.UTC(9999, 11, 1);
 
 export function readPostedOverride(body: unknown, now: number): Parsed<Content> {
-  // With a misspelt `startsAt`, the override would begin at once.
+  // Reject unknown keys. With a misspelt `startsAt`, the override would begin at once.
   const parsed = postedOverrideSchema.strict().safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
   const { author, person } = parsed.data;
@@ -54,16 +54,19 @@ export function readPostedOverride(body: unknown, now: number): Parsed<Content> 
   });
 }
 
-/** What is wrong with a body that should be an object of texts. */
+/** Describes the first validation error of a body that should be an object with string values. */
 export function bodyProblem({ issues: [issue] }: ZodError): string {
   if (issue?.code === 'unrecognized_keys') return `unknown key "${issue.keys[0]?.slice(0, 64)}"`;
   const [key] = issue?.path ?? [];
   return key === undefined ? 'the body is not an object' : `${String(key)} must be a text`;
 }
 
-/** A time without a zone is refused: it could be meant in UTC or in the zone of the schedule. */
+/**
+ * Parses an RFC 3339 time into epoch milliseconds. A time without an offset is rejected, because it could mean either
+ * UTC or the schedule's zone.
+ */
 export function readInstant(key: string, text: string): Parsed<number> {
-  // An unencoded plus in a query arrives as a space.
+  // In a URL query, an unencoded plus is decoded as a space.
   const written = text.toUpperCase().replace(/ (?=\d\d:\d\d$)/, '+');
   const at = /(?:Z|[+-]\d\d:\d\d)$/.test(written) ? readTime(written) : null;
   if (at !== null && at > 0 && at < TIME_MAX) return good(at);

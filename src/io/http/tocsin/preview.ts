@@ -1,4 +1,7 @@
-/** `POST /preview`: reads a check as a PUT would, and lets the history thread fold the recorded readings with it. */
+/**
+ * Serves `POST /preview`. It validates a check as a PUT would, and has the history thread run that check against the
+ * recorded readings.
+ */
 
 import type { Context } from 'hono';
 import { TOCSIN_API } from '../../api/operation.ts';
@@ -10,7 +13,7 @@ import type { HttpEnv } from '../env.ts';
 import { readingTime, type HttpModules } from '../modules.ts';
 import { askHistory } from '../history.ts';
 
-/** As many as the longest definition can have. */
+/** The maximum number of JSON values in the body, as many as the longest definition can have. */
 const VALUES_MAX = 65_536;
 
 const EXPECTED: Readonly<Record<string, string>> = {
@@ -36,7 +39,7 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
   }
   const [{ index, state }, now] = [modules.node.view(), readingTime(modules.node)];
   if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
-  // The parsed copy lacks a key such as `__proto__`, which the reader must see.
+  // Pass the original body. Zod's parsed copy drops a key such as `__proto__`, which the configuration reader must see.
   const read = modules.readPreviewed(body.value as typeof parsed.data, state.config.command);
   if (!read.ok) return problem(c, 400, read.message);
   const { from, to } = parsed.data;

@@ -1,4 +1,4 @@
-/** `POST /tocsin/v1/receivers/:name/test`: sends a marked test to the integrations of a receiver. */
+/** Serves `POST /tocsin/v1/receivers/:name/test`, which sends a test notification to the integrations of a receiver. */
 
 import type { Context } from 'hono';
 import { receiverTestSchema, type ReceiverTestAnswer } from '../../api/receivers.ts';
@@ -7,7 +7,7 @@ import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 
-/** One at a time, so that repeated tests that hang do not use up the sockets. */
+/** Runs one test at a time, so that repeated tests against a hanging receiver cannot use up the sockets. */
 export class ReceiverTests {
   readonly #modules: Pick<HttpModules, 'node' | 'testReceiver'>;
   #isRunning = false;

@@ -1,6 +1,6 @@
 /**
- * Tocsin's own API under `/tocsin/v1`: accepts readings, and explains which notifications were sent
- * or withheld, and why.
+ * Serves Tocsin's own API under `/tocsin/v1`. It registers all routes, and implements the routes that have no file of their
+ * own.
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
@@ -96,7 +96,8 @@ export function tocsinRoutes(
     '/calendar-links',
     '/senders/*',
   ];
-  // The routes that name the leader do not wait for long reads.
+  // `/status` and `/members` are not in this list: clients use them to find the leader, so they must not wait behind
+  // long reads.
   for (const path of [
     '/notifications/*',
     '/integrations',
@@ -142,7 +143,7 @@ export function tocsinRoutes(
     const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
     const status = statusJson(modules, views);
     const active = await c.get('work').steps(activeCounts(stateAtTime(modules)));
-    // A node that replays its log lacks series that the checks match.
+    // Skip this while the node replays its log. Checks would look unmatched, because their series are still missing.
     const needs = status.ready
       ? await c.get('work').steps(attention(modules.node.view().state, modules))
       : undefined;
@@ -191,7 +192,7 @@ export function tocsinRoutes(
   return app;
 }
 
-/** The methods of each path, as the list of operations has them. */
+/** Returns the allowed methods of each path, from the list of operations. */
 function allowedMethods(): Readonly<Record<string, string>> {
   const allowed: Record<string, string> = {};
   for (const { method, path } of OPERATIONS) {
@@ -202,7 +203,7 @@ function allowedMethods(): Readonly<Record<string, string>> {
   return allowed;
 }
 
-/** Not limited, because the client of a backup may write it to a slow disk. */
+/** Gives a backup a longer stall timeout than other responses, because its client may be writing to a slow disk. */
 const withBackupTimeout: MiddlewareHandler<HttpEnv> = async (c, next) => {
   c.get('exchange').stallMs = HTTP_LIMITS.backupPatienceMs;
   return next();
@@ -309,10 +310,15 @@ function statusJson(
   };
 }
 
-/** Problems of a reload in the answer, and the characters of each; the log has all. */
+/**
+ * How many problems of a failed reload the status shows, and how many characters of each. The node's log output has
+ * them all.
+ */
 const PROBLEMS_MAX = { count: 20, length: 1_024 };
 
-/** A problem may quote a mistyped secret, so only a client that may reload gets the problems. */
+/**
+ * Describes a failed reload. Only a client that may reload sees the problems, because they may quote a mistyped secret.
+ */
 function failedReloadJson(
   failed: FailedReload,
   mayReload: boolean,
@@ -328,7 +334,7 @@ function failedReloadJson(
   };
 }
 
-/** Integrations in the answer. */
+/** The maximum number of integrations in `deliveries` of the status. */
 const DELIVERIES_MAX = 100;
 
 function deliveriesJson(views: readonly DeliveryView[]): NodeStatusAnswer['deliveries'] {
@@ -349,7 +355,7 @@ function monitorJson({ dropped, ...report }: MonitorReport): NodeStatusAnswer['m
   return { ...report, dropped: dropped.map((each) => ({ ...each, at: timeOrNull(each.at) })) };
 }
 
-/** The configuration that the log has applied, as it was written, without its secrets. */
+/** Returns the applied configuration as it was written, without its secrets. */
 async function configJson(
   { node }: HttpModules,
   text: (state: State) => Promise<string>,
@@ -374,14 +380,17 @@ async function getNotifications(c: Context<HttpEnv>, { node }: HttpModules): Pro
     return problem(c, 400, `limit must be a number from 1 to ${HTTP_LIMITS.notificationsListed}`);
   }
   const view = node.view();
-  // A header says since when the list is complete, because the body is a plain list.
+  // The time since which the list is complete goes into a header, because the body is a bare list.
   c.header('Tocsin-Known-Since', notificationsSince(view.state, readingTime(node)) ?? undefined);
   const integration = c.req.query('integration');
   const query = { statuses, integration, countMax: limit };
   return jsonList(c, await c.get('work').steps(notificationRows(view.state, query)));
 }
 
-/** Renders one message at a time, because that of a large group takes much memory. */
+/**
+ * Returns the handler that renders the message of a notification. It renders one at a time, because the message of a
+ * large group takes much memory.
+ */
 export function messageRoute(
   modules: Pick<HttpModules, 'node' | 'previewMessage'>,
 ): (c: Context<HttpEnv>) => Promise<Response> {
@@ -398,7 +407,9 @@ export function messageRoute(
   };
 }
 
-/** Selected alerts, for a web page that reads them again after a change. */
+/**
+ * Returns alerts by fingerprint, or the most urgent alerts. A web page uses it to refetch the alerts that have changed.
+ */
 async function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const asked = new QueryText(c.req.url);
   const fingerprints = asked.all('fingerprint');
@@ -421,7 +432,10 @@ async function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
 
 const FINGERPRINT = /^[0-9a-f]{16}$/;
 
-/** An empty answer also has status 200: it has what is known, and says what is unknown. */
+/**
+ * Explains the alerts that a selector matches. If it matches none, the status is still 200, and the body says what is
+ * and is not known.
+ */
 async function getExplanation(
   c: Context<HttpEnv>,
   { dataDirectory }: Pick<HttpOptions, 'dataDirectory'>,
@@ -441,7 +455,10 @@ async function getExplanation(
   return jsonText(c, explanationText(answer));
 }
 
-/** In parts, because each notification of each alert lists all alerts of its group. */
+/**
+ * Serializes an explanation in pieces. It can be huge, because every notification of every alert lists all alerts of
+ * its group.
+ */
 function* explanationText({ alerts, ...rest }: ExplanationAnswer): Generator<string> {
   const unclosed = (value: object): string => JSON.stringify(value).slice(0, -1);
   const comma = (place: number): string => (place === 0 ? '' : ',');

@@ -1,4 +1,4 @@
-/** `GET /rules`, with the filters that Prometheus has for `/api/v1/rules`, and `GET /rules/metrics`. */
+/** Serves `GET /rules`, with the same filters as `/api/v1/rules` of Prometheus, and `GET /rules/metrics`. */
 
 import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';

@@ -1,7 +1,8 @@
 /**
- * The routes of schedules: who is on call, shifts, their calendar, and overrides.
+ * Serves the routes of on-call schedules: who is on call, shifts, calendars and overrides.
  *
- * Promise: an answer shows one state, and is computed from its configuration; who was notified is in the log.
+ * Each response is computed from the configuration and the overrides of one state. So it shows who should be on call,
+ * whereas the log records who was actually notified.
  */
 
 import type { Context, Hono } from 'hono';
@@ -43,7 +44,10 @@ export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   app.delete('/schedules/:name/overrides/:id', (c) => deleteOverride(c, modules));
 }
 
-/** All schedules, or the one with a name. */
+/**
+ * Returns the rosters of all schedules, or only of the schedule called `name`. A roster is a schedule with its
+ * overrides.
+ */
 export function rostersOf({ localTimeIn, node }: HttpModules, name?: string): readonly Roster[] {
   const { state } = node.view();
   const config = state.config?.command.config;
@@ -125,7 +129,7 @@ function getCalendar(c: Context<HttpEnv>, modules: HttpModules): Response | Prom
   });
 }
 
-/** The calendar that people subscribe to. A null `person` selects all people. */
+/** Responds with the calendar that people subscribe to. If `person` is null, it has the shifts of all people. */
 export function feedAnswer(
   c: Context<HttpEnv>,
   { node }: HttpModules,
@@ -166,11 +170,11 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
     { kind: 'override', schedule, id, ...posted.value, forgetAt, actor },
   ]);
   if (!proposed.ok) return refused(c, proposed);
-  // Another request may have taken the last place.
+  // The fold drops the command if a concurrent request has reached the limit first.
   return hasOverride(modules, schedule, id) ? c.json({ id }) : tooMany(c);
 }
 
-/** Also cancels one of a schedule that has left the configuration. */
+/** Cancels an override. This works even if its schedule is no longer in the configuration. */
 async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const [schedule, id] = [c.req.param('name') ?? '', c.req.param('id') ?? ''];
   if (!hasOverride(modules, schedule, id)) {

@@ -1,4 +1,6 @@
-/** Senders over HTTP: the announcement in a push, their list, and forgetting one. */
+/**
+ * Serves the routes that list and forget senders, and handles the announcements that senders attach to their pushes.
+ */
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
@@ -26,7 +28,10 @@ export function senderRoutes(app: Hono<HttpEnv>, { node }: HttpModules): void {
   });
 }
 
-/** Commits the announcement of a push, if it has one, and answers its question. */
+/**
+ * Returns the middleware for a push that carries a sender's announcement. It commits the announcement before the
+ * alerts. If the sender asks which series have moved to it, or should ask, the response says so.
+ */
 export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv> {
   return async (c: Context<HttpEnv>, next) => {
     const header = c.req.header(SENDER_HEADER);

@@ -1,7 +1,7 @@
 /**
- * `GET silences`: silences with what they match now and what they have withheld, and the preview of a new one.
+ * Serves `GET /silences`: what each silence matches now and has withheld so far, and the preview of a new silence.
  *
- * Promise: the same matchers decide about muting, so a preview shows what will happen.
+ * The preview uses the same matching code as muting does, so it shows what would really happen.
  */
 
 import type { Context, Hono } from 'hono';
@@ -59,7 +59,7 @@ async function getPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Re
   return c.json({ index, ...preview } satisfies SilencePreview);
 }
 
-/** In the order in which people look for them. */
+/** Yields all silences in the order of API v2: active, then pending, then expired. */
 export function* silenceList(state: State, now: number): Generator<ListedSilence | void> {
   const counts = yield* matchesOfSilences(state, now);
   for (const [id, silence] of yield* silencesInOrder(state, now, () => true)) {
@@ -67,7 +67,7 @@ export function* silenceList(state: State, now: number): Generator<ListedSilence
   }
 }
 
-/** Null when there is no such silence. */
+/** Returns the details of a silence, or null if there is no such silence. */
 export function* silenceDetails(
   state: State,
   now: number,
@@ -133,7 +133,7 @@ type Matched = Pick<SilencePreview, 'firing' | 'matching' | 'silenced' | 'receiv
 
 const NONE: Matched = { firing: 0, matching: 0, silenced: 0, receivers: [], alerts: [] };
 
-/** Firing alerts that all matchers match, and who is notified of them. */
+/** Returns the firing alerts that satisfy all matchers, and the receivers to which they are routed. */
 function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[]): Steps<Matched> {
   const silencesOf = yield* matchingSilences(state.silences, now);
   const activeSilences = (alert: Alert): readonly string[] =>

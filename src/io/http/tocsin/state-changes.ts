@@ -1,8 +1,8 @@
 /**
- * Which visible rows differ between two states.
+ * Finds the rows that differ visibly between two states, for the event stream.
  *
- * Promise: the states are compared, so no change is missed, whatever caused it, including a
- * snapshot of the leader. Renewals by senders without a visible effect do not count as changes.
+ * Because it compares states, it misses no change, whatever the cause, including the installation of a snapshot. A
+ * sender's refresh of an alert that changes nothing visible does not count.
  */
 
 import { fingerprint } from '../../../commands/labels.ts';
@@ -25,7 +25,7 @@ export function stateChanges(before: State, after: State): ChangedRows {
   const values = valueChanges(before, after);
   return {
     alerts: bothKeys(changedKeys(before.alerts, after.alerts, isVisible), values.alerts),
-    // The record of withheld alerts is shown with the silence, and has its id.
+    // The row that counts withheld alerts has the id of its silence, and is shown as a part of that silence.
     silences: bothKeys(
       changedKeys(before.silences, after.silences),
       changedKeys(before.withheld, after.withheld, hasWithheldMore),
@@ -40,7 +40,8 @@ export function stateChanges(before: State, after: State): ChangedRows {
 }
 
 function haveEscalationsChanged(before: State, after: State): boolean {
-  // A reload that ends the last policy is a change of the configuration.
+  // No need to compare without escalation policies. A reload that removes the last policy is reported as a change of
+  // the configuration.
   if (after.config?.command.config.escalations === undefined) return false;
   const keys = changedKeys(before.groups, after.groups, (change) => {
     return change.before?.escalation !== change.after?.escalation;
@@ -48,7 +49,10 @@ function haveEscalationsChanged(before: State, after: State): boolean {
   return keys?.length !== 0;
 }
 
-/** What newer readings change: the alerts whose texts show their value, and waiting breaches. */
+/**
+ * Finds what new readings have changed: the firing alerts whose annotations show the value, and whether any pending or
+ * deferred alert has a new value.
+ */
 function valueChanges(before: State, after: State): Pick<Changed, 'alerts' | 'pending'> {
   const alerts: string[] = [];
   let pending = false;
@@ -71,7 +75,10 @@ function valueChanges(before: State, after: State): Pick<Changed, 'alerts' | 'pe
 
 const MENTIONS_VALUE = /\$value|\.Value/;
 
-/** Null if there are too many changes to name, or too many rows to compare. */
+/**
+ * Returns the keys of the changed rows for which `isWanted` is true. Returns null if there are too many to list, or too
+ * many rows to compare.
+ */
 function changedKeys<Row>(
   before: Table<Row>,
   after: Table<Row>,
@@ -90,12 +97,15 @@ function changedKeys<Row>(
   return keys;
 }
 
-/** Every decision about a group changes the counter, and few withhold another alert. */
+/**
+ * Whether the number of withheld alerts has changed. The number of decisions is ignored, because it changes at nearly
+ * every tick.
+ */
 function hasWithheldMore({ after, before }: RowChange<Withheld>): boolean {
   return after?.alerts !== before?.alerts;
 }
 
-/** Whether other fields changed than the times that each push of the same alert renews. */
+/** Whether an alert has changed in more than the times that every push refreshes. */
 function isVisible({ after, before }: RowChange<Alert>): boolean {
   if (before === undefined || after === undefined) return true;
   return (
@@ -112,7 +122,7 @@ function isSameList(a: readonly string[], b: readonly string[]): boolean {
   return a === b || (a.length === b.length && a.every((text, i) => text === b[i]));
 }
 
-/** Both changes as one. */
+/** Merges two sets of changes into one. */
 export function bothChanges(a: Changed, b: Changed): Changed {
   return {
     alerts: bothKeys(a.alerts, b.alerts),

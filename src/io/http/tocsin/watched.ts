@@ -1,4 +1,6 @@
-/** What checks watch: `GET /instances`, `GET /series` and `GET /pending`. */
+/**
+ * Serves the routes that show what checks watch: `GET /instances`, `GET /attention`, `GET /series` and `GET /pending`.
+ */
 
 import type { Context, Hono } from 'hono';
 import { checksWatching, type AnyCheck } from '../../../projections/census/checks.ts';
@@ -45,7 +47,7 @@ type Range = readonly [min: number, usual: number, max: number];
 const LIST = { limit: [1, 100, 1_000] } as const;
 const PAGE = { limit: [1, 20, 100], offset: [0, 0, 10_000], position: [0, 0, 65_536] } as const;
 
-/** Whole numbers of the query by name, or the message for the first that is out of its range. */
+/** Parses whole-number query parameters by name. Returns an error message for the first that is out of its range. */
 function numbersOf<Name extends string>(
   c: Context<HttpEnv>,
   ranges: Readonly<Record<Name, Range>>,
@@ -118,7 +120,10 @@ interface Recent {
   readonly problem: string | null;
 }
 
-/** The state has no readings of plain checks, which keeps them fast. The log has them on every member, also after a restart. */
+/**
+ * Fetches the recent readings of these series from the history thread. The state keeps no readings for plain checks,
+ * which keeps those checks fast. The log has them on every member, even after a restart.
+ */
 async function recentReadings(
   c: Context<HttpEnv>,
   { history, node }: HttpModules,
@@ -155,7 +160,7 @@ async function getSeries(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
   if (pattern.length > LIMITS.seriesName) {
     return problem(c, 400, `match has over ${LIMITS.seriesName} characters`);
   }
-  // Stars of the same length keep the position of a mistake.
+  // Replace each capture with as many stars as it has characters, so that an error reports the right position.
   const starred = pattern.replaceAll(/<\w+>/g, ({ length }) => '*'.repeat(length));
   const parsed = pattern === '' ? null : parseGlob(starred);
   if (parsed?.ok === false) {
