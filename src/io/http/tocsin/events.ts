@@ -3,7 +3,7 @@
  * index.
  *
  * Guarantees:
- * - A client that reconnects to any member with its last index misses no change, or is told to reload.
+ * - A client that reconnects to any member with its last index misses no change, or gets a `reload` event.
  * - A slow client is disconnected once its bounded queue is full.
  * - A quiet stream has heartbeats.
  * - A stream ends when the server closes, or when its client's credentials are revoked.

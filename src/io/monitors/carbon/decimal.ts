@@ -14,7 +14,7 @@ export interface Cursor {
 /**
  * Reads a number at the cursor and moves the cursor past it. Returns NaN, and does not move the
  * cursor, when no number starts there. A huge number becomes an infinity, as with `Number`. The
- * bytes must end in one that cannot belong to a number, such as a newline.
+ * bytes must end in a byte that cannot belong to a number, such as a newline.
  */
 export function readDecimal(bytes: Buffer, cursor: Cursor): number {
   const start = cursor.at;

@@ -220,7 +220,7 @@ export class NewestPoints {
   }
 
   /**
-   * Returns the points before the newest one that differ from the previous answer. Returns null if the two answers
+   * Returns the points that differ from the previous answer, apart from the newest. Returns null if the two answers
    * cannot be compared.
    */
   #revisions(

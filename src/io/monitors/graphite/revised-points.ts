@@ -1,5 +1,5 @@
 /**
- * Finds "revisions": points before the newest one that gained or changed their value since the last poll. This happens
+ * Finds "revisions": points other than the newest that gained or changed their value since the last poll. This happens
  * when a bucket is filled after a poll, or when a host sends a line late.
  *
  * If only a revised point shows a breach, the poll ends with that point. The alert then lasts until the next poll, and

@@ -52,7 +52,7 @@ export function* replacementsOf(
   return simpler === undefined ? [] : [[simpler]];
 }
 
-/** Returns the simplifications to try for a single rejected alert. The one that loses least information comes first. */
+/** Returns the simplifications to try for a single rejected alert, starting with the smallest loss of information. */
 function simplerDetails(
   { alert, details }: EncodedAlert,
   status: number,
