@@ -40,7 +40,7 @@ const LATER = START + 240_000;
 const HOUR_MS = 3_600_000;
 const ALL: AlertQuery = {
   wantsLabels: () => true,
-  hasExpressions: false,
+  hasRegexMatchers: false,
   wantsReceivers: () => true,
   wantsStatus: () => true,
 };

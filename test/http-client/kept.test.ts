@@ -2,9 +2,9 @@
 
 import net, { type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { exchange, type Exchanged } from '../../src/io/http-client/exchange.ts';
+import { exchange, type ExchangeResult } from '../../src/io/http-client/exchange.ts';
 import { KeptConnections } from '../../src/io/http-client/kept-connections.ts';
-import type { Line } from '../../src/io/http-client/line.ts';
+import type { ReusableConnection } from '../../src/io/http-client/reusable-connection.ts';
 import type { Confirmation } from '../../src/io/ports/notifier.ts';
 import { VirtualClock } from '../simulator/virtual-clock.ts';
 import { VirtualTime } from '../simulator/virtual-time.ts';
@@ -57,13 +57,13 @@ class Receiver {
 }
 
 class Sender {
-  readonly connections = new KeptConnections<Line>({ clock });
+  readonly connections = new KeptConnections<ReusableConnection>({ clock });
 
   constructor() {
     closers.push(() => this.connections.close());
   }
 
-  async send(receiver: Receiver, confirm?: () => Promise<Confirmation>): Promise<Exchanged> {
+  async send(receiver: Receiver, confirm?: () => Promise<Confirmation>): Promise<ExchangeResult> {
     const request = {
       url: await receiver.url(),
       method: 'POST',

@@ -4,7 +4,7 @@ import net, { type AddressInfo, type Socket } from 'node:net';
 import { CONNECT_MS_MAX, type Route } from '../../src/io/http-client/connection.ts';
 import {
   exchange,
-  type Exchanged,
+  type ExchangeResult,
   type ExchangeOptions,
   type HttpRequest,
 } from '../../src/io/http-client/exchange.ts';
@@ -55,7 +55,7 @@ export function ask(
   request: Partial<HttpRequest> = {},
   signal: AbortSignal = new AbortController().signal,
   clock: Clock = patientClock,
-): Promise<Exchanged> {
+): Promise<ExchangeResult> {
   return exchange(
     { url, method: 'POST', headers: {}, body: Buffer.from('{}'), ...request },
     { route: ROUTE, bodyBytesMax: 1_000, restMsMax: Infinity, ...options },

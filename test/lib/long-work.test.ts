@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
-import { inParts } from '../../src/io/lib/long-work.ts';
+import { runInSlices } from '../../src/io/lib/long-work.ts';
 import { preparedTexts } from '../../src/io/notify/notification-texts.ts';
 import { templateDataInSteps } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';
@@ -16,7 +16,7 @@ it('yields to other work, however many works there are', async () => {
     return count;
   }
   const timer = setInterval(() => turns++, 1);
-  expect(await Promise.all([2, 5, 1, 3].map((count) => inParts(untilTurn(count))))).toEqual([
+  expect(await Promise.all([2, 5, 1, 3].map((count) => runInSlices(untilTurn(count))))).toEqual([
     2, 5, 1, 3,
   ]);
   clearInterval(timer);
@@ -32,7 +32,7 @@ it('shares its time: a hundred short works at once do not hold the event loop', 
     turns.add(turn);
     yield;
   }
-  await Promise.all(Array.from({ length: 100 }, () => inParts(millisecond())));
+  await Promise.all(Array.from({ length: 100 }, () => runInSlices(millisecond())));
   clearInterval(timer);
   expect(turns.size).toBeGreaterThan(10);
 });

@@ -2,7 +2,7 @@
 
 import { createVerify, generateKeyPairSync } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import type { Verdict } from '../../src/io/notify/http-integration.ts';
+import type { ResultKind } from '../../src/io/notify/http-integration.ts';
 import { sendThrough } from './send-through.ts';
 import { startSink } from './sink.ts';
 
@@ -34,7 +34,7 @@ const OK = JSON.stringify({ ok: true, success: true, errcode: 0, access_token: '
 
 describe('an answer', () => {
   test.each(TYPES)('of %s gives the right outcome, which shows no secret', async (type) => {
-    const answers: readonly (readonly [number, string, Verdict])[] = [
+    const answers: readonly (readonly [number, string, ResultKind])[] = [
       [200, OK, 'delivered'],
       [503, `we cannot take ${SECRET}`, 'retry'],
       [429, `too much for ${SECRET}`, type === 'pushover' ? 'rejected' : 'retry'],

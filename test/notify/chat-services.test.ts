@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { Canceller } from '../../src/io/lib/cancellation.ts';
-import { judgeCutOff } from '../../src/io/notify/cut-off-answer.ts';
+import { classifyCutOff } from '../../src/io/notify/cut-off-answer.ts';
 import type { AttemptContext, Integration } from '../../src/io/notify/integration.ts';
-import { paced } from '../../src/io/notify/pushover/pace.ts';
+import { withPacing } from '../../src/io/notify/pushover/pace.ts';
 import { pushover } from '../../src/io/notify/pushover/pushover.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';
 import { warningsOf } from '../config/reading.ts';
@@ -219,7 +219,7 @@ describe('an echo that is not read whole', () => {
 
   test('counts as unreadable, which limits the copies, if its start says nothing', () => {
     const answer = { status: 200, detail: '', body: '{"o', isWhole: false, headers: new Map() };
-    expect(judgeCutOff(answer, /"ok":true/)).toMatchObject({
+    expect(classifyCutOff(answer, /"ok":true/)).toMatchObject({
       result: 'unknown',
       status: UNREADABLE_STATUS,
     });
@@ -369,7 +369,7 @@ describe('Pushover', () => {
   function held() {
     const ends: (() => void)[] = [];
     const timers: { readonly ms: number; readonly fire: () => void }[] = [];
-    const integration = paced({
+    const integration = withPacing({
       ...(pushover as Integration<unknown>),
       send: () =>
         new Promise<DeliveryResult>((resolve) => {

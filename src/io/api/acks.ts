@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operation } from './operation.ts';
-import { labels, optionalTime, time } from './words.ts';
+import { labels, optionalTime, time } from './common-schemas.ts';
 
 /** The maximum number of alerts that one request may acknowledge. */
 export const ACKS_PER_REQUEST = 100_000;

@@ -11,7 +11,7 @@ import {
   type Operation,
 } from './operation.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
-import { actorSchema, optionalTime } from './words.ts';
+import { actorSchema, optionalTime } from './common-schemas.ts';
 
 const readingSchema = z.object({
   series: z.string(),

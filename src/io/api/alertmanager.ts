@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { inQuery, json, type Operation } from './operation.ts';
-import { labels, time } from './words.ts';
+import { labels, time } from './common-schemas.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
 const subjects = z.array(z.string()).readonly();

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operation } from './operation.ts';
-import { time } from './words.ts';
+import { time } from './common-schemas.ts';
 
 /** The path of calendar links, relative to the server's prefix. A link is `EXTERNAL_URL/calendar/TOKEN.ics`. */
 export const CALENDAR_PATH = '/calendar';

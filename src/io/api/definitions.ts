@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { DEFINITION_KINDS, type DefinitionKind } from '../../commands/definitions.ts';
 import { unknownSchema } from './evaluations.ts';
 import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
-import { optionalTime } from './words.ts';
+import { optionalTime } from './common-schemas.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
 

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { labels, optionalTime } from './words.ts';
+import { labels, optionalTime } from './common-schemas.ts';
 
 const value = z.number().nullable();
 

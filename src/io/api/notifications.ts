@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema, limitsSchema } from './evaluations.ts';
 import { inPath, inQuery, json, limitParameter, required, type Operation } from './operation.ts';
-import { labels, optionalTime } from './words.ts';
+import { labels, optionalTime } from './common-schemas.ts';
 
 const fingerprints = z.array(z.string()).readonly();
 

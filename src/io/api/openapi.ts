@@ -17,7 +17,7 @@ import { AT, OPERATIONS } from './operations.ts';
 import { sendersSchema } from './senders.ts';
 import { attentionSchema, memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
-import { actorSchema, problemSchema } from './words.ts';
+import { actorSchema, problemSchema } from './common-schemas.ts';
 
 /** Schemas that get a name in the document; the others are inline. */
 const NAMED = {

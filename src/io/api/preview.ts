@@ -4,7 +4,7 @@
 
 import { z } from 'zod';
 import { json, type Operation } from './operation.ts';
-import { labels, optionalTime, time } from './words.ts';
+import { labels, optionalTime, time } from './common-schemas.ts';
 
 /** The path of the preview, relative to the root of the API. */
 export const PREVIEW_PATH = '/preview';

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { inPath, json, type Operation } from './operation.ts';
-import { labels } from './words.ts';
+import { labels } from './common-schemas.ts';
 
 export const receiverTestSchema = z.object({
   labels: labels

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { noiseRow } from './noise.ts';
-import { labels, optionalTime, time } from './words.ts';
+import { labels, optionalTime, time } from './common-schemas.ts';
 
 /** A change of a definition, as listed in reports and in the history of configurations. */
 export const definitionChangeSchema = z.object({

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inQuery, json, type Operation } from './operation.ts';
-import { labels, time } from './words.ts';
+import { labels, time } from './common-schemas.ts';
 
 const seconds = z.number().describe('In seconds.');
 const lastEvaluation = time.describe(

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operation } from './operation.ts';
-import { optionalTime, time } from './words.ts';
+import { optionalTime, time } from './common-schemas.ts';
 
 const person = z.string().nullable().describe('The person on call, or null if nobody is.');
 

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inPath, json, type Operation } from './operation.ts';
-import { optionalTime } from './words.ts';
+import { optionalTime } from './common-schemas.ts';
 
 export const sendersSchema = z
   .array(

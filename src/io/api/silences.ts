@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { inPath, inQuery, json, required, type Operation } from './operation.ts';
 import { matcherSchema, silenceSchema } from './alertmanager.ts';
-import { labels, optionalTime, time } from './words.ts';
+import { labels, optionalTime, time } from './common-schemas.ts';
 
 const withheldSchema = z.object({
   alerts: z.number().describe('The number of alerts that the silence has withheld so far.'),

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { DEFINITION_KINDS } from '../../commands/definitions.ts';
 import { json, type Operation } from './operation.ts';
 import { sendersSchema } from './senders.ts';
-import { optionalTime } from './words.ts';
+import { optionalTime } from './common-schemas.ts';
 
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);
 

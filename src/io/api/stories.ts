@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { evaluationSchema } from './evaluations.ts';
 import { explanationSchema } from './notifications.ts';
-import { labels, optionalTime, time } from './words.ts';
+import { labels, optionalTime, time } from './common-schemas.ts';
 
 const latencySchema = z
   .object({

@@ -6,7 +6,7 @@ import { evaluationSchema } from './evaluations.ts';
 import { pendingSchema } from './notifications.ts';
 import { inQuery, json, limitParameter, required, type Operation } from './operation.ts';
 import { attentionSchema } from './status.ts';
-import { optionalTime } from './words.ts';
+import { optionalTime } from './common-schemas.ts';
 
 const numbers = z.array(z.number()).readonly();
 

@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { labels, optionalTime, time } from './words.ts';
+import { labels, optionalTime, time } from './common-schemas.ts';
 
 const latency = z
   .object({

@@ -66,7 +66,7 @@ const timeout = new AdaptiveTimeout({ longMs: 30_000, remembersMs: 10 * 60_000 }
 const ADDRESS_MS_MAX = { usual: 1_000, slow: 3_000 };
 
 /** The operations with which a connection is opened. `connectWithTimeout` closes their sockets if it fails. */
-interface Steps {
+interface ConnectSteps {
   tcp(host: string, port: number): Promise<net.Socket>;
   secured(socket: net.Socket, options: tls.ConnectionOptions, route?: Route): Promise<net.Socket>;
 }
@@ -86,7 +86,7 @@ export async function connect(
     host: url.protocol === 'https:' ? await tlsOptionsFor(hostOf(url), route.tls) : null,
     proxy: proxy?.protocol === 'https:' ? await tlsOptionsFor(hostOf(proxy), forProxy) : null,
   };
-  return inTime(url.origin, route.connectMsMax, clock, signal, async (steps) => {
+  return connectWithTimeout(url.origin, route.connectMsMax, clock, signal, async (steps) => {
     const first = proxy ?? url;
     let socket = await steps.tcp(hostOf(first), portOf(first));
     if (options.proxy !== null) socket = await steps.secured(socket, options.proxy);
@@ -112,15 +112,17 @@ export function connectTcp(
   clock: Clock,
   signal: Cancellation,
 ): Promise<net.Socket> {
-  return inTime(`${host}:${port}`, CONNECT_MS_MAX, clock, signal, (steps) => steps.tcp(host, port));
+  return connectWithTimeout(`${host}:${port}`, CONNECT_MS_MAX, clock, signal, (steps) =>
+    steps.tcp(host, port),
+  );
 }
 
-async function inTime<T>(
+async function connectWithTimeout<T>(
   endpoint: string,
   shortMs: number,
   clock: Clock,
   signal: Cancellation,
-  open: (steps: Steps) => Promise<T>,
+  open: (steps: ConnectSteps) => Promise<T>,
 ): Promise<T> {
   const sockets: net.Socket[] = [];
   const keep = <S extends net.Socket>(socket: S): S => {
@@ -139,7 +141,7 @@ async function inTime<T>(
   });
   try {
     const opening = open({
-      tcp: (host, port) => connected(keep(tcpSocket(host, port, addressMs))),
+      tcp: (host, port) => waitUntilConnected(keep(tcpSocket(host, port, addressMs))),
       secured: (socket, options, route) =>
         handshake(keep, { ALPNProtocols: ['http/1.1'], ...options, socket }, route),
     });
@@ -168,7 +170,7 @@ function tcpSocket(host: string, port: number, addressMs: number): net.Socket {
   });
 }
 
-function connected(socket: net.Socket): Promise<net.Socket> {
+function waitUntilConnected(socket: net.Socket): Promise<net.Socket> {
   return new Promise((resolve, reject) => {
     socket.once('error', reject).once('connect', () => resolve(socket));
   });
@@ -212,7 +214,7 @@ function tunnel(socket: net.Socket, authority: string, headers: Headers): Promis
       if (error === undefined) resolve();
       else reject(error);
     };
-    const judge = (): void => {
+    const checkResponse = (): void => {
       const status = reader.response?.status ?? 0;
       const isOpen = status >= 200 && status < 300;
       const words = status === 0 ? 'did not answer with HTTP' : `answered ${status}`;
@@ -220,11 +222,11 @@ function tunnel(socket: net.Socket, authority: string, headers: Headers): Promis
     };
     const onEnd = (): void => {
       reader.end();
-      judge();
+      checkResponse();
     };
     const onData = (bytes: Buffer): void => {
       reader.push(bytes);
-      if (reader.isDone) judge();
+      if (reader.isDone) checkResponse();
     };
     socket.on('data', onData).on('end', onEnd).on('error', reject);
     socket.write(headText(`CONNECT ${authority} HTTP/1.1`, { host: authority, ...headers }));

@@ -7,10 +7,7 @@ import type { HttpResponse } from './response-reader.ts';
  * Returns the response with its body decompressed. Decompression stops once the body exceeds `bytesMax`, and `isWhole`
  * is then false. A body that cannot be decompressed is returned unchanged.
  */
-export async function decompressed(
-  response: HttpResponse,
-  bytesMax: number,
-): Promise<HttpResponse> {
+export async function decompress(response: HttpResponse, bytesMax: number): Promise<HttpResponse> {
   const coding = response.headers.get('content-encoding')?.join().toLowerCase() ?? '';
   if (!response.isWhole || !/^(?:(?:x-)?gzip|deflate|br)$/.test(coding)) return response;
   const stream = coding === 'br' ? createBrotliDecompress() : createUnzip();

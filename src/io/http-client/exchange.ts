@@ -14,11 +14,11 @@ import type { Cancellation } from '../ports/cancellation.ts';
 import type { Confirmation } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import { connect, type Connection, type Route } from './connection.ts';
-import { decompressed } from './content-coding.ts';
+import { decompress } from './content-coding.ts';
 import { HttpClientError, problemOf } from './errors.ts';
 import { headText, type Headers } from './head.ts';
 import type { KeptConnections } from './kept-connections.ts';
-import { Line, type LineUser } from './line.ts';
+import { ReusableConnection, type ConnectionUser } from './reusable-connection.ts';
 import { ResponseReader, type HttpResponse } from './response-reader.ts';
 
 export interface HttpRequest {
@@ -45,10 +45,10 @@ export interface ExchangeOptions {
 export interface ExchangeModules {
   readonly clock: Clock;
   /** The pool of idle connections. Without it, each request opens a new connection. */
-  readonly connections?: KeptConnections<Line>;
+  readonly connections?: KeptConnections<ReusableConnection>;
 }
 
-export type Exchanged =
+export type ExchangeResult =
   | { readonly kind: 'response'; readonly response: HttpResponse }
   /** No byte of the request was sent. `connected` is true if a connection had been opened. */
   | { readonly kind: 'not-sent'; readonly connected: boolean; readonly problem: string }
@@ -76,25 +76,25 @@ export async function exchange(
   options: ExchangeOptions,
   modules: ExchangeModules,
   signal: Cancellation,
-): Promise<Exchanged> {
+): Promise<ExchangeResult> {
   const { clock, connections } = modules;
   const receiver = receiverOf(request.url, options.route);
-  let line: Line | undefined;
+  let reusable: ReusableConnection | undefined;
   try {
     if (signal.aborted) throw signal.reason as Error;
-    while ((line = connections?.take(receiver)) !== undefined) {
-      const exchanged = await exchangeOn(line, receiver, request, options, modules, signal);
+    while ((reusable = connections?.take(receiver)) !== undefined) {
+      const exchanged = await exchangeOn(reusable, receiver, request, options, modules, signal);
       if (exchanged !== null) return exchanged;
     }
-    line = new Line(await connect(request.url, options.route, { clock }, signal));
-    const exchanged = await exchangeOn(line, receiver, request, options, modules, signal);
+    reusable = new ReusableConnection(await connect(request.url, options.route, { clock }, signal));
+    const exchanged = await exchangeOn(reusable, receiver, request, options, modules, signal);
     return exchanged ?? notSent(true, new HttpClientError('closed before anything was sent'));
   } catch (error) {
-    return notSent(line !== undefined, error);
+    return notSent(reusable !== undefined, error);
   }
 }
 
-function notSent(connected: boolean, error: unknown): Exchanged {
+function notSent(connected: boolean, error: unknown): ExchangeResult {
   return { kind: 'not-sent', connected, problem: problemOf(error) };
 }
 
@@ -110,37 +110,37 @@ function receiverOf({ origin }: URL, route: Route): string {
 const routeKeys = new WeakMap<Route, string>();
 
 /**
- * Runs one exchange on `line`, then returns the connection to the pool or closes it. Resolves to null if the connection
+ * Runs one exchange on `reusable`, then returns the connection to the pool or closes it. Resolves to null if the connection
  * was closed before anything was written. Rejects if nothing was written for any other reason.
  */
 async function exchangeOn(
-  line: Line,
+  reusable: ReusableConnection,
   receiver: string,
   request: HttpRequest,
   options: ExchangeOptions,
   { clock, connections }: ExchangeModules,
   signal: Cancellation,
-): Promise<Exchanged | null> {
-  const { isReused } = line;
+): Promise<ExchangeResult | null> {
+  const { isReused } = reusable;
   const keeps = connections?.mayKeep(receiver) === true;
   let isKept = false;
   try {
-    const pieces = piecesOf(request, line.connection, keeps);
-    const current = new Exchange(line, request, options, clock);
+    const pieces = piecesOf(request, reusable.connection, keeps);
+    const current = new Exchange(reusable, request, options, clock);
     const exchanged = await current.run(pieces, signal);
     if (keeps && current.isComplete) {
       isKept = true;
-      connections.keep(receiver, line);
+      connections.keep(receiver, reusable);
     } else if (isReused || (exchanged !== null && exchanged.kind !== 'no-response')) {
       connections?.distrust(receiver);
     }
     if (exchanged?.kind !== 'response' || !exchanged.response.headers.has('content-encoding')) {
       return exchanged;
     }
-    const response = await decompressed(exchanged.response, options.bodyBytesMax);
+    const response = await decompress(exchanged.response, options.bodyBytesMax);
     return { kind: 'response', response };
   } finally {
-    if (!isKept) line.close();
+    if (!isKept) reusable.close();
   }
 }
 
@@ -165,16 +165,16 @@ function piecesOf(
     ...(body === null ? {} : { 'content-length': String(body.length) }),
   });
   if (body === null) return [head];
-  const room = Math.max(0, PIECE_BYTES - head.length);
+  const firstPieceCapacity = Math.max(0, PIECE_BYTES - head.length);
   const rest: Uint8Array[] = [];
-  for (let from = room; from < body.length; from += PIECE_BYTES) {
+  for (let from = firstPieceCapacity; from < body.length; from += PIECE_BYTES) {
     rest.push(body.subarray(from, from + PIECE_BYTES));
   }
-  return [Buffer.concat([head, body.subarray(0, room)]), ...rest];
+  return [Buffer.concat([head, body.subarray(0, firstPieceCapacity)]), ...rest];
 }
 
-class Exchange implements LineUser {
-  readonly #line: Line;
+class Exchange implements ConnectionUser {
+  readonly #reusable: ReusableConnection;
   readonly #options: ExchangeOptions;
   readonly #clock: Clock;
   readonly #reader: ResponseReader;
@@ -182,10 +182,15 @@ class Exchange implements LineUser {
   #isOver = false;
   #hasBegun = false;
   #isWritten = false;
-  #resolve: (result: Exchanged | null) => void = () => undefined;
+  #resolve: (result: ExchangeResult | null) => void = () => undefined;
 
-  constructor(line: Line, { method }: HttpRequest, options: ExchangeOptions, clock: Clock) {
-    this.#line = line;
+  constructor(
+    reusable: ReusableConnection,
+    { method }: HttpRequest,
+    options: ExchangeOptions,
+    clock: Clock,
+  ) {
+    this.#reusable = reusable;
     this.#options = options;
     this.#clock = clock;
     const { bodyBytesMax } = options;
@@ -201,9 +206,9 @@ class Exchange implements LineUser {
    * Sends the request and reads the response. Resolves to null if the connection was closed before anything was
    * written. Rejects only if nothing was written.
    */
-  async run(pieces: Pieces, signal: Cancellation): Promise<Exchanged | null> {
+  async run(pieces: Pieces, signal: Cancellation): Promise<ExchangeResult | null> {
     let onAbort = (): void => undefined;
-    const ended = new Promise<Exchanged | null>((resolve, reject) => {
+    const ended = new Promise<ExchangeResult | null>((resolve, reject) => {
       this.#resolve = resolve;
       onAbort = () => {
         if (this.#hasBegun) this.ended(problemOf(signal.reason));
@@ -218,18 +223,18 @@ class Exchange implements LineUser {
     } finally {
       signal.removeEventListener('abort', onAbort);
       this.#cancelRest?.();
-      this.#line.release(this.#clock.monotonicMs());
+      this.#reusable.release(this.#clock.monotonicMs());
     }
   }
 
   async #begin([bytes, ...rest]: Pieces): Promise<void> {
     // The receiver may have closed this pooled connection without this process having noticed yet. Let the event loop
     // poll the socket first.
-    if (this.#clock.monotonicMs() - this.#line.usedAtMs > RECENT_MS)
+    if (this.#clock.monotonicMs() - this.#reusable.usedAtMs > RECENT_MS)
       await nextTurn().then(nextTurn);
     const confirmation = (await this.#options.confirm?.()) ?? null;
     if (this.#isOver) return;
-    if (!this.#line.isQuiet) {
+    if (!this.#reusable.isQuiet) {
       this.#resolve(null);
       return;
     }
@@ -238,12 +243,12 @@ class Exchange implements LineUser {
     this.#hasBegun = true;
     if (rest.length === 0) {
       this.#isWritten = true;
-      this.#line.write(bytes);
-      this.#line.listen(this);
+      this.#reusable.write(bytes);
+      this.#reusable.listen(this);
       return;
     }
     const first = this.#write(bytes);
-    this.#line.listen(this);
+    this.#reusable.listen(this);
     await this.#writeRest(rest, first, confirmation);
   }
 
@@ -253,15 +258,15 @@ class Exchange implements LineUser {
     confirmation: Confirmation | null,
   ): Promise<void> {
     let written = first;
-    let leave = confirmation;
+    let permission = confirmation;
     for (const bytes of rest) {
       await written;
       // Read incoming bytes before the next write. The receiver may have responded early and reset the connection, and
       // a failed write would discard that response.
       await nextTurn();
-      if (leave?.isFresh() === false) leave = (await this.#options.confirm?.()) ?? null;
+      if (permission?.isFresh() === false) permission = (await this.#options.confirm?.()) ?? null;
       if (this.#isOver) return;
-      if (leave?.isFresh() === false) {
+      if (permission?.isFresh() === false) {
         this.ended(STALE);
         return;
       }
@@ -273,7 +278,7 @@ class Exchange implements LineUser {
   /** Resolves when the operating system has accepted the bytes, or the write has failed. */
   #write(bytes: Uint8Array): Promise<void> {
     return new Promise((resolve) => {
-      this.#line.write(bytes, resolve);
+      this.#reusable.write(bytes, resolve);
     });
   }
 

@@ -18,7 +18,7 @@ import { TemporaryValues } from '../lib/temporary-values.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';
 import { HttpClientError, unlessAborted } from './errors.ts';
 import type { ExchangeModules } from './exchange.ts';
-import { exchangeFollowing, type Followed } from './redirects.ts';
+import { exchangeFollowing, type RedirectedExchange } from './redirects.ts';
 import { proxyOf, readHttpSettings, readTls, type HttpSettings } from './settings.ts';
 import { signedAssertion } from './signed-assertion.ts';
 
@@ -167,7 +167,7 @@ async function askForToken(
 const ERROR_CODE =
   /^(?:invalid_(?:request|client|grant|scope)|unauthorized_client|unsupported_grant_type)$/;
 
-function tokenOf({ exchanged, refusal }: Followed): Token | NoToken {
+function tokenOf({ exchanged, refusal }: RedirectedExchange): Token | NoToken {
   if (refusal !== null) return { problem: `it ${refusal}`, isAnswered: false };
   if (exchanged.kind !== 'response') {
     const problem = exchanged.kind === 'unreadable' ? 'its answer is not HTTP' : exchanged.problem;

@@ -9,7 +9,7 @@ import type { Cancellation } from '../ports/cancellation.ts';
 import type { Route } from './connection.ts';
 import {
   exchange,
-  type Exchanged,
+  type ExchangeResult,
   type ExchangeModules,
   type ExchangeOptions,
   type HttpRequest,
@@ -32,9 +32,9 @@ export interface Redirect {
   readonly target: URL;
 }
 
-export interface Followed {
+export interface RedirectedExchange {
   /** The last exchange. */
-  readonly exchanged: Exchanged;
+  readonly exchanged: ExchangeResult;
   /** Every redirect that was received, whether or not it was followed. */
   readonly redirects: readonly Redirect[];
   /** Why the last redirect was not followed, including the host that it pointed to. Null if all were followed. */
@@ -56,7 +56,7 @@ export async function exchangeFollowing(
   options: ExchangeOptions,
   modules: ExchangeModules,
   signal: Cancellation,
-): Promise<Followed> {
+): Promise<RedirectedExchange> {
   const redirects: Redirect[] = [];
   for (let request = first; ;) {
     const exchanged = await exchange(request, options, modules, signal);
@@ -76,7 +76,7 @@ export async function exchangeFollowing(
   }
 }
 
-function redirectOf(exchanged: Exchanged, base: URL): Redirect | null {
+function redirectOf(exchanged: ExchangeResult, base: URL): Redirect | null {
   if (exchanged.kind !== 'response') return null;
   const { response } = exchanged;
   const [location] = response.headers.get('location') ?? [];

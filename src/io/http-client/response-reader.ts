@@ -67,7 +67,7 @@ type ReaderState =
 
 export class ResponseReader {
   readonly #options: ResponseReaderOptions;
-  #place: ReaderState = 'status';
+  #state: ReaderState = 'status';
   /** Received bytes that are not parsed yet. */
   #pending: Buffer = EMPTY;
   #headBytes = 0;
@@ -90,7 +90,7 @@ export class ResponseReader {
 
   /** True if no more bytes need to be read. */
   get isDone(): boolean {
-    return this.#place === 'end';
+    return this.#state === 'end';
   }
 
   /** True if bytes arrived that are not an HTTP response. */
@@ -109,7 +109,7 @@ export class ResponseReader {
 
   /** Whether the status of a final (not 1xx) response has arrived, even if the rest of the status line has not. */
   get hasStatus(): boolean {
-    if (this.#place !== 'status') return isFinal(this.#status);
+    if (this.#state !== 'status') return isFinal(this.#status);
     return isFinal(statusOf(textOf(this.#pending)));
   }
 
@@ -127,9 +127,9 @@ export class ResponseReader {
   /** Finishes parsing. Call it when the connection has ended or the caller stops waiting. */
   end(): void {
     this.#isPlain = false;
-    if (this.#place === 'status') this.#endInStatus();
-    else if (this.#place === 'close') this.#isWhole = true;
-    this.#place = 'end';
+    if (this.#state === 'status') this.#endInStatus();
+    else if (this.#state === 'close') this.#isWhole = true;
+    this.#state = 'end';
   }
 
   /** The response as read so far, or null if no final status has arrived. */
@@ -149,7 +149,7 @@ export class ResponseReader {
 
   /** Parses one line or one piece of the body from the pending bytes. Returns false if it needs more bytes. */
   #step(): boolean {
-    switch (this.#place) {
+    switch (this.#state) {
       case 'status':
       case 'fields':
         return this.#headLine();
@@ -168,8 +168,8 @@ export class ResponseReader {
 
   #headLine(): boolean {
     const line = this.#line(HEAD_BYTES_MAX - this.#headBytes);
-    if (this.#place === 'end') return false;
-    if (this.#place === 'status') return this.#statusLine(line);
+    if (this.#state === 'end') return false;
+    if (this.#state === 'status') return this.#statusLine(line);
     if (line === null) return false;
     if (line === '') this.#endHead();
     // The blank line after a 1xx response may be missing.
@@ -185,7 +185,7 @@ export class ResponseReader {
     if (!isStatus) {
       if (line !== null) this.#pending = Buffer.from(line, 'latin1');
       this.#isUnreadable = true;
-      this.#place = 'end';
+      this.#state = 'end';
       return false;
     }
     if (line === null) return false;
@@ -198,7 +198,7 @@ export class ResponseReader {
     this.#status = status;
     this.#headers = new Map();
     this.#lastField = null;
-    this.#place = 'fields';
+    this.#state = 'fields';
   }
 
   #field(line: string): void {
@@ -220,16 +220,16 @@ export class ResponseReader {
   #endHead(): void {
     if (!isFinal(this.#status)) {
       this.#status = 0;
-      this.#place = 'status';
+      this.#state = 'status';
       return;
     }
-    this.#place = this.#bodyPlace();
-    if (this.#place === 'end' || (this.#place === 'length' && this.#bytesLeft === 0)) {
+    this.#state = this.#stateForBody();
+    if (this.#state === 'end' || (this.#state === 'length' && this.#bytesLeft === 0)) {
       this.#finish();
     }
   }
 
-  #bodyPlace(): ReaderState {
+  #stateForBody(): ReaderState {
     const isBodiless = this.#status === 101 || this.#status === 204 || this.#status === 304;
     if (!this.#options.hasBody || isBodiless) return 'end';
     const codings = this.#list('transfer-encoding');
@@ -256,12 +256,12 @@ export class ResponseReader {
     if (line === null) return false;
     const size = /^[ \t]*([0-9a-f]{1,12})(?![0-9a-f])/i.exec(line)?.[1];
     if (size === undefined) {
-      this.#place = 'end';
+      this.#state = 'end';
       return false;
     }
     if (!PLAIN_CHUNK_SIZE.test(line)) this.#isPlain = false;
     this.#bytesLeft = Number.parseInt(size, 16);
-    this.#place = 'chunk';
+    this.#state = 'chunk';
     if (this.#bytesLeft === 0) this.#endChunks();
     return true;
   }
@@ -270,7 +270,7 @@ export class ResponseReader {
     const line = this.#line(CHUNK_LINE_BYTES_MAX);
     if (line === null) return false;
     if (line !== '') this.#isPlain = false;
-    this.#place = 'chunk-size';
+    this.#state = 'chunk-size';
     return true;
   }
 
@@ -286,23 +286,23 @@ export class ResponseReader {
 
   #bodyPiece(): boolean {
     if (this.#pending.length === 0) return false;
-    const wanted = this.#place === 'close' ? this.#pending.length : this.#bytesLeft;
+    const wanted = this.#state === 'close' ? this.#pending.length : this.#bytesLeft;
     const piece = this.#pending.subarray(0, wanted);
     this.#pending = this.#pending.subarray(piece.length);
     this.#body.push(piece);
     this.#bodyBytes += piece.length;
     this.#bytesLeft -= piece.length;
-    if (this.#place !== 'close' && this.#bytesLeft === 0) {
-      if (this.#place === 'chunk') this.#place = 'chunk-end';
+    if (this.#state !== 'close' && this.#bytesLeft === 0) {
+      if (this.#state === 'chunk') this.#state = 'chunk-end';
       else this.#finish();
     }
-    if (!this.isDone && this.#bodyBytes > this.#options.bodyBytesMax) this.#place = 'end';
+    if (!this.isDone && this.#bodyBytes > this.#options.bodyBytesMax) this.#state = 'end';
     return true;
   }
 
   #finish(): void {
     this.#isWhole = true;
-    this.#place = 'end';
+    this.#state = 'end';
   }
 
   /**
@@ -315,13 +315,13 @@ export class ResponseReader {
     if (length > bytesMax || this.#headLines > HEAD_LINES_MAX) {
       // A limit is exceeded. Stop here, and keep what was parsed so far as the response.
       this.#isUnreadable = !isFinal(this.#status);
-      this.#place = 'end';
+      this.#state = 'end';
       return null;
     }
     if (at < 0) return null;
     const line = this.#pending.toString('latin1', 0, at);
     this.#pending = this.#pending.subarray(at + 1);
-    if (this.#place === 'status' || this.#place === 'fields') {
+    if (this.#state === 'status' || this.#state === 'fields') {
       this.#headBytes += length;
       this.#headLines++;
     }

@@ -114,8 +114,8 @@ export async function readTls(tls: Partial<TlsConfig> = {}): Promise<TlsSettings
   const cert = await readSecret('tls_config.cert', tls.cert, tls.cert_file);
   const key = await readSecret('tls_config.key', tls.key, tls.key_file);
   if (ca !== '' && certificatesIn(ca).length === 0) {
-    const place = ca === tls.ca ? 'tls_config.ca' : `tls_config.ca_file: ${tls.ca_file}`;
-    throw new UnusableSetting(`${place}: has no certificate in PEM`);
+    const settingName = ca === tls.ca ? 'tls_config.ca' : `tls_config.ca_file: ${tls.ca_file}`;
+    throw new UnusableSetting(`${settingName}: has no certificate in PEM`);
   }
   const { server_name: servername = '' } = tls;
   return {

@@ -29,14 +29,14 @@ export async function socksConnect(
     throw new HttpClientError('the proxy does not let this client in by SOCKS5');
   }
   if (credentials !== null && chosen === PASSWORD) {
-    socket.write(Buffer.concat([Buffer.from([1]), ...credentials.map(counted)]));
+    socket.write(Buffer.concat([Buffer.from([1]), ...credentials.map(withLengthPrefix)]));
     const [, refused] = await read(2);
     if (refused !== 0) throw new HttpClientError('the proxy refuses its user or password');
   }
   socket.write(
     Buffer.concat([
       Buffer.from([VERSION, CONNECT, 0, BY_NAME]),
-      counted(host),
+      withLengthPrefix(host),
       Buffer.from([port >> 8, port & 0xff]),
     ]),
   );
@@ -46,7 +46,7 @@ export async function socksConnect(
   await read(length + 2);
 }
 
-function counted(text: string): Buffer {
+function withLengthPrefix(text: string): Buffer {
   const bytes = Buffer.from(text);
   if (bytes.length > 255) throw new HttpClientError('SOCKS5 takes at most 255 bytes of a name');
   return Buffer.concat([Buffer.from([bytes.length]), bytes]);

@@ -13,7 +13,7 @@ import { seriesTotal } from '../../projections/series/series-ids.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { routeKey } from './auth/auth-routes.ts';
-import { refused, type RefusedProposal } from './body/answers.ts';
+import { refusalResponse, type RefusedProposal } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 
@@ -57,9 +57,9 @@ export function catchUpBeforeChanges(
     if (key === null || CATCH_UP_THEMSELVES.has(key)) return next();
     const behind = await node.linearizableRead();
     if (behind === null) return next();
-    if (!WORK_WITHOUT_LEADER.has(key)) return refused(c, behind);
+    if (!WORK_WITHOUT_LEADER.has(key)) return refusalResponse(c, behind);
     await next();
-    if (REFUSALS_BY_STATE.includes(c.res.status)) c.res = refused(c, behind);
+    if (REFUSALS_BY_STATE.includes(c.res.status)) c.res = refusalResponse(c, behind);
     return undefined;
   };
 }
@@ -74,7 +74,7 @@ export async function refusedInput(
   table: 'alerts' | 'series',
   refusal: RefusedProposal,
 ): Promise<Response> {
-  if (refusal.code !== 'over-limit' || node.isServing()) return refused(c, refusal);
+  if (refusal.code !== 'over-limit' || node.isServing()) return refusalResponse(c, refusal);
   const isCurrent = (await node.linearizableRead()) === null;
   const { state } = node.view();
   const { maxAlerts, maxSeries } = stateLimitsOf(state);
@@ -82,7 +82,7 @@ export async function refusedInput(
     table === 'alerts'
       ? Math.max(state.alerts.size, state.groups.size) >= maxAlerts
       : seriesTotal(state.facts) >= maxSeries;
-  if (isCurrent && isFull) return refused(c, refusal);
+  if (isCurrent && isFull) return refusalResponse(c, refusal);
   const message = `this node was behind the leader when it found that ${refusal.message}`;
-  return refused(c, { ok: false, code: 'busy', message });
+  return refusalResponse(c, { ok: false, code: 'busy', message });
 }

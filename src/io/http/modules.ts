@@ -156,7 +156,7 @@ export interface MetricsText {
 /**
  * Returns the time at which a request reads the state. It is log time, which does not follow jumps of the wall clock.
  */
-export function readingTime(node: NodeHandle): number {
+export function logTimeNow(node: NodeHandle): number {
   return node.time().at;
 }
 

@@ -6,7 +6,7 @@
 import { Hono, type MiddlewareHandler } from 'hono';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
-import { readingTime, type HttpModules } from './modules.ts';
+import { logTimeNow, type HttpModules } from './modules.ts';
 import type { ReadLimit } from './server/read-limit.ts';
 
 /** The content security policy: no scripts, no forms, and no resources from other servers. */
@@ -41,7 +41,7 @@ export function pageRoutes({ node, monitors, page }: HttpModules, reads: ReadLim
       status: node.status(),
       isReady: node.ready(),
       monitors: monitors(),
-      now: readingTime(node),
+      now: logTimeNow(node),
       refreshes: c.req.query('refresh') !== 'off',
     });
     return c.html(await c.get('work').steps(html));

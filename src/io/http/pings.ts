@@ -21,7 +21,7 @@ import type { State } from '../../projections/state.ts';
 import { keyHashOf } from '../lib/key-hash.ts';
 import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';
-import { problem, refused } from './body/answers.ts';
+import { problem, refusalResponse } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { bodyText } from './ping-body.ts';
@@ -53,7 +53,7 @@ export function pingTargets(root: string, { node }: HttpModules): MiddlewareHand
     const parts = c.req.path
       .slice(root.length + 1)
       .split('/')
-      .map(decoded);
+      .map(percentDecode);
     const known = targetOf(node.view().state, parts);
     const behind = known.heartbeat === null ? await node.linearizableRead() : null;
     const target = known.heartbeat === null ? targetOf(node.view().state, parts) : known;
@@ -82,7 +82,7 @@ function targetOf(
   return { heartbeat, isKey, suffix: after(hasName ? 2 : 1) };
 }
 
-function decoded(text: string): string {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -154,7 +154,7 @@ async function ping(
   };
   if (heartbeatsOf(node.view().state).size >= GATHER.fromHeartbeats) await gathered();
   const result = await node.propose([command]);
-  if (!result.ok) return refused(c, result);
+  if (!result.ok) return refusalResponse(c, result);
   const { state } = node.view();
   if (!heartbeatsOf(state).has(heartbeat)) return unknownHeartbeat(c, modules);
   const reading = durationReading(state, command, result.index);
@@ -171,7 +171,7 @@ async function ping(
 
 function unknownHeartbeat(c: Context<HttpEnv>, { node }: HttpModules): Response {
   const behind = c.get('ping')?.behind ?? null;
-  if (behind !== null) return refused(c, behind);
+  if (behind !== null) return refusalResponse(c, behind);
   const tooNew = ruleRefusal(node.view().state, 'heartbeats', 'a ping');
   if (tooNew !== null) return problem(c, 409, tooNew);
   return problem(c, 404, 'no heartbeat has this name or key');

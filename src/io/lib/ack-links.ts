@@ -59,7 +59,7 @@ export function ackUrlOf(
     nameHash(notification.groupText),
     nameHash(notification.receiver),
   ];
-  return urlOf(externalUrl, signed(key, claims.join('')));
+  return urlOf(externalUrl, signClaims(key, claims.join('')));
 }
 
 /** Returns a placeholder link for a preview. A real link would let a user who may only read acknowledge alerts. */
@@ -86,7 +86,7 @@ export function readToken(key: string, token: string): AckLink | null {
     .toString(16)
     .padStart(HEX_LENGTH, '0')
     .slice(DIGITS.signature - HEX_LENGTH);
-  if (!timingSafeEqual(Buffer.from(signed(key, rest)), Buffer.from(token))) return null;
+  if (!timingSafeEqual(Buffer.from(signClaims(key, rest)), Buffer.from(token))) return null;
   const take = (digits: number): string => {
     const taken = rest.slice(0, digits);
     rest = rest.slice(digits);
@@ -110,7 +110,7 @@ function urlOf(externalUrl: string, token: string): string {
   return `${externalUrl.replace(/\/+$/, '')}${ACK_PATH}/${token}`;
 }
 
-function signed(key: string, claims: string): string {
+function signClaims(key: string, claims: string): string {
   const signature = createHmac('sha256', key).update(claims).digest('hex');
   let number = BigInt(`0x${signature.slice(0, DIGITS.signature)}${claims}`);
   let token = '';

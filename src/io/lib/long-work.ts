@@ -18,7 +18,7 @@ const waiting: Work[] = [];
 /** When the current slice ends. Null if no slice has begun in this turn of the event loop. */
 let sharedEndMs: number | null = null;
 
-export function inParts<Result>(steps: Steps<Result>): Promise<Result> {
+export function runInSlices<Result>(steps: Steps<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     const work: Work = (endMs) => {
       try {

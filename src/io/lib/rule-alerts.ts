@@ -88,7 +88,7 @@ export class RuleAlerts {
       const key = fingerprint(labels);
       const texts = yield* this.#expanded(this.#annotations, data, expansion, budget, key);
       if ('query' in texts) return texts;
-      const annotations = fitted(texts.flat(), LIMITS.labelValue);
+      const annotations = fitLabels(texts.flat(), LIMITS.labelValue);
       if (this.alerts.has(key)) {
         const error = 'vector contains metrics with the same labelset after applying alert labels';
         return { error: `${error}: ${labelsText(labels)}` };
@@ -139,11 +139,11 @@ export class RuleAlerts {
     }
     const all = labelsFrom(byName);
     const few = all.length > 2 * LIMITS.labelsPerAlert ? labelsFromList(fewerPairs(all)) : all;
-    return labelsFromList(fitted(few, LIMITS.matchedText));
+    return labelsFromList(fitLabels(few, LIMITS.matchedText));
   }
 }
 
-function fitted(list: Labels, valueMax: number): Labels {
+function fitLabels(list: Labels, valueMax: number): Labels {
   const isLong = lengthOf(list) > ALERT_TEXT_MAX;
   const lengthMax = isLong
     ? Math.min(valueMax, Math.max(64, valueLengthFor(list, ALERT_TEXT_MAX)))

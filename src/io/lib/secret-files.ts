@@ -28,6 +28,6 @@ export async function readSecretFile(setting: string, file: string): Promise<str
   if (bytes.includes('-----BEGIN ')) return bytes.toString('latin1').trim();
   // Do not show the invalid byte, because it is a part of the secret.
   const message = text.message.replace(/byte 0x\w+/, 'it');
-  const place = `${file}:${text.line}:${text.column}`;
-  throw new UnusableSetting(`${setting}: ${place}: ${message}; ${text.hint}`);
+  const position = `${file}:${text.line}:${text.column}`;
+  throw new UnusableSetting(`${setting}: ${position}: ${message}; ${text.hint}`);
 }

@@ -106,7 +106,7 @@ export class Turns {
 }
 
 /** Runs a generator to its end in turns, and resolves to its result. */
-export function finishedInTurns<Result>(clock: TurnClock, steps: Steps<Result>): Promise<Result> {
+export function runInTurns<Result>(clock: TurnClock, steps: Steps<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     function* work(): Steps<void> {
       try {

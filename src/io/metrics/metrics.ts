@@ -356,7 +356,7 @@ function typeOf(integrationKey: string): string {
  */
 function droppedReadings(
   { dropReasons }: MetricsOptions,
-  told: ReadonlyMap<string, number>,
+  reported: ReadonlyMap<string, number>,
   watched: readonly (() => Readonly<Record<string, number>>)[],
   registers: Registers,
 ): void {
@@ -367,7 +367,7 @@ function droppedReadings(
     registers,
     collect() {
       const totals = new Map(dropReasons.map((reason) => [reason, 0]));
-      for (const counts of [Object.fromEntries(told), ...watched.map((read) => read())]) {
+      for (const counts of [Object.fromEntries(reported), ...watched.map((read) => read())]) {
         for (const [reason, count] of Object.entries(counts)) {
           totals.set(reason, (totals.get(reason) ?? 0) + count);
         }

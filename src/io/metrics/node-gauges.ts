@@ -21,7 +21,7 @@ const ROLES: readonly Role[] = ['follower', 'candidate', 'leader', 'learner'];
  */
 export function nodeGauges(
   node: NodeHandle,
-  senders: readonly string[],
+  integrationTypes: readonly string[],
   muted: () => number,
   registers: Registry[],
 ): void {
@@ -71,7 +71,7 @@ export function nodeGauges(
       () =>
         (node.view().state.config?.command.config.receivers ?? [])
           .flatMap(({ integrations }) => integrations)
-          .filter(({ type }) => !senders.includes(type)).length,
+          .filter(({ type }) => !integrationTypes.includes(type)).length,
     ],
     tocsin_refusing_all_input: [
       'Whether this node rejects all readings, alerts and silences because its heap is nearly full.',

@@ -63,7 +63,7 @@ export class IngestCounters implements IngestCounterTotals {
   readonly dropped = noneDropped();
   readonly #modules: IngestCountersModules;
   /** The rate-limiting state of the log lines, by reason, source and sender. */
-  readonly #shown = new Map<string, Shown>();
+  readonly #dropLogs = new Map<string, DropLog>();
   /** The hosts that get their own log lines. The set is cleared at the monotonic time `#sendersUntilMs`. */
   readonly #senders = new Set<string>();
   #sendersUntilMs = -Infinity;
@@ -90,26 +90,26 @@ export class IngestCounters implements IngestCounterTotals {
     this.dropped[reason] += count;
     const nowMs = this.#modules.clock.monotonicMs();
     const sender = host === undefined ? undefined : this.#senderOf(host, nowMs);
-    const shown = this.#shownOf(reason, source, sender);
-    shown.count += count;
-    shown.total += count;
-    const sinceMs = nowMs - shown.atMs;
-    if (sinceMs < shown.waitMs) return;
-    const goesOn = sinceMs < 2 * shown.waitMs;
-    shown.waitMs = goesOn ? Math.min(2 * shown.waitMs, SHOW_EVERY_MS_MAX) : SHOW_EVERY_MS;
-    shown.atMs = nowMs;
-    this.#log(shown, { sample: sample().slice(0, SAMPLE_LENGTH_MAX).toWellFormed() });
+    const dropLog = this.#dropLogOf(reason, source, sender);
+    dropLog.count += count;
+    dropLog.total += count;
+    const sinceMs = nowMs - dropLog.atMs;
+    if (sinceMs < dropLog.waitMs) return;
+    const goesOn = sinceMs < 2 * dropLog.waitMs;
+    dropLog.waitMs = goesOn ? Math.min(2 * dropLog.waitMs, SHOW_EVERY_MS_MAX) : SHOW_EVERY_MS;
+    dropLog.atMs = nowMs;
+    this.#log(dropLog, { sample: sample().slice(0, SAMPLE_LENGTH_MAX).toWellFormed() });
   }
 
   /** Logs the drops that no log line has reported yet. Call it at shutdown, after which the metrics are gone. */
   logRemaining(): void {
-    for (const shown of this.#shown.values()) if (shown.count > 0) this.#log(shown, {});
+    for (const dropLog of this.#dropLogs.values()) if (dropLog.count > 0) this.#log(dropLog, {});
   }
 
-  #log(shown: Shown, sample: { readonly sample?: string }): void {
-    const { about, count, total } = shown;
+  #log(dropLog: DropLog, sample: { readonly sample?: string }): void {
+    const { about, count, total } = dropLog;
     this.#modules.logger.warn('readings dropped', { ...about, count, total, ...sample });
-    shown.count = 0;
+    dropLog.count = 0;
   }
 
   /** Counts readings that the node lost after they had been passed to it. */
@@ -130,21 +130,21 @@ export class IngestCounters implements IngestCounterTotals {
     return this.#senders.has(host) ? host : 'others';
   }
 
-  #shownOf(reason: DropReason, source: string, sender: string | undefined): Shown {
+  #dropLogOf(reason: DropReason, source: string, sender: string | undefined): DropLog {
     const key = `${reason} ${source} ${sender ?? ''}`;
-    const known = this.#shown.get(key);
+    const known = this.#dropLogs.get(key);
     if (known !== undefined) return known;
     // Keys of removed monitors accumulate over reloads, so the map is cleared when it is full. The next drop of each
     // source is then logged at once.
-    if (this.#shown.size >= SOURCES_SHOWN_MAX) this.#shown.clear();
+    if (this.#dropLogs.size >= SOURCES_SHOWN_MAX) this.#dropLogs.clear();
     const about = { reason, source, ...(sender === undefined ? {} : { sender }) };
-    const shown = { about, atMs: -Infinity, waitMs: SHOW_EVERY_MS, count: 0, total: 0 };
-    this.#shown.set(key, shown);
-    return shown;
+    const dropLog = { about, atMs: -Infinity, waitMs: SHOW_EVERY_MS, count: 0, total: 0 };
+    this.#dropLogs.set(key, dropLog);
+    return dropLog;
   }
 }
 
-interface Shown {
+interface DropLog {
   readonly about: {
     readonly reason: DropReason;
     readonly source: string;

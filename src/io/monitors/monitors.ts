@@ -183,7 +183,7 @@ export class Monitors {
           hasWarned = true;
           this.#modules.logger.warn('monitor has no readings', { monitor: name, problem: warning });
         }
-        const { faults, readings } = validated(result, tag);
+        const { faults, readings } = validateReadings(result, tag);
         this.#countFaults(monitor, state, faults);
         this.#noteShared(monitor, state, readings);
         this.#write(() => sink.write(readings, mentions));
@@ -299,7 +299,7 @@ interface ValidatedReadings {
 /**
  * Splits the readings of a poll into valid readings and faults. Appends `tag` to each name, and normalizes the name.
  */
-function validated({ readings, faults = [] }: PollResult, tag: string): ValidatedReadings {
+function validateReadings({ readings, faults = [] }: PollResult, tag: string): ValidatedReadings {
   const valid: Reading[] = [];
   const more: Fault[] = [];
   for (const [given, value, ...time] of readings) {

@@ -77,7 +77,7 @@ export class ReadingBatch {
   /** Adds a reading by the name of its series. Returns the id of the series, or -1 if it has none yet. */
   addNamed(name: string, value: number, seconds: number): number {
     const id = this.#idOf(name);
-    this.add(id >= 0 ? id : -1 - this.#placeOf(name), value, seconds);
+    this.add(id >= 0 ? id : -1 - this.#indexOf(name), value, seconds);
     return id;
   }
 
@@ -116,7 +116,7 @@ export class ReadingBatch {
   mention(name: string): number {
     const id = this.#idOf(name);
     if (id < 0) {
-      this.#placeOf(name);
+      this.#indexOf(name);
       if (this.#cancelFlush === null) this.#flushSoon();
     }
     return id;
@@ -147,7 +147,7 @@ export class ReadingBatch {
     this.#cancelFlush = this.#modules.clock.after(this.#delayMs, () => this.flush());
   }
 
-  #placeOf(name: string): number {
+  #indexOf(name: string): number {
     const known = this.#positions.get(name);
     if (known !== undefined) return known;
     const isFull = this.#positions.size === READINGS_MAX;

@@ -47,21 +47,23 @@ export function alertList(
   const { length } = alerts;
   const heading = `\n\nMessage cut. It is about ${counted(length, 'alert')}:`;
   const ending = (count: number): string => (count === 0 ? '' : `\n- ${count} left out`);
-  const room = max - size(heading + ending(length));
-  if (room < 0) return '';
+  const capacity = max - size(heading + ending(length));
+  if (capacity < 0) return '';
   const lines = linesOf(alerts);
   const allValues = (labels: KeyValues): string =>
     Object.entries(labels)
       .filter(([name]) => name !== 'alertname' && !Object.hasOwn(data.CommonLabels, name))
-      .map(([, value]) => shown(value))
+      .map(([, value]) => sanitizeValue(value))
       .join(' ');
   const fewValues = (line: Line): string[] => {
     if (line.count === 1) return [];
     const name = identifyingLabel(line.labels);
-    return line.labels.map((each) => (name === null ? allValues(each) : shown(each[name] ?? '')));
+    return line.labels.map((each) =>
+      name === null ? allValues(each) : sanitizeValue(each[name] ?? ''),
+    );
   };
-  const full = listed(lines, (line) => line.labels.map(allValues), room, size);
-  const { text, count } = full.isWhole ? full : listed(lines, fewValues, room, size);
+  const full = formatLines(lines, (line) => line.labels.map(allValues), capacity, size);
+  const { text, count } = full.isWhole ? full : formatLines(lines, fewValues, capacity, size);
   return heading + text + ending(length - count);
 }
 
@@ -108,16 +110,16 @@ function identifyingLabel(labels: readonly KeyValues[]): string | null {
 /**
  * Formats as many lines and label values as fit into `max`. `count` is the number of alerts that the result identifies.
  */
-function listed(
+function formatLines(
   lines: readonly Line[],
   valuesOf: (line: Line) => readonly string[],
   max: number,
   size: Size,
 ): { readonly text: string; readonly count: number; readonly isWhole: boolean } {
-  let [room, count] = [max, 0];
+  let [capacity, count] = [max, 0];
   const takes = (part: string): boolean => {
-    const isTaken = size(part) <= room;
-    if (isTaken) room -= size(part);
+    const isTaken = size(part) <= capacity;
+    if (isTaken) capacity -= size(part);
     return isTaken;
   };
   const named = lines.filter((line) => takes(titleOf(line)));
@@ -136,11 +138,11 @@ function listed(
 
 function titleOf({ name, count, resolved }: Line): string {
   const number = resolved ? ` (${count} resolved)` : count === 1 ? '' : ` (${count})`;
-  return `\n- ${shown(name) || 'without a name'}${number}`;
+  return `\n- ${sanitizeValue(name) || 'without a name'}${number}`;
 }
 
 /** Shortens a value to one line, and breaks up anything that a chat service would read as a tag or a mention. */
-function shown(value: string): string {
+function sanitizeValue(value: string): string {
   const start = value
     .slice(0, VALUE_MAX)
     .toWellFormed()

@@ -25,7 +25,9 @@ export interface BodyReservation {
 }
 
 /** The reservation for a preview, which shows only the start of a body. */
-export const PREVIEW_ROOM: BodyReservation = { mayGrow: (bytes) => bytes <= UNCOUNTED_BYTES };
+export const PREVIEW_RESERVATION: BodyReservation = {
+  mayGrow: (bytes) => bytes <= UNCOUNTED_BYTES,
+};
 
 export class BodyMemory {
   #free: number;
@@ -36,7 +38,9 @@ export class BodyMemory {
   }
 
   /** Runs `attempt` with a reservation, and releases the reserved memory when the attempt ends. */
-  async during<Result>(attempt: (room: BodyReservation) => Promise<Result>): Promise<Result> {
+  async during<Result>(
+    attempt: (reservation: BodyReservation) => Promise<Result>,
+  ): Promise<Result> {
     let taken = 0;
     const mayGrow = (bytes: number): boolean => {
       const counted = Math.max(0, bytes - UNCOUNTED_BYTES);

@@ -46,10 +46,10 @@ export function* goJsonWithList(
     yield;
   }
   const last = Buffer.from(`${text}],${goJson(after(count)).slice(1)}`);
-  return pieces.length === 0 ? last : yield* joined([...pieces, last]);
+  return pieces.length === 0 ? last : yield* concatPieces([...pieces, last]);
 }
 
-function* joined(pieces: readonly Buffer[]): Steps<Buffer> {
+function* concatPieces(pieces: readonly Buffer[]): Steps<Buffer> {
   const whole = Buffer.allocUnsafe(pieces.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const piece of pieces) {

@@ -25,7 +25,7 @@ import type { Delivery, DeliveryResult, ReadableMessage } from '../ports/notifie
 import { TemplateError } from '../template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyReservation } from './body-memory.ts';
-import { post, type Post, type Posted } from './http-post.ts';
+import { post, type Post, type PostResult } from './http-post.ts';
 import { readSecretFile, UnsendableText, UnusableSetting } from './http-settings.ts';
 import type {
   AttemptContext,
@@ -36,7 +36,7 @@ import type {
 } from './integration.ts';
 import { turnToRender } from '../lib/long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { alertsInWords, renderedMessage, type Reading } from './readable-message.ts';
+import { alertsInWords, renderedMessage, type ReadableExtractor } from './readable-message.ts';
 import { secretsOfUrl } from './redaction.ts';
 import { secretsInMaps } from '../schema/secret-names.ts';
 
@@ -62,7 +62,7 @@ export interface HttpMessage {
    */
   readonly secrets?: readonly string[];
   /** True if the request only reads from the receiver. It notifies nobody, so it is always safe to repeat. */
-  readonly isQuestion?: boolean;
+  readonly isQuery?: boolean;
   /**
    * The title and text that a person will see, for previews. Set it if `extractReadable` cannot find them in the body.
    */
@@ -89,10 +89,10 @@ export interface HttpAnswer {
   readonly isTaken?: true;
 }
 
-export type Verdict = DeliveryResult['result'];
+export type ResultKind = DeliveryResult['result'];
 
 /** An integration's classification of a response. If `detail` is absent, the start of the response body is used. */
-export type Judgement = Pick<DeliveryResult, 'result' | 'receipt'> &
+export type ResponseOutcome = Pick<DeliveryResult, 'result' | 'receipt'> &
   Partial<Pick<DeliveryResult, 'detail' | 'status' | 'retryAfterMs'>>;
 
 interface HttpReceiver<Settings extends HttpIntegrationSettings> {
@@ -104,7 +104,7 @@ interface HttpReceiver<Settings extends HttpIntegrationSettings> {
    */
   readonly url: (settings: Settings, texts?: NotificationTexts) => Promise<URL>;
   /** Finds the title and text in a request body, for previews. If absent, a preview describes the alerts instead. */
-  readonly reading?: Reading;
+  readonly extractReadable?: ReadableExtractor;
 }
 
 export interface HttpIntegration<
@@ -118,10 +118,10 @@ export interface HttpIntegration<
     delivery: Delivery,
     settings: Settings,
     texts: NotificationTexts,
-    room: BodyReservation,
+    reservation: BodyReservation,
   ) => HttpMessage | readonly HttpMessage[] | Promise<HttpMessage | readonly HttpMessage[]>;
-  /** Classifies a response. Most integrations use {@link judgeByStatus}. */
-  readonly judge: (answer: HttpAnswer, settings: Settings) => Verdict | Judgement;
+  /** Classifies a response. Most integrations use {@link classifyByStatus}. */
+  readonly classify: (answer: HttpAnswer, settings: Settings) => ResultKind | ResponseOutcome;
   /** Set if the service only queues a message. A 303 then means `accepted`, not `delivered`. */
   readonly onlyAccepts?: true;
 }
@@ -148,7 +148,7 @@ export interface HttpDialogue<
     delivery: Delivery,
     settings: Settings,
     context: AttemptContext,
-  ) => Promise<Judgement>;
+  ) => Promise<ResponseOutcome>;
   /** Builds the request that carries the message, for a preview, without contacting the receiver. */
   readonly preview: HttpIntegration<Settings>['message'];
 }
@@ -158,21 +158,21 @@ const UNAUTHORIZED = 401;
 export function httpIntegration<Settings extends HttpIntegrationSettings>(
   definition: HttpIntegration<Settings>,
 ): Integration<Settings> {
-  const { message, judge, onlyAccepts, ...receiver } = definition;
+  const { message, classify, onlyAccepts, ...receiver } = definition;
   const taken = onlyAccepts === true ? 'accepted' : 'delivered';
   return httpDialogue({
     ...receiver,
     preview: message,
-    converse: async (ask, delivery, settings, { room, texts }) => {
-      const messages = listOf(await message(delivery, settings, texts, room));
-      let judgement: Judgement = { result: 'delivered', detail: 'nothing to send' };
+    converse: async (ask, delivery, settings, { reservation, texts }) => {
+      const messages = listOf(await message(delivery, settings, texts, reservation));
+      let outcome: ResponseOutcome = { result: 'delivered', detail: 'nothing to send' };
       for (const each of messages) {
         const answer = await lastAnswer(each, ask);
-        const judged = answer.isTaken === true ? taken : judge(answer, settings);
-        judgement = typeof judged === 'string' ? { result: judged } : judged;
-        if (judgement.result !== 'delivered') break;
+        const classified = answer.isTaken === true ? taken : classify(answer, settings);
+        outcome = typeof classified === 'string' ? { result: classified } : classified;
+        if (outcome.result !== 'delivered') break;
       }
-      return judgement;
+      return outcome;
     },
   });
 }
@@ -206,16 +206,16 @@ export function httpDialogue<Settings extends HttpIntegrationSettings>(
         context,
         signal,
       ),
-    render: async (delivery, settings, { room, texts }) => {
+    render: async (delivery, settings, { reservation, texts }) => {
       const home = await definition.url(settings, texts);
-      const messages = listOf(await definition.preview(delivery, settings, texts, room));
+      const messages = listOf(await definition.preview(delivery, settings, texts, reservation));
       return messages.map(({ body, readable, secrets = [], url = home }) =>
         renderedMessage(
           { body, url },
           // Redact the secrets of the configured URL, not of the request's URL: for Pushover that contains the whole
           // message.
           [...secretsOfUrl(home), ...secrets, ...secretsInMaps(settings)],
-          (at) => readable ?? definition.reading?.(at, texts) ?? alertsInWords(texts),
+          (at) => readable ?? definition.extractReadable?.(at, texts) ?? alertsInWords(texts),
         ),
       );
     },
@@ -237,7 +237,7 @@ interface HttpAttempt {
   readonly settings: HttpIntegrationSettings;
   readonly confirm: Delivery['confirm'];
   readonly url: () => Promise<URL>;
-  readonly converse: (ask: Ask) => Promise<Judgement>;
+  readonly converse: (ask: Ask) => Promise<ResponseOutcome>;
 }
 
 /** Runs one attempt against one receiver. Rejects only with a `TemplateError`; every other failure becomes a result. */
@@ -249,7 +249,7 @@ export async function attemptOverHttp(
   const ends = new Canceller(signal);
   const { integration, settings } = attempt;
   const limit = new AttemptLimit(settings.timeout_ms, integration, context.clock, ends);
-  let last: Posted | undefined;
+  let last: PostResult | undefined;
   try {
     const url = await attempt.url();
     let http = await logIn(settings.http_config, context, ends);
@@ -257,7 +257,7 @@ export async function attemptOverHttp(
     // Pause the timeout while the body is built. Building a large body can take longer than the timeout, and every
     // attempt would then fail.
     limit.stop();
-    const send = (message: HttpMessage): Promise<Posted> =>
+    const send = (message: HttpMessage): Promise<PostResult> =>
       limit.during(attempt.confirm, (confirm) =>
         post(requestOf(message, url, http, settings, confirm, context), http, context, ends),
       );
@@ -270,10 +270,10 @@ export async function attemptOverHttp(
         last = await send(message);
       }
       if (last.kind === 'answered') return last;
-      throw new Unanswered(last, message.url ?? url, message.isQuestion === true);
+      throw new Unanswered(last, message.url ?? url, message.isQuery === true);
     };
-    const judgement = await attempt.converse(ask);
-    return Object.assign(judgedResult(judgement, last), connectedBy(last, signal));
+    const outcome = await attempt.converse(ask);
+    return Object.assign(toDeliveryResult(outcome, last), connectedBy(last, signal));
   } catch (error) {
     if (error instanceof TemplateError) throw error;
     if (error instanceof UnsendableText) {
@@ -313,7 +313,7 @@ export async function canConnect(
 }
 
 /** The usual classification: 2xx is `delivered`, 429 and 5xx are `retry`, and any other status is `rejected`. */
-export function judgeByStatus({ status, isTaken }: HttpAnswer): Verdict {
+export function classifyByStatus({ status, isTaken }: HttpAnswer): ResultKind {
   if (isTaken === true || (status >= 200 && status < 300)) return 'delivered';
   return status === 429 || status >= 500 ? 'retry' : 'rejected';
 }
@@ -327,8 +327,8 @@ export async function readUrl(
   const text = inline ?? (await readSecretFile(`${setting}_file`, file ?? ''));
   const url = URL.parse(text);
   if (url === null || !/^https?:/i.test(text)) {
-    const place = inline === undefined ? `${setting}_file` : setting;
-    throw new UnusableSetting(`${place}: not an http or https URL`);
+    const settingName = inline === undefined ? `${setting}_file` : setting;
+    throw new UnusableSetting(`${settingName}: not an http or https URL`);
   }
   return url;
 }
@@ -356,7 +356,7 @@ function requestOf(
       ...http.secrets,
       ...(message.secrets ?? []),
     ],
-    isQuestion: message.isQuestion === true,
+    isQuery: message.isQuery === true,
     confirm,
   };
 }
@@ -375,18 +375,18 @@ class Unanswered extends Error {
   readonly result: DeliveryResult;
 
   constructor(
-    posted: Exclude<Posted, { readonly kind: 'answered' }>,
+    posted: Exclude<PostResult, { readonly kind: 'answered' }>,
     url: URL,
-    isQuestion: boolean,
+    isQuery: boolean,
   ) {
     super('no response');
     const result = unansweredResult(posted, url);
-    this.result = isQuestion ? { ...result, result: 'retry' } : result;
+    this.result = isQuery ? { ...result, result: 'retry' } : result;
   }
 }
 
 function unansweredResult(
-  posted: Exclude<Posted, { readonly kind: 'answered' }>,
+  posted: Exclude<PostResult, { readonly kind: 'answered' }>,
   { host }: URL,
 ): DeliveryResult {
   if (posted.kind === 'unreadable') {
@@ -401,10 +401,10 @@ function unansweredResult(
     : result('retry', 0, `cannot reach ${host}: ${posted.problem}`);
 }
 
-function judgedResult(judgement: Judgement, last: Posted | undefined): DeliveryResult {
-  if (last?.kind !== 'answered') return { status: 0, detail: '', ...judgement };
+function toDeliveryResult(outcome: ResponseOutcome, last: PostResult | undefined): DeliveryResult {
+  if (last?.kind !== 'answered') return { status: 0, detail: '', ...outcome };
   const { status, detail, retryAfterMs } = last;
-  return { status, detail, retryAfterMs, ...judgement };
+  return { status, detail, retryAfterMs, ...outcome };
 }
 
 /**
@@ -412,7 +412,7 @@ function judgedResult(judgement: Judgement, last: Posted | undefined): DeliveryR
  * says nothing about whether the receiver is reachable.
  */
 function connectedBy(
-  last: Posted | undefined,
+  last: PostResult | undefined,
   signal: Cancellation,
 ): Pick<DeliveryResult, 'connected'> {
   if (last === undefined) return {};
@@ -420,10 +420,10 @@ function connectedBy(
   return isKnown ? { connected: isConnected(last) } : {};
 }
 
-function isConnected(posted: Posted): boolean {
+function isConnected(posted: PostResult): boolean {
   return posted.kind !== 'unanswered' || posted.connected;
 }
 
-function result(verdict: Verdict, status: number, detail: string): DeliveryResult {
-  return { result: verdict, status, detail };
+function result(resultKind: ResultKind, status: number, detail: string): DeliveryResult {
+  return { result: resultKind, status, detail };
 }

@@ -8,7 +8,7 @@
  */
 
 import type { Cancellation } from '../ports/cancellation.ts';
-import type { Exchanged, ExchangeModules, ExchangeOptions } from '../http-client/exchange.ts';
+import type { ExchangeResult, ExchangeModules, ExchangeOptions } from '../http-client/exchange.ts';
 import type { Headers } from '../http-client/head.ts';
 import { exchangeFollowing, type Redirect } from '../http-client/redirects.ts';
 import type { HttpResponse } from '../http-client/response-reader.ts';
@@ -28,13 +28,13 @@ export interface Post {
   readonly holdsSecret: boolean;
   readonly followRedirects: boolean;
   /** True if the request only reads from the receiver. The whole response is then awaited. */
-  readonly isQuestion: boolean;
+  readonly isQuery: boolean;
   /** Strings that must be redacted from details. */
   readonly secrets: readonly string[];
   readonly confirm: () => Promise<Confirmation>;
 }
 
-export type Posted =
+export type PostResult =
   /** The receiver responded. `detail` is the start of the body, without secrets and control characters. */
   | {
       readonly kind: 'answered';
@@ -70,13 +70,13 @@ export async function post(
   { route }: Pick<HttpSettings, 'route'>,
   modules: ExchangeModules,
   signal: Cancellation,
-): Promise<Posted> {
-  const { url, method, body, confirm, privateHeaders, secrets, isQuestion } = sent;
+): Promise<PostResult> {
+  const { url, method, body, confirm, privateHeaders, secrets, isQuery } = sent;
   const { least, perByteSent, most } = ANSWER_BYTES;
   const options: ExchangeOptions = {
     route,
     bodyBytesMax: Math.min(most, least + perByteSent * (body?.length ?? 0)),
-    restMsMax: isQuestion ? Infinity : REST_MS_MAX,
+    restMsMax: isQuery ? Infinity : REST_MS_MAX,
     confirm,
   };
   const { exchanged, redirects, refusal } = await exchangeFollowing(
@@ -84,7 +84,7 @@ export async function post(
     {
       follows: sent.followRedirects,
       holdsSecret: sent.holdsSecret || Object.keys(privateHeaders).length > 0,
-      asGet: isQuestion ? [] : [SEE_OTHER],
+      asGet: isQuery ? [] : [SEE_OTHER],
     },
     options,
     modules,
@@ -93,7 +93,7 @@ export async function post(
   const posted = postedOf(exchanged, secrets, modules);
   if (redirects.length === 0) return posted;
   const seeOther = redirects.findIndex(({ response }) => response.status === SEE_OTHER);
-  if (seeOther >= 0 && method !== 'GET' && !isQuestion) {
+  if (seeOther >= 0 && method !== 'GET' && !isQuery) {
     return afterSeeOther(redirects.slice(seeOther), posted, sent, modules);
   }
   // A receiver that sent a redirect was reachable, even if the connection to the redirect's target failed.
@@ -107,10 +107,10 @@ export async function post(
  */
 function afterSeeOther(
   redirects: readonly Redirect[],
-  last: Posted,
+  last: PostResult,
   { url, secrets }: Post,
   modules: ExchangeModules,
-): Posted {
+): PostResult {
   const { response, target } = redirects[0] as Redirect;
   const status = last.kind === 'answered' ? last.status : 0;
   const isLogin =
@@ -159,10 +159,10 @@ const REST_MS_MAX = 2_000;
 const decoder = new TextDecoder();
 
 function postedOf(
-  exchanged: Exchanged,
+  exchanged: ExchangeResult,
   secrets: readonly string[],
   modules: ExchangeModules,
-): Posted {
+): PostResult {
   switch (exchanged.kind) {
     case 'response':
       return answerOf(exchanged.response, secrets, modules);
@@ -183,7 +183,7 @@ function answerOf(
   { status, body, headers, isWhole }: HttpResponse,
   secrets: readonly string[],
   { clock }: ExchangeModules,
-): Extract<Posted, { readonly kind: 'answered' }> {
+): Extract<PostResult, { readonly kind: 'answered' }> {
   const text = decoder.decode(body);
   return {
     kind: 'answered',

@@ -137,8 +137,8 @@ export function integrationSchema<
                     http_config: given.http_config ?? global.http_config ?? {},
                   }
                 : {}),
-              ...defined(Object.entries(inherited.value)),
-              ...defined(own),
+              ...withoutUndefined(Object.entries(inherited.value)),
+              ...withoutUndefined(own),
             } as unknown as SettingsOf<S, D, H>);
           },
         };
@@ -163,7 +163,9 @@ export function integrationSchema<
   };
 }
 
-function defined(entries: readonly (readonly [string, unknown])[]): Record<string, unknown> {
+function withoutUndefined(
+  entries: readonly (readonly [string, unknown])[],
+): Record<string, unknown> {
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 

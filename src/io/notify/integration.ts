@@ -8,7 +8,7 @@ import type { Cancellation } from '../ports/cancellation.ts';
 import type { GlobalSettings } from '../schema/global.ts';
 import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
-import type { Line } from '../http-client/line.ts';
+import type { ReusableConnection } from '../http-client/reusable-connection.ts';
 import type {
   AcceptedMessage,
   Delivery,
@@ -74,7 +74,7 @@ export interface IntegrationContext {
   /** The time zones that templates use. */
   readonly zones: Zones;
   /** The pool of idle connections. Without it, each notification opens a new connection. */
-  readonly connections?: KeptConnections<Line>;
+  readonly connections?: KeptConnections<ReusableConnection>;
   /** Called with the number of alerts that did not fit in a body. */
   readonly onOmitted?: (count: number) => void;
 }
@@ -82,7 +82,7 @@ export interface IntegrationContext {
 /** What an integration is given for one attempt. */
 export interface AttemptContext extends IntegrationContext {
   readonly texts: NotificationTexts;
-  readonly room: BodyReservation;
+  readonly reservation: BodyReservation;
 }
 
 /** Sends the notifications of one type. */

@@ -15,7 +15,7 @@ import { get } from '../../projections/store/table.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Delivery, Notifier, RenderedMessage } from '../ports/notifier.ts';
 import { previewAckUrl } from '../lib/ack-links.ts';
-import { inParts } from '../lib/long-work.ts';
+import { runInSlices } from '../lib/long-work.ts';
 
 export interface PreviewOptions {
   /** The id of the notification. */
@@ -53,11 +53,11 @@ export async function previewMessage(
     (each) => integrationKey(row.receiver, each) === row.integration,
   );
   if (integration === undefined) {
-    return unknown(`${row.integration} is no longer part of the configuration`);
+    return previewWithProblem(`${row.integration} is no longer part of the configuration`);
   }
-  const alerts = row.alerts.length > 0 ? row.alerts : await inParts(alertsNow(state, row));
+  const alerts = row.alerts.length > 0 ? row.alerts : await runInSlices(alertsNow(state, row));
   const missing = new Set([...row.firing, ...row.resolved]).size - alerts.length;
-  if (alerts.length === 0) return unknown('its alerts are forgotten');
+  if (alerts.length === 0) return previewWithProblem('its alerts are forgotten');
   const delivery: Delivery = {
     id,
     notification: { ...row, alerts },
@@ -75,7 +75,9 @@ export async function previewMessage(
   try {
     const messages = await notifiers.get(integration.type)?.render?.(delivery);
     if (messages === null || messages === undefined) {
-      return unknown(`what ${integration.type} sends depends on the answers of the receiver`);
+      return previewWithProblem(
+        `what ${integration.type} sends depends on the answers of the receiver`,
+      );
     }
     return {
       messages,
@@ -84,11 +86,11 @@ export async function previewMessage(
       problem: null,
     };
   } catch (error) {
-    return unknown((error as Error).message);
+    return previewWithProblem((error as Error).message);
   }
 }
 
-function unknown(problem: string): MessagePreview {
+function previewWithProblem(problem: string): MessagePreview {
   return { messages: [], isExact: false, missing: 0, problem };
 }
 

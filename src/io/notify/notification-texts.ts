@@ -20,7 +20,7 @@ import type { Allowance, GoValue, RenderContext, Zones } from '../template/value
 import { byPriority } from './alert-priority.ts';
 import { isUrgent, keepsPriority } from './urgency.ts';
 import { cutText } from '../lib/text/cut-labels.ts';
-import { inParts, turnToRender } from '../lib/long-work.ts';
+import { runInSlices, turnToRender } from '../lib/long-work.ts';
 import {
   onCallData,
   templateData,
@@ -78,7 +78,7 @@ export async function preparedTexts(
   modules: TextsModules,
 ): Promise<NotificationTexts> {
   const { externalUrl, notification } = delivery;
-  const data = await inParts(templateDataInSteps(notification, externalUrl));
+  const data = await runInSlices(templateDataInSteps(notification, externalUrl));
   await turnToRender();
   return notificationTexts(delivery, modules, data);
 }

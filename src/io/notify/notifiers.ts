@@ -9,7 +9,7 @@ import type { Config } from '../../commands/config.ts';
 import { Canceller } from '../lib/cancellation.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
 import { KeptConnections } from '../http-client/kept-connections.ts';
-import type { Line } from '../http-client/line.ts';
+import type { ReusableConnection } from '../http-client/reusable-connection.ts';
 import { endTokenRequests } from '../http-client/oauth2.ts';
 import type {
   AcceptedMessage,
@@ -19,10 +19,10 @@ import type {
   Notifier,
 } from '../ports/notifier.ts';
 import { TemplateError } from '../template/errors.ts';
-import { BodyMemory, PREVIEW_ROOM } from './body-memory.ts';
+import { BodyMemory, PREVIEW_RESERVATION } from './body-memory.ts';
 import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-graphite.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
-import { inParts } from '../lib/long-work.ts';
+import { runInSlices } from '../lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
 import { withSortedAlerts } from './template-data.ts';
@@ -79,11 +79,11 @@ export function createNotifiers(
     (poll: Polling): Polling =>
     (message, signal) =>
       tracked((ends) => poll(message, ends), signal);
-  const connections = new KeptConnections<Line>(modules);
+  const connections = new KeptConnections<ReusableConnection>(modules);
   const context = { version, ...modules, connections };
   const bodies = new BodyMemory(bodyBytesMax);
-  const senders = INTEGRATIONS.map((each) => notifierOf(each, context, bodies));
-  const all = isShadow ? senders.map(withholding) : senders;
+  const notifiers = INTEGRATIONS.map((each) => notifierOf(each, context, bodies));
+  const all = isShadow ? notifiers.map(withholding) : notifiers;
   return {
     byType: new Map(
       all.map((notifier) => [
@@ -135,15 +135,16 @@ export function notifierOf<Settings>(
     ): Sending<string, Request> =>
     async (text, request, signal) => {
       const settings = parsed.of(text);
-      if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);
+      if (settings === null)
+        return rejectedResult(`its settings are not those of a ${schema.type}`);
       return send(settings.value, request, context, signal);
     };
-  const shown = async (decided: Delivery, settings: Settings): Promise<Delivery> => {
+  const prepareDelivery = async (decided: Delivery, settings: Settings): Promise<Delivery> => {
     const delivery = await inOrder(decided);
     const { notification } = delivery;
     if (integration.sendsStoredLabels?.(settings) === true) return delivery;
     if (!notification.alerts.some(isOfHostedGraphite)) return delivery;
-    return { ...delivery, notification: await inParts(withUsersNames(notification)) };
+    return { ...delivery, notification: await runInSlices(withUsersNames(notification)) };
   };
   const poll: Polling = async (message, signal) => {
     const settings = parsed.of(message.settings);
@@ -157,21 +158,28 @@ export function notifierOf<Settings>(
     ...(integration.post && { post: parsing(integration.post.bind(integration)) }),
     send: async (decided, signal) => {
       const settings = parsed.of(decided.settings);
-      if (settings === null) return rejected(`its settings are not those of a ${schema.type}`);
-      const delivery = await shown(decided, settings.value);
+      if (settings === null)
+        return rejectedResult(`its settings are not those of a ${schema.type}`);
+      const delivery = await prepareDelivery(decided, settings.value);
       if (delivery.templates !== undefined) {
         await prepareTemplates(delivery.templates, context.clock);
       }
       const texts = await preparedTexts(delivery, context);
       try {
         const result = await bodies.during(({ mayGrow }) => {
-          const room = { mayGrow, omit: (count: number) => context.onOmitted?.(count) };
-          return integration.send(delivery, settings.value, { room, texts, ...context }, signal);
+          const reservation = { mayGrow, omit: (count: number) => context.onOmitted?.(count) };
+          return integration.send(
+            delivery,
+            settings.value,
+            { reservation, texts, ...context },
+            signal,
+          );
         });
         return withFaults(withAdjustments(result, texts), texts);
       } catch (error) {
         // Reject without a retry, because another attempt would fail in the same way.
-        if (error instanceof TemplateError) return rejected(`cannot be rendered: ${error.message}`);
+        if (error instanceof TemplateError)
+          return rejectedResult(`cannot be rendered: ${error.message}`);
         throw error;
       }
     },
@@ -179,11 +187,11 @@ export function notifierOf<Settings>(
       const settings = parsed.of(decided.settings);
       if (settings === null) throw new Error(`its settings are not those of a ${schema.type}`);
       if (integration.render === undefined) return null;
-      const delivery = await shown(decided, settings.value);
+      const delivery = await prepareDelivery(decided, settings.value);
       await prepareTemplates(delivery.templates, context.clock);
       const attempt = {
         ...context,
-        room: PREVIEW_ROOM,
+        reservation: PREVIEW_RESERVATION,
         texts: await preparedTexts(delivery, context),
       };
       return integration.render(delivery, settings.value, attempt);
@@ -197,7 +205,7 @@ export function notifierOf<Settings>(
 
 async function inOrder(delivery: Delivery): Promise<Delivery> {
   if (delivery.notification.alerts.length <= 1) return delivery;
-  return { ...delivery, notification: await inParts(withSortedAlerts(delivery.notification)) };
+  return { ...delivery, notification: await runInSlices(withSortedAlerts(delivery.notification)) };
 }
 
 /**
@@ -215,7 +223,7 @@ function withAdjustments(result: DeliveryResult, texts: NotificationTexts): Deli
   return { ...result, detail: `adjusted: ${[...texts.adjustments].join(', ')}; ${result.detail}` };
 }
 
-function rejected(detail: string): DeliveryResult {
+function rejectedResult(detail: string): DeliveryResult {
   return { result: 'rejected', status: 0, detail };
 }
 

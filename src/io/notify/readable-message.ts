@@ -20,7 +20,7 @@ const READ_BYTES_MAX = 4 * SHOWN_MAX;
 export type TextsAt = (...paths: readonly string[]) => string;
 
 /** Extracts the title and text that a person would see from a request. */
-export type Reading = (at: TextsAt, texts: NotificationTexts) => ReadableMessage;
+export type ReadableExtractor = (at: TextsAt, texts: NotificationTexts) => ReadableMessage;
 
 export function renderedMessage(
   { body, url }: { readonly body: Uint8Array | null; readonly url: URL },
@@ -33,7 +33,7 @@ export function renderedMessage(
       : blankOut(text, secrets)
     ).toWellFormed();
   const raw = Buffer.from(body?.subarray(0, READ_BYTES_MAX) ?? []).toString();
-  const json = parsed(raw);
+  const json = tryParseJson(raw);
   // Pushover's message is in the query of the URL, and its body is empty.
   const fields = json ?? Object.fromEntries(new URLSearchParams(raw || url.search));
   const { text, title } = read((...paths) =>
@@ -46,7 +46,7 @@ export function renderedMessage(
   };
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -73,6 +73,6 @@ export function alertsInWords({ text }: NotificationTexts): ReadableMessage {
  * Returns an extractor for a request whose title and text are at fixed paths. Pass an empty `title` if there is no
  * title.
  */
-export function readingOf(title: string, ...text: readonly string[]): Reading {
+export function readableFrom(title: string, ...text: readonly string[]): ReadableExtractor {
   return (at) => ({ title: at(title), text: at(...text) });
 }

@@ -15,12 +15,12 @@ export { secretsOfUrl } from '../http-client/url-secrets.ts';
 
 /** Returns the text with each character of a secret replaced by a star, so that the length does not change. */
 export function blankOut(text: string, secrets: readonly string[]): string {
-  return blanked(text, secrets, false);
+  return blankSecrets(text, secrets, false);
 }
 
 /** Like {@link blankOut}, for a truncated text. It also blanks the start of a secret at the very end. */
 export function blankOutCut(text: string, secrets: readonly string[]): string {
-  return blanked(text, secrets, true);
+  return blankSecrets(text, secrets, true);
 }
 
 /**
@@ -102,18 +102,18 @@ interface Form {
   readonly isOpenAfter: boolean;
 }
 
-function blanked(original: string, secrets: readonly string[], isCut: boolean): string {
+function blankSecrets(original: string, secrets: readonly string[], isCut: boolean): string {
   if (original === '') return '';
   const forms = formsOf(secrets);
   if (forms.length === 0) return original;
   const text = isCut ? original.replace(CUT_ESCAPE, '') : original;
   const isBlank = new Uint8Array(text.length);
   const from = Array.from({ length: text.length }, (_, i) => i);
-  let traced: Traced = { text, from, to: from.map((place) => place + 1) };
+  let traced: Traced = { text, from, to: from.map((offset) => offset + 1) };
   for (let step = 0; step < STEPS; step++) {
     const flat = withoutBreaks(traced);
     for (const form of forms) mark(flat, form, isCut, isBlank);
-    const next = unescaped(traced);
+    const next = unescapeOnce(traced);
     if (next.text === traced.text) break;
     traced = next;
   }
@@ -134,7 +134,7 @@ function formsOf(secrets: readonly string[]): readonly Form[] {
       ...[0, 1, 2].flatMap((before) => inBase64(bytes, before)),
     ];
     for (const form of all) {
-      const text = lowered(form.text.replace(/\s/gu, ''));
+      const text = asciiLowerCase(form.text.replace(/\s/gu, ''));
       if (text.length >= SECRET_LENGTH_MIN && !forms.has(text)) forms.set(text, { ...form, text });
     }
   }
@@ -180,14 +180,14 @@ function mark(traced: Traced, form: Form, isCut: boolean, isBlank: Uint8Array): 
 function withoutBreaks({ text, from, to }: Traced): Traced {
   const kept = [...text.matchAll(/\S/g)].map(({ index }) => index);
   return {
-    text: lowered(text.replace(/\s/g, '')),
+    text: asciiLowerCase(text.replace(/\s/g, '')),
     from: kept.map((i) => from[i] as number),
     to: kept.map((i) => to[i] as number),
   };
 }
 
 /** Undoes one layer of escaping. */
-function unescaped({ text, from, to }: Traced): Traced {
+function unescapeOnce({ text, from, to }: Traced): Traced {
   let plain = '';
   const [plainFrom, plainTo]: [number[], number[]] = [[], []];
   /** Appends `meaning` as the decoded form of the characters from `at` to `end`. */
@@ -204,7 +204,8 @@ function unescaped({ text, from, to }: Traced): Traced {
   };
   for (const { 0: escape, index } of text.matchAll(ESCAPE)) {
     copy(index);
-    if (escape.startsWith('%')) percentDecoded(escape, (...piece) => put(...shifted(piece, index)));
+    if (escape.startsWith('%'))
+      percentDecode(escape, (...piece) => put(...shiftPiece(piece, index)));
     else put(meaningOf(escape), index, index + escape.length);
     done = index + escape.length;
   }
@@ -214,7 +215,7 @@ function unescaped({ text, from, to }: Traced): Traced {
 
 type Piece = readonly [meaning: string, at: number, end: number];
 
-function shifted([meaning, at, end]: Piece, by: number): Piece {
+function shiftPiece([meaning, at, end]: Piece, by: number): Piece {
   return [meaning, at + by, end + by];
 }
 
@@ -222,7 +223,7 @@ function shifted([meaning, at, end]: Piece, by: number): Piece {
  * Decodes a run of percent escapes, and calls `put` for each character. If the bytes are not UTF-8, each byte is one
  * character.
  */
-function percentDecoded(escape: string, put: (...piece: Piece) => void): void {
+function percentDecode(escape: string, put: (...piece: Piece) => void): void {
   const bytes = Buffer.from(escape.replaceAll('%', ''), 'hex');
   const text = bytes.toString();
   const isText = Buffer.from(text).equals(bytes);
@@ -252,6 +253,6 @@ function entityOf(name: string): string | undefined {
 }
 
 /** Converts only ASCII letters to lower case, so that the length of the text cannot change. */
-function lowered(text: string): string {
+function asciiLowerCase(text: string): string {
   return text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
 }

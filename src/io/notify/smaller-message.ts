@@ -9,7 +9,7 @@ const CONTENT_TOO_LARGE = 413;
  * changes the body is sent. `isTooLarge` recognises the service's own error. Status 413, as from a proxy, always
  * counts.
  */
-export function smallerIfRefused(
+export function shrinkIfTooLarge(
   sizes: readonly [number, ...number[]],
   messageOf: (size: number) => HttpMessage,
   isTooLarge: (answer: HttpAnswer) => boolean,

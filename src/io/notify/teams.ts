@@ -4,13 +4,13 @@
 
 import { goJson } from './go-json.ts';
 import {
-  judgeByStatus,
+  classifyByStatus,
   type HttpAnswer,
   type HttpMessage,
-  type Verdict,
+  type ResultKind,
 } from './http-integration.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { smallerIfRefused } from './smaller-message.ts';
+import { shrinkIfTooLarge } from './smaller-message.ts';
 import { cutTitle } from './fitted-fields.ts';
 import { cutMessage, fits } from './text-limits.ts';
 
@@ -35,18 +35,18 @@ export function teamsMessage(
   cardOf: (parts: CardTexts) => object,
 ): HttpMessage {
   const fitted = (max: number): CardTexts => {
-    const room = (parts: CardTexts) => ({
+    const textLimitFor = (parts: CardTexts) => ({
       max: max - sizeOfJson(goJson(cardOf({ ...parts, text: '' }))),
       size: sizeOfText,
     });
-    if (fits(whole.text, room(whole))) return whole;
+    if (fits(whole.text, textLimitFor(whole))) return whole;
     const heading = { max: HEADING_MAX, size: sizeOfText };
     const title = cutTitle(texts, 'title', whole.title, heading);
     const summary = cutTitle(texts, 'summary', whole.summary, heading);
-    const text = cutMessage(texts, 'text', whole.text, room({ title, summary, text: '' }));
+    const text = cutMessage(texts, 'text', whole.text, textLimitFor({ title, summary, text: '' }));
     return { title, summary, text };
   };
-  return smallerIfRefused(
+  return shrinkIfTooLarge(
     SIZES,
     (max) => ({
       headers: { 'content-type': 'application/json' },
@@ -67,10 +67,10 @@ function sizeOfText(text: string): number {
 
 const PRECONDITION_FAILED = 412;
 
-export function judgeTeams(answer: HttpAnswer): Verdict {
+export function classifyTeams(answer: HttpAnswer): ResultKind {
   const status = statusOf(answer);
   // Microsoft asks clients to retry after a 412 too.
-  return status === PRECONDITION_FAILED ? 'retry' : judgeByStatus({ ...answer, status });
+  return status === PRECONDITION_FAILED ? 'retry' : classifyByStatus({ ...answer, status });
 }
 
 /**

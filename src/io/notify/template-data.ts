@@ -55,7 +55,7 @@ export function* templateDataInSteps(
   alerts: readonly NotifiedAlert[] = notification.alerts,
 ): Steps<GroupData> {
   return {
-    Receiver: quoted(notification.receiver),
+    Receiver: quoteMeta(notification.receiver),
     Status: alerts.every(({ resolved }) => resolved) ? 'resolved' : 'firing',
     NotificationReason: notification.reason,
     GroupLabels: labelsObject(notification.groupLabels),
@@ -208,6 +208,6 @@ function* inCommon(
 }
 
 /** Escapes a receiver's name like Go's `regexp.QuoteMeta`, as Alertmanager does. */
-function quoted(receiver: string): string {
+function quoteMeta(receiver: string): string {
   return receiver.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&');
 }

@@ -102,13 +102,13 @@ const SEARCHED_MAX = 64 * 1024;
 const ELLIPSIS = '…';
 
 function truncate(text: string, { max, size }: TextLimit): string {
-  const room = max - size(ELLIPSIS);
-  if (room < 0) return '';
+  const capacity = max - size(ELLIPSIS);
+  if (capacity < 0) return '';
   // Binary search for the length that fits. Measuring a few long strings is cheaper than measuring each code point.
-  let [kept, tooLong] = [0, Math.min(text.length, 2 * room + 2)];
+  let [kept, tooLong] = [0, Math.min(text.length, 2 * capacity + 2)];
   while (tooLong - kept > 1) {
     const middle = (kept + tooLong) >>> 1;
-    if (size(startOf(text, middle)) <= room) kept = middle;
+    if (size(startOf(text, middle)) <= capacity) kept = middle;
     else tooLong = middle;
   }
   return startOf(text, kept) + ELLIPSIS;

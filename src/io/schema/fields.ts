@@ -44,7 +44,10 @@ function withStoredForm<S extends z.ZodType>(schema: S, form: () => z.ZodType): 
 export function fields<S extends Shape>(shape: S) {
   const known = Object.keys(shape).join(' ');
   const object = z.strictObject(shape, { error: () => known });
-  const read = z.preprocess((value, context) => passed(checkMap(value), value, context), object);
+  const read = z.preprocess(
+    (value, context) => valueOrIssue(checkMap(value), value, context),
+    object,
+  );
   writtenAs(read, () => ({
     type: ['object'],
     properties: asObject(Object.entries(shape).map(([key, each]) => [key, jsonSchemaOf(each)])),
@@ -63,7 +66,7 @@ export function fields<S extends Shape>(shape: S) {
  * where Go would use its zero value. If `zero` is not given, such an item is rejected.
  */
 export function list<T>(item: z.ZodType<T>, zero?: T) {
-  const read = checked<unknown[]>((value) =>
+  const read = schemaFromCheck<unknown[]>((value) =>
     Array.isArray(value)
       ? good(value)
       : bad(`${must(value)} be a list`, 'write [a, b] or one "- item" a line'),
@@ -84,7 +87,7 @@ export function pairs<T>(
   zero?: T,
 ): z.ZodType<readonly (readonly [string, T])[]> {
   const each = orZero(item, zero);
-  const all = checked(checkMap).transform((value, context) =>
+  const all = schemaFromCheck(checkMap).transform((value, context) =>
     Object.keys(value).flatMap((key) => {
       const read = inner(each, value[key], context, [key]);
       return read.ok ? [[key, read.value] as const] : [];
@@ -189,7 +192,7 @@ export function leaf<T>(
   stored: z.ZodType = z.string(),
   written: JsonSchema = TEXT,
 ): z.ZodType<T> {
-  const leafOf = checked((value) => {
+  const leafOf = schemaFromCheck((value) => {
     if (value instanceof Scalar) return read(value.text, value);
     return bad(`${must(value)} be a single value`);
   });
@@ -336,7 +339,9 @@ export const textTree: z.ZodType<TextTree> = withStoredForm(
  * rendered.
  */
 export const textTrees: z.ZodType<Readonly<Record<string, TextTree>>> = withStoredForm(
-  checked(checkMap).transform((value) => treeOf(value) as Readonly<Record<string, TextTree>>),
+  schemaFromCheck(checkMap).transform(
+    (value) => treeOf(value) as Readonly<Record<string, TextTree>>,
+  ),
   () => z.record(z.string(), z.json()) as unknown as z.ZodType,
 );
 
@@ -402,11 +407,11 @@ function isUsed(value: unknown): boolean {
 }
 
 /** Returns a schema that runs `check`, and turns a failure into an issue with its hint. */
-function checked<T>(check: (value: unknown) => Parsed<T>) {
-  return z.unknown().transform((value, context): T => passed(check(value), value, context));
+function schemaFromCheck<T>(check: (value: unknown) => Parsed<T>) {
+  return z.unknown().transform((value, context): T => valueOrIssue(check(value), value, context));
 }
 
-function passed<T>(parsed: Parsed<T>, input: unknown, context: z.core.$RefinementCtx): T {
+function valueOrIssue<T>(parsed: Parsed<T>, input: unknown, context: z.core.$RefinementCtx): T {
   if (parsed.ok) return parsed.value;
   const { message, hint } = parsed;
   context.issues.push({ code: 'custom', message, params: { hint }, input });

@@ -57,7 +57,7 @@ it('pauses after each alert on whose labels an expression is tried', () => {
   for (let i = 0; i < count; i++) desk.push({ alertname: 'A', i: String(i) });
   const query = {
     wantsLabels: () => false,
-    hasExpressions: true,
+    hasRegexMatchers: true,
     wantsReceivers: () => true,
     wantsStatus: () => true,
   };

@@ -59,7 +59,12 @@ it('a list that is being read holds little more than a reference for each alert'
   await world.push(...Array.from({ length: 1_000 }, (_, i) => ({ alertname: 'A', n: `${i}` })));
   const moment = { state: world.state, now: world.clock.now(), localTimeIn, externalUrl: '' };
   const all = (): boolean => true;
-  const query = { hasExpressions: false, wantsLabels: all, wantsReceivers: all, wantsStatus: all };
+  const query = {
+    hasRegexMatchers: false,
+    wantsLabels: all,
+    wantsReceivers: all,
+    wantsStatus: all,
+  };
   const before = await collectGarbage();
   const lists = Array.from({ length: 100 }, () => alertList(moment, query));
   for (const list of lists) while (list.next().value !== '[');

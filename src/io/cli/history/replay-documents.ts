@@ -1,7 +1,7 @@
 /** The schemas of the JSON documents that `tocsin replay` prints, with and without `--against`. */
 
 import { z } from 'zod';
-import { labels, optionalTime, time } from '../../api/words.ts';
+import { labels, optionalTime, time } from '../../api/common-schemas.ts';
 import { EVENT_SCHEMAS } from '../../replay/timeline/timeline-event.ts';
 
 const fingerprints = z.array(z.string()).readonly();

@@ -21,7 +21,7 @@ import { memberSchema } from '../../api/status.ts';
 import { storiesSchema } from '../../api/stories.ts';
 import { againstSchema, replaySchema } from '../history/replay-documents.ts';
 import { whatIfSchema } from '../../api/what-if.ts';
-import { optionalTime, time } from '../../api/words.ts';
+import { optionalTime, time } from '../../api/common-schemas.ts';
 
 const damage = z
   .array(

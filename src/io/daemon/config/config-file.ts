@@ -19,7 +19,7 @@ import { missingRuleWarnings, ruleFilePaths } from '../../config/rule-files/rule
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
@@ -286,7 +286,7 @@ export class ConfigFile implements NodeConfiguration {
     const { clock, thread } = this.#modules;
     const read = await thread.ask('read', this.#options);
     if (!read.ok) return read;
-    return { ...read, command: await finishedInTurns(clock, fromParts(read.command)) };
+    return { ...read, command: await runInTurns(clock, fromParts(read.command)) };
   }
 
   #warn(warnings: readonly string[]): void {

@@ -34,7 +34,7 @@ import { withStoredSecrets } from '../../config/definitions/secrets.ts';
 import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type {
   Declined,
   Definitions,
@@ -162,7 +162,7 @@ export class DefinitionChanges implements Definitions {
     }
     const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
-    const refusal = await finishedInTurns(clock, refusalOfDefine(definitionsIn(before), command));
+    const refusal = await runInTurns(clock, refusalOfDefine(definitionsIn(before), command));
     if (refusal !== null) return { ok: false, ...refusal };
     const tooEarly = definitionRefusal(changes, before);
     if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
@@ -198,7 +198,7 @@ export class DefinitionChanges implements Definitions {
       : undefined;
     if (global instanceof Error) return { ok: false, code: 'failed', message: global.message };
     const context = { applied, classicNames, coming, ...(global && { global }) };
-    const read = await finishedInTurns(clock, readChanges(state, wanted, context));
+    const read = await runInTurns(clock, readChanges(state, wanted, context));
     if (!read.ok || read.texts.length === 0) return read;
     const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);
     if (found.problems.length > 0) {

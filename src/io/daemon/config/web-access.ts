@@ -13,7 +13,11 @@ import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import { readWebFile, type WebSource, type WebTls, type WebToken } from '../../config/web.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
-import { asksWho, type TlsSettings, type WebSettings } from '../../http/auth/web-settings.ts';
+import {
+  requiresAuthentication,
+  type TlsSettings,
+  type WebSettings,
+} from '../../http/auth/web-settings.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import { StartupError } from '../process/startup-error.ts';
 import { warnOfReaders } from '../cluster/secret-file.ts';
@@ -142,7 +146,9 @@ export class WebAccess {
       ...(asksCertificate(this.#settings) && !asksCertificate(next)
         ? ['client certificate authentication']
         : []),
-      ...(asksWho(this.#settings) && !asksWho(next) ? ['all users and tokens'] : []),
+      ...(requiresAuthentication(this.#settings) && !requiresAuthentication(next)
+        ? ['all users and tokens']
+        : []),
     ];
     if (lost.length === 0) return null;
     return `${this.#file}: removing ${lost.join(' and ')} requires a restart`;
@@ -294,10 +300,10 @@ export function exposure(host: string, settings: WebSettings | null): string[] {
   }
   const { tls } = settings;
   return [
-    ...(!asksWho(settings) && !asksCertificate(settings)
+    ...(!requiresAuthentication(settings) && !asksCertificate(settings)
       ? ['--web-config defines no users, tokens or client CA: all clients have full access']
       : []),
-    ...(asksWho(settings) && tls === null
+    ...(requiresAuthentication(settings) && tls === null
       ? ['passwords and tokens are sent unencrypted: add tls_server_config to --web-config']
       : []),
   ];

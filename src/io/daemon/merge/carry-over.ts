@@ -26,7 +26,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { clientTime } from '../../http/modules.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -260,7 +260,7 @@ async function carryRows<Row, Item extends object>(
     let results: readonly Carried<Item>[] = [];
     let items: readonly Item[] = [];
     const refusal = await commit(modules, async () => {
-      results = await finishedInTurns(modules.clock, selectRows(batch));
+      results = await runInTurns(modules.clock, selectRows(batch));
       items = results.filter((each) => typeof each !== 'string');
       if (items.length === 0) return [];
       return batch.length > 1 && bytesOf(commands(items)) > ENTRY_BYTES ? null : commands(items);
@@ -301,7 +301,7 @@ async function commit(
       const commands = await plan();
       if (commands === null) return 'too large for one entry';
       if (commands.length === 0) return null;
-      const refusal = await finishedInTurns(clock, refusalOfFold(node.view().state, commands));
+      const refusal = await runInTurns(clock, refusalOfFold(node.view().state, commands));
       if (refusal !== null) return refusal;
       const result: Proposed = await node.propose(commands);
       if (!result.ok && !TEMPORARY.has(result.code)) return result.message;

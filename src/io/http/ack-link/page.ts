@@ -54,7 +54,7 @@ export const POLICY = [
 /** What the request did: it only viewed the page (`asked`), submitted the form (`posted`), or failed. */
 export type Outcome = 'asked' | 'posted' | { readonly problem: string };
 
-interface Shown extends Coverage {
+interface PageData extends Coverage {
   readonly state: State;
   readonly now: number;
   readonly outcome: Outcome;
@@ -71,7 +71,7 @@ export function* ackPage({
   reached,
   state,
   tried,
-}: Shown): Steps<string> {
+}: PageData): Steps<string> {
   const open: string[] = [];
   const taken: string[] = [];
   const others = new Set<string>();
@@ -140,7 +140,7 @@ export interface AnswerInDip {
 
 /** Renders the page for a link whose alerts have all resolved. */
 export function endedPage(
-  { now, outcome, state, ...coverage }: Shown,
+  { now, outcome, state, ...coverage }: PageData,
   answer: AnswerInDip | undefined,
 ): string {
   const [title, text] =

@@ -9,10 +9,10 @@ import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import { LINK_LIFETIME_MS, readToken, type AckLink } from '../../lib/ack-links.ts';
-import { onlyMethods, refused } from '../body/answers.ts';
+import { onlyMethods, refusalResponse } from '../body/answers.ts';
 import { formBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
 import { proposeAcks, readTerms } from '../tocsin/acks.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
@@ -44,11 +44,11 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     c.header('Retry-After', '1');
     return notice(c, 503, 'Try again', 'This node is catching up, or has no leader.');
   }
-  if (readingTime(node) - link.decidedAt > LINK_LIFETIME_MS) {
+  if (logTimeNow(node) - link.decidedAt > LINK_LIFETIME_MS) {
     return notice(c, 410, 'This link has expired', 'It works for 24 hours. Use a newer message.');
   }
   const covered = (): Promise<Coverage> =>
-    c.get('work').steps(coverageOf(node.view().state, readingTime(node), link));
+    c.get('work').steps(coverageOf(node.view().state, logTimeNow(node), link));
   let answerInDip: AnswerInDip | undefined = undefined;
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
     const coverage = await covered();
@@ -57,7 +57,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
         'An edit has replaced the alerts of this message, and their check has not been evaluated since. Try again later.';
       return notice(c, 410, 'Nothing to acknowledge yet', text);
     }
-    const shown = { state: node.view().state, now: readingTime(node), outcome, ...coverage };
+    const shown = { state: node.view().state, now: logTimeNow(node), outcome, ...coverage };
     if (coverage.alerts.length === 0) return c.html(endedPage(shown, answerInDip), 410);
     return c.html(await c.get('work').steps(ackPage(shown)), status);
   };
@@ -78,7 +78,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (inDip.length > 0 && proposed?.ok === true)
     answerInDip = { hasEndedPause: isPaused, durationMs: terms.value.durationMs };
   if (proposed?.ok !== false) return show('posted');
-  const { status } = refused(c, proposed);
+  const { status } = refusalResponse(c, proposed);
   return show({ problem: `${proposed.message}; try again` }, status as ContentfulStatusCode);
 }
 

@@ -55,7 +55,7 @@ export function* alertList(
     for (const fingerprint of new Set(fingerprints)) {
       const alert = get(state.alerts, fingerprint);
       if (alert === undefined || !isFiring(alert, now)) continue;
-      if (query.hasExpressions) yield;
+      if (query.hasRegexMatchers) yield;
       if (query.wantsLabels(alert.labels)) wanted.add(fingerprint);
     }
   }
@@ -84,7 +84,7 @@ function* wantedAlerts(
     for (const [i, alert] of rows.entries()) {
       if (!isFiring(alert, now)) continue;
       if (query.wantsLabels(alert.labels)) take(keys[i] ?? '');
-      if (query.hasExpressions) yield;
+      if (query.hasRegexMatchers) yield;
     }
     yield;
   }

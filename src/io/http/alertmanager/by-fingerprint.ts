@@ -38,16 +38,16 @@ export class ByFingerprint {
   }
 
   #addToPart(fingerprint: string): void {
-    const place =
+    const position =
       digitAt(fingerprint, 0) * 256 + digitAt(fingerprint, 1) * 16 + digitAt(fingerprint, 2);
-    const part = this.#parts[place];
-    if (part === undefined) this.#parts[place] = [fingerprint];
+    const part = this.#parts[position];
+    if (part === undefined) this.#parts[position] = [fingerprint];
     else part.push(fingerprint);
   }
 }
 
 /** Returns the value of a lower-case hexadecimal digit. */
-function digitAt(text: string, place: number): number {
-  const code = text.charCodeAt(place);
+function digitAt(text: string, position: number): number {
+  const code = text.charCodeAt(position);
   return code < 0x3a ? code - 0x30 : code - 0x57;
 }

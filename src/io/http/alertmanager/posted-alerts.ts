@@ -49,7 +49,7 @@ export class PostedAlerts {
  * If the wall clock is further ahead of the believed clock than this, it may be wrong. It must then not resolve alerts
  * that Prometheus has just refreshed.
  */
-const CLOCK_STEP_MS_MAX = 15_000;
+const CLOCK_JUMP_MS_MAX = 15_000;
 
 /**
  * Keeps resolutions working just after the wall clock has jumped forward.
@@ -63,7 +63,7 @@ export function withPassedEnds(
   now: number,
   wallNow: number,
 ): readonly PushedAlert[] {
-  if (wallNow <= now + END_AHEAD_MS || wallNow > now + CLOCK_STEP_MS_MAX) return alerts;
+  if (wallNow <= now + END_AHEAD_MS || wallNow > now + CLOCK_JUMP_MS_MAX) return alerts;
   return alerts.map((alert) =>
     alert.endsAt > now + END_AHEAD_MS && alert.endsAt <= wallNow
       ? { ...alert, startsAt: Math.min(alert.startsAt, now), endsAt: now }

@@ -31,7 +31,7 @@ const LABELS_TEXT_MAX = HTTP_LIMITS.textPerAlert / 2;
 export function readLabels(posted: unknown, rules: LabelRules): Labels | string {
   const pairs = readPairs(posted, rules, false);
   if (typeof pairs === 'string') return pairs;
-  return fitted(labelsFromList(pairs), LIMITS.matchedText, LABELS_TEXT_MAX, rules);
+  return fitLabels(labelsFromList(pairs), LIMITS.matchedText, LABELS_TEXT_MAX, rules);
 }
 
 /** Returns the annotations, truncated to `textMax` characters in all, or an error message. */
@@ -43,7 +43,7 @@ export function readAnnotations(
   const pairs = readPairs(posted, rules, true);
   if (typeof pairs === 'string') return pairs;
   const all = rules.keepsEmptyAnnotations ? annotationsFromList(pairs) : labelsFromList(pairs);
-  return fitted(all, LIMITS.labelValue, textMax, rules);
+  return fitLabels(all, LIMITS.labelValue, textMax, rules);
 }
 
 export function textLengthOf(list: Labels): number {
@@ -75,7 +75,7 @@ function readPairs(
   return pairs.slice();
 }
 
-function fitted(all: Labels, valueMax: number, textMax: number, { over }: LabelRules): Labels {
+function fitLabels(all: Labels, valueMax: number, textMax: number, { over }: LabelRules): Labels {
   const hasTooMany = all.length > 2 * LIMITS.labelsPerAlert;
   if (hasTooMany) over('label-count');
   const list = hasTooMany ? annotationsFromList(fewerPairs(all)) : all;

@@ -28,12 +28,12 @@ export class QueryText {
 function pairOf(part: string): readonly (readonly [string, string])[] {
   if (part === '' || part.includes(';')) return [];
   const at = part.indexOf('=');
-  const name = unescaped(at < 0 ? part : part.slice(0, at));
-  const value = unescaped(at < 0 ? '' : part.slice(at + 1));
+  const name = unescapeQuery(at < 0 ? part : part.slice(0, at));
+  const value = unescapeQuery(at < 0 ? '' : part.slice(at + 1));
   return name === null || value === null ? [] : [[name, value]];
 }
 
-function unescaped(text: string): string | null {
+function unescapeQuery(text: string): string | null {
   if (/%(?![0-9a-fA-F]{2})/.test(text)) return null;
   const spaced = text.replaceAll('+', ' ');
   try {

@@ -41,7 +41,7 @@ export interface AlertQuery {
    * True if `wantsLabels` uses regular expressions. It may then take milliseconds, so the caller must yield after each
    * alert.
    */
-  readonly hasExpressions: boolean;
+  readonly hasRegexMatchers: boolean;
   /** Tests the names of an alert's receivers. */
   readonly wantsReceivers: (receivers: readonly string[]) => boolean;
   /** Tests whether an alert is muted, and by what. */
@@ -70,7 +70,7 @@ export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<Ale
     ok: true,
     value: {
       wantsLabels: (labels) => matchesAll(matchers.value, labels),
-      hasExpressions: matchers.value.some(({ op }) => op.endsWith('~')),
+      hasRegexMatchers: matchers.value.some(({ op }) => op.endsWith('~')),
       wantsReceivers: (receivers) => receiver.value === null || receivers.some(receiver.value),
       wantsStatus: (status) =>
         status.causes.every(({ kind }) => wanted[kind]) &&

@@ -15,7 +15,7 @@ import { isPushedEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { get } from '../../../projections/store/table.ts';
-import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
+import { jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
 import { refusedInput } from '../catch-up.ts';
 import { requireReady, requireState } from '../require-ready.ts';
@@ -27,7 +27,7 @@ import type { HttpEnv } from '../env.ts';
 import {
   clientTime,
   localTimeOf,
-  readingTime,
+  logTimeNow,
   type HttpModules,
   type HttpOptions,
 } from '../modules.ts';
@@ -36,7 +36,7 @@ import { proposeInTurn } from '../proposals.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { SharedLists } from '../body/shared-lists.ts';
-import { expressionTurn } from '../server/work-middleware.ts';
+import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { announcements } from '../tocsin/senders.ts';
 import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';
 import { PostedAlerts, pushCommands, withPassedEnds } from './posted-alerts.ts';
@@ -73,13 +73,13 @@ export function alertmanagerRoutes(
   });
   const lists = new SharedLists();
   app.get('/alerts', async (c) => {
-    const query = await expressionTurn(c, () => alertQuery(c, modules));
+    const query = await compileRegexesInTurn(c, () => alertQuery(c, modules));
     if (!query.ok) return problem(c, 400, query.message);
     const moment = stateAtTime(modules);
     return lists.answer(c, sourcesOf(moment), () => alertList(moment, query.value));
   });
   app.get('/alerts/groups', async (c) => {
-    const query = await expressionTurn(c, () => alertQuery(c, modules));
+    const query = await compileRegexesInTurn(c, () => alertQuery(c, modules));
     if (!query.ok) return problem(c, 400, query.message);
     const moment = stateAtTime(modules);
     return lists.answer(c, sourcesOf(moment), () => groupList(moment, query.value));
@@ -111,7 +111,7 @@ export function stateAtTime(modules: HttpModules): ListedState {
   const { node } = modules;
   const { state } = node.view();
   const externalUrl = state.config?.command.externalUrl ?? modules.externalUrl();
-  return { state, now: readingTime(node), localTimeIn: localTimeOf(modules), externalUrl };
+  return { state, now: logTimeNow(node), localTimeIn: localTimeOf(modules), externalUrl };
 }
 
 function statusJson(
@@ -194,7 +194,7 @@ function sourceOf(c: Context<HttpEnv>): string {
 
 async function getSilences(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const query = new QueryText(c.req.url);
-  const matchers = await expressionTurn(c, () => filtersOf(query, modules));
+  const matchers = await compileRegexesInTurn(c, () => filtersOf(query, modules));
   if (!matchers.ok) return problem(c, 400, matchers.message);
   const shows = switchesOf(query, ['active', 'pending', 'expired']);
   const { state, now } = stateAtTime(modules);
@@ -217,7 +217,7 @@ async function postSilence(
     now,
     over: (limit: LimitName) => c.get('work').over(limit),
   };
-  const silence = await expressionTurn(c, () => readPostedSilence(body.value, rules));
+  const silence = await compileRegexesInTurn(c, () => readPostedSilence(body.value, rules));
   if (!silence.ok) return problem(c, 400, silence.message);
   const { id } = silence.value;
   if (id !== '' && get(node.view().state.silences, id) === undefined) return noSilence(c, id);
@@ -227,7 +227,7 @@ async function postSilence(
   const refusal = await refusedSilences(c, node.view().state, [command]);
   if (refusal !== null) return refusal;
   const proposed = await node.propose([command]);
-  if (!proposed.ok) return refused(c, proposed);
+  if (!proposed.ok) return refusalResponse(c, proposed);
   // The fold has either edited the silence in place or replaced it under `freshId`. See which id exists now.
   const { silences } = node.view().state;
   const silenceID = [freshId, id].find((each) => get(silences, each) !== undefined);
@@ -243,18 +243,18 @@ function getSilence(c: Context<HttpEnv>, { node }: HttpModules): Response {
   const silence = get(view.state.silences, id);
   return silence === undefined
     ? noSilence(c, id)
-    : c.json(silenceJson(id, silence, readingTime(node)));
+    : c.json(silenceJson(id, silence, logTimeNow(node)));
 }
 
 async function deleteSilence(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const id = c.req.param('id') ?? '';
   const view = node.view();
   const silence = get(view.state.silences, id);
-  if (silence === undefined || silenceStatus(silence, readingTime(node)) === 'expired') {
+  if (silence === undefined || silenceStatus(silence, logTimeNow(node)) === 'expired') {
     return silence === undefined ? noSilence(c, id) : c.body(null, 200);
   }
   const proposed = await node.propose([{ kind: 'expireSilence', id, actor: c.get('actor') }]);
-  return proposed.ok ? c.body(null, 200) : refused(c, proposed);
+  return proposed.ok ? c.body(null, 200) : refusalResponse(c, proposed);
 }
 
 function noSilence(c: Context<HttpEnv>, id: string): Response {

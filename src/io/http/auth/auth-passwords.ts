@@ -32,8 +32,8 @@ const NOBODY = '$2b$10$X0h1gDsPszWURQaxFh.zoubFi6DXncSjhoQNJgRrnGs7EsimhC7zG';
 
 export class Passwords {
   readonly #key = randomBytes(32);
-  readonly #right = new Remembered();
-  readonly #wrong = new Remembered();
+  readonly #right = new DigestCache();
+  readonly #wrong = new DigestCache();
   readonly #underWay = new Map<string, Promise<PasswordResult>>();
   readonly #waiting = new Map<number, (isRight: boolean | null) => void>();
   #thread: Worker | null = null;
@@ -117,7 +117,7 @@ export class Passwords {
 }
 
 /** A bounded set of digests, from which the least recently used is evicted. */
-export class Remembered {
+export class DigestCache {
   readonly #digests = new Set<string>();
 
   has(digest: string): boolean {

@@ -12,7 +12,7 @@ import { matchedRoutes } from 'hono/route';
 import { actorOf, actorText, type Actor } from '../../../commands/actor.ts';
 import { problem } from '../body/answers.ts';
 import { FailureLimit } from './auth-failures.ts';
-import { Passwords, Remembered } from './auth-passwords.ts';
+import { Passwords, DigestCache } from './auth-passwords.ts';
 import { ROUTE_SCOPES, routeKey } from './auth-routes.ts';
 import type { TrustedProxies } from '../server/client-address.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
@@ -20,7 +20,7 @@ import { HTTP_LIMITS, WARN_INTERVAL_MS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import { HOSTED_GRAPHITE_API } from '../hosted-graphite/scopes.ts';
 import type { HttpModules } from '../modules.ts';
-import { asksWho, OPEN, type Scope, type WebSettings } from './web-settings.ts';
+import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
 interface Caller {
   readonly actor: Actor;
@@ -40,7 +40,7 @@ export class Access {
   readonly #failures: FailureLimit;
   readonly #limitedLog: LogLimiter;
   readonly #passwords = new Passwords();
-  readonly #wrongTokens = new Remembered();
+  readonly #wrongTokens = new DigestCache();
   #settings: WebSettings = OPEN;
   #headers: readonly (readonly [name: string, value: string])[] = [];
   #requestsLeft = 0;
@@ -60,7 +60,7 @@ export class Access {
   }
 
   needsCredentials(): boolean {
-    return asksWho(this.#settings);
+    return requiresAuthentication(this.#settings);
   }
 
   close(): Promise<void> {
@@ -107,10 +107,10 @@ export class Access {
       const address = this.#proxies.clientOf(c.env.incoming);
       c.set('clientAddress', address);
       c.set('actor', actorOf('address', address));
-      c.set('mayStay', () => !asksWho(this.#settings));
+      c.set('mayStay', () => !requiresAuthentication(this.#settings));
       c.set('scopes', ['admin']);
       c.set('isRefused', false);
-      if (!asksWho(this.#settings) || isPreflight(c)) return next();
+      if (!requiresAuthentication(this.#settings) || isPreflight(c)) return next();
       if (c.get('ping')?.isKey === true) return next();
       const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
       // An unknown path needs any valid credential, so that only authenticated clients learn that it does not exist. A

@@ -55,6 +55,6 @@ export const OPEN: WebSettings = {
 };
 
 /** Whether clients must authenticate. */
-export function asksWho({ users, tokens }: WebSettings): boolean {
+export function requiresAuthentication({ users, tokens }: WebSettings): boolean {
   return users.size > 0 || tokens.size > 0;
 }

@@ -62,7 +62,7 @@ export class Problems {
 export type RefusedProposal = Extract<Proposed, { readonly ok: false }>;
 
 /** Returns the error response for a proposal that was not committed, or whose outcome is unknown. */
-export function refused(c: Context<HttpEnv>, refusal: RefusedProposal): Response {
+export function refusalResponse(c: Context<HttpEnv>, refusal: RefusedProposal): Response {
   switch (refusal.code) {
     case 'malformed':
       return problem(c, 400, refusal.message);

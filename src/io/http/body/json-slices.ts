@@ -69,20 +69,20 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
   const parsed = (end: number): Slice => {
     return { items: parsedItems(body, sliceStart, end), first: sliceFirst };
   };
-  for (let place = at; place < body.length; place++) {
-    if (place >= pauseAt) {
+  for (let position = at; position < body.length; position++) {
+    if (position >= pauseAt) {
       yield { items: [], first: count };
-      pauseAt = place + sliceBytes;
+      pauseAt = position + sliceBytes;
     }
-    switch (body[place]) {
+    switch (body[position]) {
       case QUOTE:
         isEmpty = false;
         run = 0;
-        for (place++; place < body.length && body[place] !== QUOTE; place++) {
-          if (body[place] === BACKSLASH) place++;
-          if (place < pauseAt) continue;
+        for (position++; position < body.length && body[position] !== QUOTE; position++) {
+          if (body[position] === BACKSLASH) position++;
+          if (position < pauseAt) continue;
           yield { items: [], first: count };
-          pauseAt = place + sliceBytes;
+          pauseAt = position + sliceBytes;
         }
         continue;
       case OPEN_BRACE:
@@ -121,34 +121,34 @@ export function* jsonSlices(body: Buffer, at: number, shape: ListShape): Generat
     }
     run = 0;
     const isEnd = depth === 0;
-    if (!isEnd && (depth > 1 || body[place] !== COMMA)) continue;
-    if (isEnd && body[place] !== CLOSE_BRACKET) throw new NotJson();
-    if (isEmpty && isEnd && count === 0) return place + 1;
+    if (!isEnd && (depth > 1 || body[position] !== COMMA)) continue;
+    if (isEnd && body[position] !== CLOSE_BRACKET) throw new NotJson();
+    if (isEmpty && isEnd && count === 0) return position + 1;
     if (isEmpty) throw new NotJson();
     if (count === shape.itemsMax) {
       throw new BodyFault(413, `the body has more than ${count} items: split the request`, 'items');
     }
-    if (place - itemStart > itemBytes) {
+    if (position - itemStart > itemBytes) {
       over ??= new Oversized('item-bytes', `is larger than ${itemBytes} bytes`);
     }
     if (values > shape.valuesPerItemMax) {
       over ??= new Oversized('item-values', `has more than ${shape.valuesPerItemMax} values`);
     }
-    const isFull = isEnd || place - sliceStart >= sliceBytes;
+    const isFull = isEnd || position - sliceStart >= sliceBytes;
     if (over !== null) {
       if (itemStart > sliceStart) yield parsed(itemStart - 1);
       yield { items: [over], first: count };
     } else if (isFull) {
-      yield parsed(place);
+      yield parsed(position);
     }
     count++;
     if (over !== null || isFull) {
-      sliceStart = place + 1;
+      sliceStart = position + 1;
       sliceFirst = count;
-      pauseAt = place + sliceBytes;
+      pauseAt = position + sliceBytes;
     }
-    if (isEnd) return place + 1;
-    itemStart = place + 1;
+    if (isEnd) return position + 1;
+    itemStart = position + 1;
     isEmpty = true;
     values = 0;
     over = null;

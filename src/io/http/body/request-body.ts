@@ -161,7 +161,7 @@ export async function readingsBody(
     if (!whole.ok) return whole;
     const { readings } = Object(whole.value) as { readonly readings?: unknown };
     if (!Array.isArray(readings)) return { ok: true, value: false };
-    return used(c, () => json.use(readings as readonly unknown[], 0));
+    return tryUse(c, () => json.use(readings as readonly unknown[], 0));
   }
   const done = await inTurns(c, read.value, lineSlices(bytes), {
     use: ({ first, items }) => {
@@ -210,7 +210,7 @@ function* listSlices(bytes: Buffer, at: number, shape: ListShape): Generator<Sli
 async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Body<unknown>> {
   if (bytes.length > HTTP_LIMITS.bytesOfEach) {
     const message = `a body larger than ${HTTP_LIMITS.bytesOfEach} bytes must be a JSON array`;
-    return bodyRefused(c, new BodyFault(413, message, 'body-bytes'));
+    return rejectBody(c, new BodyFault(413, message, 'body-bytes'));
   }
   try {
     const value = await c.get('work').turn(size, (): unknown => JSON.parse(bytes.toString()));
@@ -222,7 +222,7 @@ async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Bo
 
 async function notJson(c: Context<HttpEnv>, bytes: Buffer): Promise<RefusedBody> {
   const found = await c.get('work').steps(jsonProblem(bytes));
-  if (found === null) return bodyRefused(c, new NotJson());
+  if (found === null) return rejectBody(c, new NotJson());
   return badText({ ...found, message: `is not JSON: ${found.message}` });
 }
 
@@ -274,17 +274,17 @@ async function inTurns<Slice>(
     return { ok: true, value: true };
   } catch (error) {
     if (error instanceof NotJson) return notJson(c, bytes);
-    if (error instanceof BodyFault) return bodyRefused(c, error);
+    if (error instanceof BodyFault) return rejectBody(c, error);
     throw error;
   }
 }
 
-function used(c: Context<HttpEnv>, use: () => void): Body<boolean> {
+function tryUse(c: Context<HttpEnv>, use: () => void): Body<boolean> {
   try {
     use();
     return { ok: true, value: true };
   } catch (error) {
-    if (error instanceof BodyFault) return bodyRefused(c, error);
+    if (error instanceof BodyFault) return rejectBody(c, error);
     throw error;
   }
 }
@@ -294,7 +294,7 @@ function tooMuchInFlight(c: Context<HttpEnv>): BodyFault {
   return new BodyFault(503, message, 'bytes-in-flight');
 }
 
-function bodyRefused(c: Context<HttpEnv>, { limit, message, status }: BodyFault): RefusedBody {
+function rejectBody(c: Context<HttpEnv>, { limit, message, status }: BodyFault): RefusedBody {
   if (limit !== null) c.get('work').over(limit);
   return { ok: false, status, message };
 }
@@ -324,7 +324,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
     };
   }
   const tooLarge = (): RefusedBody =>
-    bodyRefused(
+    rejectBody(
       c,
       new BodyFault(
         413,
@@ -337,13 +337,13 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
   try {
     const chunks: Buffer[] = [];
     let length = 0;
-    const stream = unpacked(c.env.incoming, packing);
+    const stream = decompressBody(c.env.incoming, packing);
     // Do not destroy the stream on an early return, because the connection must stay open for the error response.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
       const bytes = chunk as Buffer;
       length += bytes.length;
       if (length > bytesMax) return tooLarge();
-      if (!holding.take(bytes.length)) return bodyRefused(c, tooMuchInFlight(c));
+      if (!holding.take(bytes.length)) return rejectBody(c, tooMuchInFlight(c));
       chunks.push(bytes);
     }
     const [first] = chunks;
@@ -352,7 +352,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
     const text = toUtf8(whole);
     if (!text.ok) return badText(text);
     const growth = text.value.length - length;
-    if (growth > 0 && !holding.take(growth)) return bodyRefused(c, tooMuchInFlight(c));
+    if (growth > 0 && !holding.take(growth)) return rejectBody(c, tooMuchInFlight(c));
     return { ok: true, value: { bytes: text.value, size: length, holding } };
   } catch (error) {
     return {
@@ -363,7 +363,7 @@ async function bytesBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Re
   }
 }
 
-function unpacked(incoming: Readable, packing: 'identity' | 'gzip'): Readable {
+function decompressBody(incoming: Readable, packing: 'identity' | 'gzip'): Readable {
   if (packing === 'identity') return incoming;
   // `pipeline` passes an error of either stream to the reader of the decompressed stream, so the callback has nothing
   // to do.

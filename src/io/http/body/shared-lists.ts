@@ -69,10 +69,10 @@ class SharedList {
 
   async *read(): AsyncGenerator<Uint8Array> {
     let bytes = 0;
-    for (let place = 0; place >= this.#dropped;) {
-      const chunk = this.#chunks[place - this.#dropped];
+    for (let position = 0; position >= this.#dropped;) {
+      const chunk = this.#chunks[position - this.#dropped];
       if (chunk !== undefined) {
-        place++;
+        position++;
         bytes += chunk.length;
         yield chunk;
       } else if (this.#isDone) {

@@ -46,10 +46,10 @@ function valuesIn(value: unknown, depth: number): number {
  */
 function hasLongWord(body: Buffer): boolean {
   const step = HTTP_LIMITS.numberLength / 2;
-  for (let place = step; place < body.length; place += step) {
-    let start = place;
-    while (start > place - step && !DELIMITERS.has(body[start] ?? 0)) start--;
-    if (start === place - step) return true;
+  for (let position = step; position < body.length; position += step) {
+    let start = position;
+    while (start > position - step && !DELIMITERS.has(body[start] ?? 0)) start--;
+    if (start === position - step) return true;
   }
   return false;
 }

@@ -8,7 +8,7 @@ import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import {
   definitionsOf,
   failureCheckName,
@@ -30,7 +30,7 @@ import {
   type AlertRequest,
 } from './alert-request.ts';
 import { triggeredMetrics, unknownAlerts } from './alert-status.ts';
-import { commit, created } from './changes.ts';
+import { commit, createdResponse } from './changes.ts';
 import { CHANNELS } from './channels.ts';
 import { bodyOf, invalid, nameOf, textsOf, type Form } from './form.ts';
 import { removal, type Collection } from './items.ts';
@@ -67,8 +67,8 @@ export function alertRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   app.post('/alerts', async (c) => {
     const [form, id] = [await bodyOf(c, ALERT_FIELDS), random.uuid()];
     if (form instanceof Response) return form;
-    const plan = (state: State) => changesOf(state, id, form, null, readingTime(node));
-    return (await commit(c, modules, plan)) ?? created(c, id);
+    const plan = (state: State) => changesOf(state, id, form, null, logTimeNow(node));
+    return (await commit(c, modules, plan)) ?? createdResponse(c, id);
   });
   app.put('/alerts/:id', (c) => update(c, modules, c.req.param('id')));
   app.delete('/alerts/:id', async (c) => {
@@ -93,7 +93,7 @@ async function update(c: Context<HttpEnv>, modules: HttpModules, id: string): Pr
   const form = await bodyOf(c, ALERT_FIELDS);
   if (form instanceof Response) return form;
   const plan = (state: State): readonly WantedChange[] =>
-    changesOf(state, id, form, ALERTS.withId(state, id), readingTime(modules.node));
+    changesOf(state, id, form, ALERTS.withId(state, id), logTimeNow(modules.node));
   const mutes = await Mutes.read(c, modules);
   const { state } = mutes;
   const alert = ALERTS.withId(state, id);

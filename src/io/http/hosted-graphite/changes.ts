@@ -8,7 +8,7 @@ import { definitionKey } from '../../../commands/definitions.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
-import { problem, refused } from '../body/answers.ts';
+import { problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { Refusal, type Form } from './form.ts';
@@ -49,13 +49,17 @@ export async function commit(
       return problem(c, 409, message);
     case 'limit':
     case 'not-ready':
-      return refused(c, { ok: false, code: code === 'limit' ? 'over-limit' : 'busy', message });
+      return refusalResponse(c, {
+        ok: false,
+        code: code === 'limit' ? 'over-limit' : 'busy',
+        message,
+      });
     default:
-      return refused(c, { ok: false, code, message });
+      return refusalResponse(c, { ok: false, code, message });
   }
 }
 
-export function created(c: Context<HttpEnv>, id: string): Response {
+export function createdResponse(c: Context<HttpEnv>, id: string): Response {
   return c.json({ id, url: `${c.req.path}/${id}` }, 201);
 }
 

@@ -12,7 +12,7 @@ import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '../../lib/channel-texts.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { commit, created, renamedInUsers } from './changes.ts';
+import { commit, createdResponse, renamedInUsers } from './changes.ts';
 import { bodyOf, choiceOf, invalid, isAbsent, nameOf, textOf, type Form } from './form.ts';
 import { Collection, removal, type Item } from './items.ts';
 import { matchingAny, pageOf, valuesOf } from './lists.ts';
@@ -77,7 +77,7 @@ export function channelRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     const [form, id] = [await bodyOf(c, FIELDS), random.uuid()];
     if (form instanceof Response) return form;
     const changes = changesOf(id, form, null);
-    return (await commit(c, modules, () => changes, explain)) ?? created(c, id);
+    return (await commit(c, modules, () => changes, explain)) ?? createdResponse(c, id);
   });
   app.put('/notifications/:id', async (c) => {
     const form = await bodyOf(c, FIELDS);

@@ -10,7 +10,7 @@ import { HISTORY_PATHS } from '../../api/history.ts';
 import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import { inputsOf, leadOf, metricName } from './alert-definitions.ts';
 import { ALERTS, type Alert } from './alert-request.ts';
 import { invalid, numberOf } from './form.ts';
@@ -50,7 +50,7 @@ export async function alertHistory(
   if (alerts.length === 0) return c.json({});
   const oldest = alerts.reduce((at, { request }) => Math.min(at, request.createdAt), Infinity);
   const ageMs = Math.ceil(
-    Math.min(days * DAY_MS, Math.max(0, readingTime(node) - oldest) + 60 * SECOND_MS),
+    Math.min(days * DAY_MS, Math.max(0, logTimeNow(node) - oldest) + 60 * SECOND_MS),
   );
   const query = new URLSearchParams({
     from: `-${ageMs}ms`,

@@ -15,11 +15,11 @@ import { entries, get } from '../../../projections/store/table.ts';
 import { intervalHolds } from '../../../projections/suppressors/muting.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { refused } from '../body/answers.ts';
+import { refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { silenceWarnings } from '../../queries/shard-writes.ts';
 import { refusedSilences } from '../shard-hints.ts';
-import { clientTime, localTimeOf, readingTime, type HttpModules } from '../modules.ts';
+import { clientTime, localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';
 import { failureCheckName, monitorName } from './alert-definitions.ts';
 import { ALERTS, hasText, schedulesOf, type Alert } from './alert-request.ts';
 import { bodyOf, invalid, isAbsent, minutesOf, textOf, textsOf, type Form } from './form.ts';
@@ -49,7 +49,7 @@ export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     if (form instanceof Response) return form;
     const mutes = await Mutes.read(c, modules);
     const { state } = mutes;
-    const alerts = id === undefined ? selected(c, state, form) : [ALERTS.withId(state, id)];
+    const alerts = id === undefined ? selectAlerts(c, state, form) : [ALERTS.withId(state, id)];
     const names = alerts.flatMap((alert) => checkNamesOf(state, alert));
     const commands = (): Generator<Command> =>
       isMuting
@@ -70,7 +70,7 @@ function hasBody(c: Context<HttpEnv>): boolean {
   return stream === undefined ? 'transfer-encoding' in incoming.headers : !stream.endAfterHeaders;
 }
 
-function selected(c: Context<HttpEnv>, state: State, form: Form): readonly Alert[] {
+function selectAlerts(c: Context<HttpEnv>, state: State, form: Form): readonly Alert[] {
   // Without a filter, the request applies to all alerts. So a filter that is misspelled or put into the URL must be an
   // error, and not be ignored.
   const [stray] = [
@@ -105,7 +105,7 @@ export class Mutes {
 
   private constructor(c: Context<HttpEnv>, modules: HttpModules) {
     [this.#c, this.#modules] = [c, modules];
-    [this.state, this.at] = [modules.node.view().state, readingTime(modules.node)];
+    [this.state, this.at] = [modules.node.view().state, logTimeNow(modules.node)];
   }
 
   static async read(c: Context<HttpEnv>, modules: HttpModules): Promise<Mutes> {
@@ -172,7 +172,7 @@ export class Mutes {
       const proposed = await this.#modules.node.propose(all.slice(done, done + SILENCES_PER_ENTRY));
       if (proposed.ok) continue;
       const part = done === 0 ? '' : ` (already committed: ${done} of ${all.length} silences)`;
-      return refused(this.#c, { ...proposed, message: proposed.message + part });
+      return refusalResponse(this.#c, { ...proposed, message: proposed.message + part });
     }
     return null;
   }

@@ -10,7 +10,7 @@ import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { ALERTS, schedulesOf } from './alert-request.ts';
-import { commit, created, renamedInUsers } from './changes.ts';
+import { commit, createdResponse, renamedInUsers } from './changes.ts';
 import {
   bodyOf,
   choiceOf,
@@ -51,7 +51,7 @@ export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     const [form, id] = [await bodyOf(c, FIELDS), random.uuid()];
     if (form instanceof Response) return form;
     const changes = changesOf(id, form, null, clientTime(node));
-    return (await commit(c, modules, () => changes)) ?? created(c, id);
+    return (await commit(c, modules, () => changes)) ?? createdResponse(c, id);
   });
   app.put('/schedules/:id', async (c) => {
     const form = await bodyOf(c, FIELDS);

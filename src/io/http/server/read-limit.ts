@@ -28,7 +28,7 @@ interface Read {
 
 interface Waiter extends Read {
   readonly untilMs: number;
-  readonly resolve: (hasPlace: boolean) => void;
+  readonly resolve: (hasSlot: boolean) => void;
 }
 
 export class ReadLimit {
@@ -71,10 +71,10 @@ export class ReadLimit {
    */
   #enter(read: Read): Promise<boolean> | boolean {
     const nowMs = this.#clock.monotonicMs();
-    if (!this.#hasPlaceFor(read)) this.#cutStalled(nowMs, read);
+    if (!this.#hasSlotFor(read)) this.#cutStalled(nowMs, read);
     // A read may overtake waiting reads that are blocked only by the limit of their own client.
-    const isNext = !this.#queue.some((waiter) => this.#hasPlaceFor(waiter));
-    if (isNext && this.#hasPlaceFor(read)) return this.#take(read);
+    const isNext = !this.#queue.some((waiter) => this.#hasSlotFor(waiter));
+    if (isNext && this.#hasSlotFor(read)) return this.#take(read);
     if (this.#queue.length >= HTTP_LIMITS.readsWaiting && !this.#displace(read)) return false;
     return new Promise((resolve) => {
       this.#queue.push({ ...read, untilMs: nowMs + HTTP_LIMITS.readWaitMs, resolve });
@@ -84,7 +84,7 @@ export class ReadLimit {
     });
   }
 
-  #hasPlaceFor({ client }: Read): boolean {
+  #hasSlotFor({ client }: Read): boolean {
     if (this.#underWay.size >= this.#atOnce) return false;
     return client === null || countOf(client, this.#underWay) < this.#ofOneClient;
   }
@@ -134,7 +134,7 @@ export class ReadLimit {
     let next: Waiter | undefined;
     let fewest = Infinity;
     for (const waiter of this.#queue) {
-      if (!this.#hasPlaceFor(waiter)) continue;
+      if (!this.#hasSlotFor(waiter)) continue;
       const count = countOf(waiter.client, this.#underWay);
       if (count >= fewest) continue;
       next = waiter;

@@ -26,7 +26,7 @@ export function requestWork(
  * Runs `read` in a turn with low priority. Use it to parse input that may contain regular expressions: compiling them
  * can take tens of milliseconds, so pushes of alerts and readings should go first.
  */
-export async function expressionTurn<T extends Readable>(
+export async function compileRegexesInTurn<T extends Readable>(
   c: Context<HttpEnv>,
   read: () => T,
 ): Promise<T> {

@@ -19,12 +19,12 @@ import { ackRow, ackRows, escalationRows, firingAmong, firingMatches } from '../
 import { ackRefusal } from '../../queries/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonList, problem, refused } from '../body/answers.ts';
+import { jsonList, problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import { proposeInTurn } from '../proposals.ts';
-import { expressionTurn } from '../server/work-middleware.ts';
+import { compileRegexesInTurn } from '../server/work-middleware.ts';
 
 /** The maximum number of fingerprints in one request. A filter can select more alerts. */
 const NAMED_MAX = 10_000;
@@ -42,7 +42,7 @@ interface Asked extends AckTerms {
 
 export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   const { node } = modules;
-  app.get('/acks', (c) => jsonList(c, ackRows(node.view().state, readingTime(node))));
+  app.get('/acks', (c) => jsonList(c, ackRows(node.view().state, logTimeNow(node))));
   app.post('/acks', (c) => postAcks(c, modules));
   app.delete('/acks/:fingerprint', (c) => deleteAck(c, modules));
   app.get('/escalations', (c) =>
@@ -54,12 +54,12 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const { node } = modules;
   const body = await jsonBody(c);
   if (!body.ok) return refusedBody(c, body);
-  const asked = await expressionTurn(c, () => readRequest(body.value, modules));
+  const asked = await compileRegexesInTurn(c, () => readRequest(body.value, modules));
   if (!asked.ok) return problem(c, 400, asked.message);
   const refusal = refusalOfChange(c, node);
   if (refusal !== null) return refusal;
   const { selected, ...terms } = asked.value;
-  const [{ index, state }, now] = [node.view(), readingTime(node)];
+  const [{ index, state }, now] = [node.view(), logTimeNow(node)];
   const alerts = await c
     .get('work')
     .steps(
@@ -75,7 +75,7 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (useless !== null) return problem(c, 400, useless);
   const actor = c.get('actor');
   const proposed = await proposeAcks(node, { ...terms, alerts, before: index + 1, actor });
-  if (proposed?.ok === false) return refused(c, proposed);
+  if (proposed?.ok === false) return refusalResponse(c, proposed);
   // Use the time of the commit, so that an acknowledgement with a short duration has not expired yet.
   const [after, at] = [node.view().state, proposed?.at ?? now];
   const left = await c.get('work').steps(firingAmong(after, at, alerts, index + 1));
@@ -95,11 +95,11 @@ async function deleteAck(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
   const fingerprint = c.req.param('fingerprint') ?? '';
   const refusal = refusalOfChange(c, node);
   if (refusal !== null) return refusal;
-  const ack = ackRow(node.view().state, readingTime(node), fingerprint);
+  const ack = ackRow(node.view().state, logTimeNow(node), fingerprint);
   if (ack === null) return problem(c, 404, `acknowledgement not found: ${fingerprint}`);
   const actor = c.get('actor');
   const proposed = await node.propose([{ kind: 'unack', alerts: [fingerprint], actor }]);
-  return proposed.ok ? c.json([ack]) : refused(c, proposed);
+  return proposed.ok ? c.json([ack]) : refusalResponse(c, proposed);
 }
 
 function refusalOfChange(c: Context<HttpEnv>, node: NodeHandle): Response | null {

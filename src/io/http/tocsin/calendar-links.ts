@@ -26,7 +26,7 @@ import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { unknownName } from '../../queries/schedules.ts';
-import { jsonList, onlyMethods, problem, refused } from '../body/answers.ts';
+import { jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -81,7 +81,7 @@ async function getFeed(
   const behind = await modules.node.linearizableRead();
   const link = get(modules.node.view().state.calendarLinks, calendarLinkId(token));
   const [roster] = link === undefined ? [] : rostersOf(modules, link.schedule);
-  if (roster === undefined && behind !== null) return refused(c, behind);
+  if (roster === undefined && behind !== null) return refusalResponse(c, behind);
   if (link === undefined) return invalidLink(c);
   if (roster === undefined) {
     return problem(c, 404, 'the schedule of this link is no longer in the configuration');
@@ -136,7 +136,7 @@ async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const token = (random.uuid() + random.uuid()).replaceAll('-', '');
   const [id, actor] = [calendarLinkId(token), c.get('actor')];
   const proposed = await node.propose([{ kind: 'calendarLink', id, ...posted.value, actor }]);
-  if (!proposed.ok) return refused(c, proposed);
+  if (!proposed.ok) return refusalResponse(c, proposed);
   // The fold drops the command if a concurrent request has reached the limit first.
   if (!hasLink(modules, id)) return tooMany(c);
   const externalUrl = state.config?.command.externalUrl ?? modules.externalUrl();
@@ -168,7 +168,7 @@ async function deleteLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Re
   if (!hasLink(modules, id)) return problem(c, 404, 'there is no calendar link with this id');
   const actor = c.get('actor');
   const proposed = await modules.node.propose([{ kind: 'revokeCalendarLink', id, actor }]);
-  return proposed.ok ? c.json({ id }) : refused(c, proposed);
+  return proposed.ok ? c.json({ id }) : refusalResponse(c, proposed);
 }
 
 function hasLink({ node }: HttpModules, id: string): boolean {

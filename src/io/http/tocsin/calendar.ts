@@ -38,7 +38,7 @@ export function* calendarText(
     'BEGIN:VCALENDAR',
     'VERSION:2.0',
     'PRODID:-//Tocsin//On-call//EN',
-    `X-WR-CALNAME:${escaped(title)}`,
+    `X-WR-CALNAME:${escapeText(title)}`,
     // How often an app should refetch the calendar. The first property is from RFC 7986, and Outlook reads the second.
     'REFRESH-INTERVAL;VALUE=DURATION:PT1H',
     'X-PUBLISHED-TTL:PT1H',
@@ -62,8 +62,8 @@ export function* calendarText(
       `DTSTART:${dateTime(shift.startsAt)}`,
       // The format has whole seconds, and an event must end after its start.
       `DTEND:${dateTime(Math.max(shift.endsAt, shift.startsAt - (shift.startsAt % 1_000) + 1_000))}`,
-      `SUMMARY:${escaped(`${shift.person} on call (${name})`)}`,
-      ...(notes.length === 0 ? [] : [`DESCRIPTION:${escaped(notes.join('\n'))}`]),
+      `SUMMARY:${escapeText(`${shift.person} on call (${name})`)}`,
+      ...(notes.length === 0 ? [] : [`DESCRIPTION:${escapeText(notes.join('\n'))}`]),
       // Mark the event as free time, so that a week on call does not block a week of meetings.
       'TRANSP:TRANSPARENT',
       'END:VEVENT',
@@ -79,7 +79,7 @@ function dateTime(epochMs: number): string {
 /**
  * Escapes a text value. Control characters other than line breaks become spaces, because the format cannot escape them.
  */
-function escaped(text: string): string {
+function escapeText(text: string): string {
   return text
     .replaceAll(/[\\;,]/g, '\\$&')
     .replaceAll(/\r\n|[\r\n\u2028\u2029]/g, '\\n')
@@ -87,11 +87,11 @@ function escaped(text: string): string {
 }
 
 function lines(all: readonly string[]): string {
-  return all.map((line) => `${folded(line)}\r\n`).join('');
+  return all.map((line) => `${foldLine(line)}\r\n`).join('');
 }
 
 /** Folds a long line as RFC 5545 requires, without splitting a character. */
-function folded(line: string): string {
+function foldLine(line: string): string {
   if (Buffer.byteLength(line) <= LINE_BYTES_MAX) return line;
   let [text, bytes] = ['', 0];
   for (const character of line) {

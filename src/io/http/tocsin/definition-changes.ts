@@ -17,7 +17,7 @@ import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { DefinitionsChanged, WantedChange } from '../../ports/definitions.ts';
 import { definitionWarnings } from '../../queries/shard-writes.ts';
-import { chunksOf, jsonText, problem, refused } from '../body/answers.ts';
+import { chunksOf, jsonText, problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -145,10 +145,10 @@ function refusedChange(
     case 'changed':
       return problem(c, 409, message);
     case 'limit':
-      return refused(c, { ok: false, code: 'over-limit', message });
+      return refusalResponse(c, { ok: false, code: 'over-limit', message });
     case 'not-ready':
-      return refused(c, { ok: false, code: 'busy', message });
+      return refusalResponse(c, { ok: false, code: 'busy', message });
     default:
-      return refused(c, { ok: false, code, message });
+      return refusalResponse(c, { ok: false, code, message });
   }
 }

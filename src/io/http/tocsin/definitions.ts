@@ -25,7 +25,7 @@ import { checkStatuses } from '../../queries/check-status.ts';
 import { heartbeatStatus, recentPingsOf } from '../../queries/heartbeats.ts';
 import { jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import { monitorStatuses } from './monitor-status.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
@@ -45,7 +45,7 @@ const STATUS_OF: Readonly<
   >
 > = {
   *checks(state, { node }, searchedMax) {
-    const statusOf = yield* checkStatuses(state, readingTime(node), searchedMax);
+    const statusOf = yield* checkStatuses(state, logTimeNow(node), searchedMax);
     const checkOf = checkFinder(state);
     return function* (item) {
       const check = checkOf(item);

@@ -143,14 +143,14 @@ export class EventFeed {
   #applied({ transitions: all, omitted }: AppliedTransitions): void {
     // Leave out pings other than failures. Like readings, they are so frequent that they would crowd out all other
     // lines.
-    const facts = all.filter(
+    const transitions = all.filter(
       ({ transition: each }) => each.kind !== 'ping' || each.signal === 'fail',
     );
     // The limit is approximate, because one transition may give two lines.
-    const room = Math.max(0, HTTP_LIMITS.eventLines - this.#lines.length);
-    const lines = facts.slice(0, room).flatMap(linesOf);
+    const capacity = Math.max(0, HTTP_LIMITS.eventLines - this.#lines.length);
+    const lines = transitions.slice(0, capacity).flatMap(linesOf);
     this.#lines.push(...lines);
-    this.#omitted += omitted + Math.max(0, facts.length - room);
+    this.#omitted += omitted + Math.max(0, transitions.length - capacity);
     if (this.#cancelCollecting !== null) return;
     const { clock } = this.#modules;
     const waitMs = this.#collectedAtMs + HTTP_LIMITS.collectMs - clock.monotonicMs();

@@ -15,7 +15,7 @@ import { get } from '../../../projections/store/table.ts';
 import { importSchema, type ImportAnswer, type ImportRequest } from '../../api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { readTime, storedTime } from '../alertmanager/times.ts';
-import { problem, refused } from '../body/answers.ts';
+import { problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
@@ -46,7 +46,7 @@ export async function postImport(
   const refusal = await refusedSilences(c, state, commands);
   if (refusal !== null) return refusal;
   const proposed = await proposeInTurn(node, commands);
-  return proposed?.ok === false ? refused(c, proposed) : c.json(response);
+  return proposed?.ok === false ? refusalResponse(c, proposed) : c.json(response);
 }
 
 /**
@@ -57,9 +57,9 @@ function* readImport(body: unknown): Steps<ImportRequest | string> {
   for (const list of ['silences', 'notifications'] as const) {
     const items = (Object(body) as Readonly<Record<string, unknown>>)[list];
     if (!Array.isArray(items)) continue;
-    for (const [place, item] of items.entries()) {
+    for (const [position, item] of items.entries()) {
       const [issue] = importSchema.safeParse({ [list]: [item] }).error?.issues ?? [];
-      if (issue !== undefined) return `${issue.path.with(1, place).join('.')}: ${issue.message}`;
+      if (issue !== undefined) return `${issue.path.with(1, position).join('.')}: ${issue.message}`;
       yield;
     }
   }

@@ -11,7 +11,7 @@ import { jsonBody, refusedBody } from '../body/request-body.ts';
 
 /** Handles `DELETE /tocsin/v1/members/:node`. `node` is a member's name or node id. */
 export async function removeMember(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
-  const found = memberCalled(c.req.param('node') ?? '', node);
+  const found = findMember(c.req.param('node') ?? '', node);
   if (!found.ok) return problem(c, found.status, found.message);
   const actor = c.get('actor');
   return answerOf(c, await node.changeMembership({ op: 'remove', node: found.nodeId, actor }));
@@ -27,7 +27,7 @@ export async function transferLeadership(
   const parsed = transferSchema.safeParse(body.value);
   if (!parsed.success) return problem(c, 400, 'the body must be {"to": NODE} or {"to": null}');
   const { to } = parsed.data;
-  const found = to === null ? LEADER_CHOOSES : memberCalled(to, node);
+  const found = to === null ? LEADER_CHOOSES : findMember(to, node);
   if (!found.ok) return problem(c, found.status, found.message);
   // Refuse a target that is down, because the leader accepts no input while it waits for the transfer.
   const target = node.status().members.find(({ nodeId }) => nodeId === found.nodeId);
@@ -57,7 +57,7 @@ type Found =
   | { readonly ok: true; readonly nodeId: string }
   | { readonly ok: false; readonly status: 404 | 409; readonly message: string };
 
-function memberCalled(text: string, node: NodeHandle): Found {
+function findMember(text: string, node: NodeHandle): Found {
   const { members } = node.status();
   const byId = members.find(({ nodeId }) => nodeId === text);
   const named = byId === undefined ? members.filter(({ name }) => name === text) : [byId];

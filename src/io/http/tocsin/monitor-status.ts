@@ -9,7 +9,7 @@ import type { DefinitionItem } from '../../api/definitions.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { monitorStatus } from '../../queries/monitors.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 
 /**
  * Returns a function that gives the status of a monitor by name, or null if the applied configuration has no such
@@ -42,7 +42,7 @@ export function* attention(
   modules: HttpModules,
 ): Steps<NonNullable<NodeStatusAnswer['attention']>> {
   const unmatched = yield* unmatchedChecks(state);
-  const { names: unknown } = yield* unknownChecks(state, readingTime(modules.node));
+  const { names: unknown } = yield* unknownChecks(state, logTimeNow(modules.node));
   const statusOf = monitorStatuses(state, modules);
   const failing: string[] = [];
   for (const { name } of state.config?.command.config.monitors ?? []) {

@@ -16,7 +16,7 @@ import { entries } from '../../../projections/store/table.ts';
 import { causesOf } from '../../../projections/views.ts';
 import type { Changed } from '../../api/events.ts';
 import { HTTP_LIMITS } from '../limits.ts';
-import { localTimeOf, readingTime, type HttpModules } from '../modules.ts';
+import { localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';
 import type { RequestWork } from '../server/request-work.ts';
 
 export type StatusChanges = Pick<Changed, 'alerts' | 'silences'>;
@@ -66,7 +66,7 @@ export class MutingWatch {
     const { clock, logger, node } = this.#modules;
     const beganMs = clock.monotonicMs();
     const localTimeIn = localTimeOf(this.#modules);
-    const moment = { state: node.view().state, now: readingTime(node), localTimeIn };
+    const moment = { state: node.view().state, now: logTimeNow(node), localTimeIn };
     const after = await this.#work.steps(this.#compare(before, moment)).catch((error: unknown) => {
       logger.error('failed to scan for muting changes', { error });
       return before;

@@ -97,9 +97,9 @@ export class Readings {
     return `is longer than ${HTTP_LIMITS.lineLength} characters`;
   }
 
-  #add(reading: Reading | string, place: () => string): void {
+  #add(reading: Reading | string, position: () => string): void {
     if (this.count === HTTP_LIMITS.readingsPerRequest) throw tooMany();
-    if (typeof reading === 'string') this.problems.add(`${place()}: ${printable(reading)}`);
+    if (typeof reading === 'string') this.problems.add(`${position()}: ${printable(reading)}`);
     else this.#readings.push(reading);
   }
 }
@@ -142,7 +142,7 @@ function ofJson(posted: unknown, names: Names): Reading | string {
   const time = fieldOf(posted, 'time') ?? -1;
   const seconds = typeof time === 'string' ? Date.parse(time) / 1_000 : time;
   if (typeof seconds !== 'number') return 'time is not a number';
-  return named(series, value, { time: seconds, text: time }, names);
+  return toReading(series, value, { time: seconds, text: time }, names);
 }
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
@@ -158,14 +158,14 @@ function ofLine(line: string, names: Names): Reading | string {
   }
   const time = given === 'N' ? '-1' : given;
   if (!DECIMAL.test(time)) return `time ${JSON.stringify(given.slice(0, 40))} is not a number`;
-  return named(series, Number(value), { time: Number(time), text: time }, names);
+  return toReading(series, Number(value), { time: Number(time), text: time }, names);
 }
 
 /**
  * Validates the name and the timestamp, and returns the reading or an error message. A reading whose timestamp is too
  * old is marked as late (docs/adr/0014).
  */
-function named(
+function toReading(
   series: string,
   value: number,
   { time, text }: { readonly time: number; readonly text: unknown },
@@ -173,25 +173,30 @@ function named(
 ): Reading | string {
   const name = normalSeriesName(series);
   if (name === null) return `invalid series name ${JSON.stringify(series.slice(0, 80))}`;
-  const judged = lateness(time);
-  if (judged === 'no-time') {
+  const timeliness = lateness(time);
+  if (timeliness === 'no-time') {
     const given = JSON.stringify(typeof text === 'string' ? text.slice(0, 40) : text);
     return `time ${given} is invalid: use seconds since 1970, or -1 for now`;
   }
-  return { series: name, value, time: loggedTime(pointSeconds(time)), isLate: judged === 'late' };
+  return {
+    series: name,
+    value,
+    time: loggedTime(pointSeconds(time)),
+    isLate: timeliness === 'late',
+  };
 }
 
 function observe(ingest: Ingest, readings: readonly Reading[], source: string): Observe {
-  const places = new Map<string, number>();
+  const positions = new Map<string, number>();
   const ids: number[] = [];
   const values: number[] = [];
   const times: number[] = [];
   for (const { isLate, series, time = NO_TIME, value } of readings) {
     const id = ingest.seriesId(series);
-    const place = places.get(series) ?? places.size;
-    if (id < 0) places.set(series, place);
+    const position = positions.get(series) ?? positions.size;
+    if (id < 0) positions.set(series, position);
     if (isLate) continue;
-    ids.push(id >= 0 ? id : -1 - place);
+    ids.push(id >= 0 ? id : -1 - position);
     values.push(value);
     times.push(time);
   }
@@ -200,7 +205,7 @@ function observe(ingest: Ingest, readings: readonly Reading[], source: string): 
     kind: 'observe',
     ...(generation === 0 ? {} : { generation }),
     source,
-    names: [...places.keys()],
+    names: [...positions.keys()],
     ids: Int32Array.from(ids),
     values: Float64Array.from(values),
     ...timesField(times),

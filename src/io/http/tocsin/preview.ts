@@ -10,7 +10,7 @@ import { previewQueryOf } from '../../queries/preview-query.ts';
 import { problem } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 import { askHistory } from '../history.ts';
 
 /** The maximum number of JSON values in the body, as many as the longest definition can have. */
@@ -37,7 +37,7 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
     const unknown = issue?.code === 'unrecognized_keys' ? `${issue.keys[0]}: unknown key; ` : '';
     return problem(c, 400, `${unknown}the body must be {"check": {…}, "from": POINT, "to": POINT}`);
   }
-  const [{ index, state }, now] = [modules.node.view(), readingTime(modules.node)];
+  const [{ index, state }, now] = [modules.node.view(), logTimeNow(modules.node)];
   if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
   // Pass the original body. Zod's parsed copy drops a key such as `__proto__`, which the configuration reader must see.
   const read = modules.readPreviewed(body.value as typeof parsed.data, state.config.command);

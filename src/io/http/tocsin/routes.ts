@@ -21,7 +21,7 @@ import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
 import {
   localTimeOf,
-  readingTime,
+  logTimeNow,
   type FailedReload,
   type HttpModules,
   type HttpOptions,
@@ -34,7 +34,7 @@ import { ownPages, sameSiteChanges } from '../auth/origins.ts';
 import { proposeInTurn } from '../proposals.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { readingsBody, refusedBody, requireMemory } from '../body/request-body.ts';
-import { expressionTurn } from '../server/work-middleware.ts';
+import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import type { AccessAnswer, ConfigAnswer, ObservedAnswer } from '../../api/administration.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { openApiDocument } from '../../api/openapi.ts';
@@ -381,7 +381,7 @@ async function getNotifications(c: Context<HttpEnv>, { node }: HttpModules): Pro
   }
   const view = node.view();
   // The time since which the list is complete goes into a header, because the body is a bare list.
-  c.header('Tocsin-Known-Since', notificationsSince(view.state, readingTime(node)) ?? undefined);
+  c.header('Tocsin-Known-Since', notificationsSince(view.state, logTimeNow(node)) ?? undefined);
   const integration = c.req.query('integration');
   const query = { statuses, integration, countMax: limit };
   return jsonList(c, await c.get('work').steps(notificationRows(view.state, query)));
@@ -423,7 +423,7 @@ async function getAlerts(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
       `give fingerprint=… once for each of 1 to ${max} alerts, or first=N with N up to ${max}`,
     );
   }
-  const query = await expressionTurn(c, () => alertQuery(c, modules));
+  const query = await compileRegexesInTurn(c, () => alertQuery(c, modules));
   if (!query.ok) return problem(c, 400, query.message);
   const moment = stateAtTime(modules);
   if (first > 0) return jsonText(c, urgentList(moment, query.value, first));
@@ -441,10 +441,12 @@ async function getExplanation(
   { dataDirectory }: Pick<HttpOptions, 'dataDirectory'>,
   modules: HttpModules,
 ): Promise<Response> {
-  const asked = await expressionTurn(c, () => readSelector(c.req.query('alert') ?? '', modules));
+  const asked = await compileRegexesInTurn(c, () =>
+    readSelector(c.req.query('alert') ?? '', modules),
+  );
   if (!asked.ok) return problem(c, 400, asked.message);
   const view = modules.node.view();
-  const now = readingTime(modules.node);
+  const now = logTimeNow(modules.node);
   const { index, term, state } = view;
   const localTimeIn = localTimeOf(modules);
   const steps = explain({ state, now, localTimeIn }, asked.value, dataDirectory, (series) =>
@@ -461,10 +463,10 @@ async function getExplanation(
  */
 function* explanationText({ alerts, ...rest }: ExplanationAnswer): Generator<string> {
   const unclosed = (value: object): string => JSON.stringify(value).slice(0, -1);
-  const comma = (place: number): string => (place === 0 ? '' : ',');
+  const comma = (position: number): string => (position === 0 ? '' : ',');
   yield `${unclosed(rest)},"alerts":[`;
-  for (const [place, { notifications, ...alert }] of alerts.entries()) {
-    yield `${comma(place)}${unclosed(alert)},"notifications":[`;
+  for (const [position, { notifications, ...alert }] of alerts.entries()) {
+    yield `${comma(position)}${unclosed(alert)},"notifications":[`;
     for (const [i, each] of notifications.entries()) yield comma(i) + JSON.stringify(each);
     yield ']}';
   }

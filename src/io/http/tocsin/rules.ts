@@ -7,7 +7,7 @@ import { rulesText } from '../../queries/rules.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { chunksOf, jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
 
 export async function getRules(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const asked = new QueryText(c.req.url);
@@ -26,7 +26,7 @@ export async function getRules(c: Context<HttpEnv>, { node }: HttpModules): Prom
     wantsAlertingRules: type !== 'record',
     wantsAlerts,
   };
-  return jsonText(c, rulesText(node.view().state, readingTime(node), query));
+  return jsonText(c, rulesText(node.view().state, logTimeNow(node), query));
 }
 
 export function getRuleMetrics(c: Context<HttpEnv>, { node }: HttpModules): Response {

@@ -22,7 +22,14 @@ import {
   shiftsBetween,
   unknownName,
 } from '../../queries/schedules.ts';
-import { chunksOf, jsonList, jsonText, problem, refused, type TextParts } from '../body/answers.ts';
+import {
+  chunksOf,
+  jsonList,
+  jsonText,
+  problem,
+  refusalResponse,
+  type TextParts,
+} from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -169,7 +176,7 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   const proposed = await node.propose([
     { kind: 'override', schedule, id, ...posted.value, forgetAt, actor },
   ]);
-  if (!proposed.ok) return refused(c, proposed);
+  if (!proposed.ok) return refusalResponse(c, proposed);
   // The fold drops the command if a concurrent request has reached the limit first.
   return hasOverride(modules, schedule, id) ? c.json({ id }) : tooMany(c);
 }
@@ -183,7 +190,7 @@ async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promis
   }
   const actor = c.get('actor');
   const proposed = await modules.node.propose([{ kind: 'cancelOverride', schedule, id, actor }]);
-  return proposed.ok ? c.json({ id }) : refused(c, proposed);
+  return proposed.ok ? c.json({ id }) : refusalResponse(c, proposed);
 }
 
 function hasOverride({ node }: HttpModules, schedule: string, id: string): boolean {

@@ -7,10 +7,10 @@ import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
 import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
 import { announcementSchema, SENDER_HEADER, type MovedAnswer } from '../../ports/announcement.ts';
-import { inParts } from '../../lib/long-work.ts';
+import { runInSlices } from '../../lib/long-work.ts';
 import { movedSeries, shouldAsk } from '../../queries/moved-series.ts';
 import { senderRows } from '../../queries/senders.ts';
-import { problem, refused } from '../body/answers.ts';
+import { problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 
@@ -24,7 +24,7 @@ export function senderRoutes(app: Hono<HttpEnv>, { node }: HttpModules): void {
     const proposed = await node.propose([
       { kind: 'sender', sender: name, signal: 'forget', terms: null, actor: c.get('actor') },
     ]);
-    return proposed.ok ? c.json({ name }) : refused(c, proposed);
+    return proposed.ok ? c.json({ name }) : refusalResponse(c, proposed);
   });
 }
 
@@ -39,7 +39,7 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
     const before = node.view().state;
     if (!hasRule(before, 'senders') || before.senders.size >= SENDERS_MAX) {
       const behind = await node.linearizableRead();
-      if (behind !== null) return refused(c, behind);
+      if (behind !== null) return refusalResponse(c, behind);
     }
     const { state } = node.view();
     const tooEarly = ruleRefusal(state, 'senders', 'the announcement of a sender');
@@ -70,11 +70,11 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
       terms: isKnown ? null : terms,
     };
     const proposed = await node.propose([command]);
-    if (!proposed.ok) return refused(c, proposed);
+    if (!proposed.ok) return refusalResponse(c, proposed);
     await next();
     if (!c.res.ok) return undefined;
     if (moved !== undefined) {
-      c.res = c.json(await inParts(movedSeries(node.view(), read.data, moved)));
+      c.res = c.json(await runInSlices(movedSeries(node.view(), read.data, moved)));
     } else if (signal === 'alive' && shouldAsk(node.view().state, read.data)) {
       c.res = c.json({ series: [], next: null, shouldAsk: true } satisfies MovedAnswer);
     }

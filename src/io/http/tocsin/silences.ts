@@ -30,17 +30,17 @@ import { matcherJson, silenceJson, silencesInOrder } from '../alertmanager/silen
 import { jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
-import { expressionTurn } from '../server/work-middleware.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
+import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 
 export function silenceRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   const { node } = modules;
-  app.get('/silences', (c) => jsonList(c, silenceList(node.view().state, readingTime(node))));
+  app.get('/silences', (c) => jsonList(c, silenceList(node.view().state, logTimeNow(node))));
   app.get('/silences/preview', (c) => getPreview(c, modules));
   app.get('/silences/:id', async (c) => {
     const id = c.req.param('id');
-    const steps = silenceDetails(node.view().state, readingTime(node), id);
+    const steps = silenceDetails(node.view().state, logTimeNow(node), id);
     const details = await c.get('work').steps(steps);
     return details === null ? problem(c, 404, `silence not found: ${id}`) : c.json(details);
   });
@@ -48,13 +48,13 @@ export function silenceRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
 
 async function getPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const query = new QueryText(c.req.url);
-  const matchers = await expressionTurn(c, () => filtersOf(query, modules));
+  const matchers = await compileRegexesInTurn(c, () => filtersOf(query, modules));
   if (!matchers.ok) return problem(c, 400, matchers.message);
   if (matchers.value.length === 0) {
     return problem(c, 400, 'filter=… is required: give a matcher, such as alertname="Down"');
   }
   const { index, state } = modules.node.view();
-  const now = readingTime(modules.node);
+  const now = logTimeNow(modules.node);
   const preview = await c.get('work').steps(silencePreview(state, now, matchers.value));
   return c.json({ index, ...preview } satisfies SilencePreview);
 }
@@ -63,7 +63,7 @@ async function getPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Re
 export function* silenceList(state: State, now: number): Generator<ListedSilence | void> {
   const counts = yield* matchesOfSilences(state, now);
   for (const [id, silence] of yield* silencesInOrder(state, now, () => true)) {
-    yield listed(state, now, id, silence, counts.get(id) ?? 0);
+    yield toListedSilence(state, now, id, silence, counts.get(id) ?? 0);
   }
 }
 
@@ -79,7 +79,7 @@ export function* silenceDetails(
   const found = isOver ? NONE : yield* matchedAlerts(state, now, silence.matchers);
   const latest = Object.entries(get(state.withheld, id)?.latest ?? {});
   return {
-    ...listed(state, now, id, silence, found.matching),
+    ...toListedSilence(state, now, id, silence, found.matching),
     alerts: found.alerts,
     latest: latest
       .sort(([, a], [, b]) => b.lastAt - a.lastAt || b.firstAt - a.firstAt)
@@ -105,7 +105,7 @@ export function* silencePreview(
   };
 }
 
-function listed(
+function toListedSilence(
   state: State,
   now: number,
   id: string,

@@ -84,12 +84,12 @@ function changedKeys<Row>(
   after: Table<Row>,
   isWanted: (change: RowChange<Row>) => boolean = () => true,
 ): readonly string[] | null {
-  const places = changedDirectories(before, after);
-  if (places.length === 0) return [];
+  const directories = changedDirectories(before, after);
+  if (directories.length === 0) return [];
   if (Math.max(before.size, after.size) > HTTP_LIMITS.rowsCompared) return null;
   const keys: string[] = [];
-  for (const place of places) {
-    for (const change of changesIn(before, after, place)) {
+  for (const directory of directories) {
+    for (const change of changesIn(before, after, directory)) {
       if (isWanted(change)) keys.push(change.key);
     }
     if (keys.length > HTTP_LIMITS.changesNamed) return null;

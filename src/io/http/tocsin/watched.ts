@@ -24,8 +24,8 @@ import { QueryText } from '../alertmanager/query-text.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import { readingTime, type HttpModules } from '../modules.ts';
-import { expressionTurn } from '../server/work-middleware.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
+import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { checkFinder, itemsNamed, notFoundText, type DefinitionsOf } from './definitions.ts';
 import { attention } from './monitor-status.ts';
 
@@ -75,7 +75,7 @@ async function getInstances(
   const numbers = numbersOf(c, PAGE);
   if (typeof numbers === 'string') return problem(c, 400, numbers);
   const { state } = modules.node.view();
-  const now = readingTime(modules.node);
+  const now = logTimeNow(modules.node);
   const items = await itemsNamed(state, 'checks', name, modules, definitionsOf);
   const check = items.map(checkFinder(state))[numbers.position];
   if (check === undefined) return problem(c, 404, notFoundText('checks', name));
@@ -203,7 +203,9 @@ function* watchersOf(
 async function getPending(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const numbers = numbersOf(c, LIST);
   if (typeof numbers === 'string') return problem(c, 400, numbers);
-  const matchers = await expressionTurn(c, () => filtersOf(new QueryText(c.req.url), modules));
+  const matchers = await compileRegexesInTurn(c, () =>
+    filtersOf(new QueryText(c.req.url), modules),
+  );
   if (!matchers.ok) return problem(c, 400, matchers.message);
   const wants = (labels: Labels): boolean => matchesAll(matchers.value, labels);
   const { state } = modules.node.view();

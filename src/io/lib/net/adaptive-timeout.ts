@@ -21,19 +21,24 @@ export class AdaptiveTimeout {
     this.#remembersMs = remembersMs;
   }
 
-  limitMs(way: string, shortMs: number, clock: Clock): number {
-    return this.#slow.get(way, clock) === true ? Math.max(shortMs, this.#longMs) : shortMs;
+  limitMs(endpoint: string, shortMs: number, clock: Clock): number {
+    return this.#slow.get(endpoint, clock) === true ? Math.max(shortMs, this.#longMs) : shortMs;
   }
 
-  noteSlow(way: string, clock: Clock): void {
-    this.#slow.keep(way, true, clock.now() + this.#remembersMs);
+  noteSlow(endpoint: string, clock: Clock): void {
+    this.#slow.keep(endpoint, true, clock.now() + this.#remembersMs);
   }
 
   /** Starts the timeout and returns a function that cancels it. `onLate` is called if the timeout expires. */
-  start(way: string, shortMs: number, clock: Clock, onLate: (limitMs: number) => void): () => void {
-    const limitMs = this.limitMs(way, shortMs, clock);
+  start(
+    endpoint: string,
+    shortMs: number,
+    clock: Clock,
+    onLate: (limitMs: number) => void,
+  ): () => void {
+    const limitMs = this.limitMs(endpoint, shortMs, clock);
     let cancel = clock.after(shortMs, () => {
-      this.noteSlow(way, clock);
+      this.noteSlow(endpoint, clock);
       if (limitMs === shortMs) onLate(limitMs);
       else cancel = clock.after(limitMs - shortMs, () => onLate(limitMs));
     });

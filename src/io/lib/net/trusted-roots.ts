@@ -12,7 +12,7 @@ import { isIP } from 'node:net';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import tls from 'node:tls';
-import { inParts } from '../long-work.ts';
+import { runInSlices } from '../long-work.ts';
 import { decodeText } from '../text/text.ts';
 import { parseAuthorities, type Authorities } from './certificate-chains.ts';
 import { nameError, weakChainError } from './server-identity.ts';
@@ -179,7 +179,7 @@ export async function authoritiesOf({ ca = '' }: TlsSettings): Promise<Authoriti
   const roots = ca === '' ? (await trustedRoots()).certificates : null;
   const kept = authorities.get(ca);
   if (kept !== undefined) return kept;
-  const parsed = inParts(parseAuthorities(roots ?? certificatesIn(ca)));
+  const parsed = runInSlices(parseAuthorities(roots ?? certificatesIn(ca)));
   const [oldest] = authorities.keys();
   if (authorities.size >= CONTEXTS_MAX && oldest !== undefined) authorities.delete(oldest);
   authorities.set(ca, parsed);

@@ -68,7 +68,7 @@ function* firstFault(bytes: Buffer): Generator<undefined, Fault | null> {
       end = yield* stringEnd(bytes, at);
       expected = 'colon';
     } else if (expected !== 'value') {
-      return unexpected(bytes, at, expected, closer);
+      return unexpectedCharacter(bytes, at, expected, closer);
     } else if (char === '[' || char === '{') {
       if (closers.push(char === '[' ? ']' : '}') > DEPTH_MAX) {
         return [at, `values are nested over ${DEPTH_MAX} deep`, 'close the brackets'];
@@ -98,7 +98,7 @@ function* stringEnd(bytes: Buffer, start: number): Generator<undefined, number |
     if (char < ' ') {
       return [
         at,
-        `a string holds ${described(char)}`,
+        `a string holds ${describeCharacter(char)}`,
         `write ${JSON.stringify(char).slice(1, -1)}`,
       ];
     }
@@ -125,7 +125,7 @@ function* wordEnd(bytes: Buffer, start: number): Generator<undefined, number | F
     word += char;
     if (word.length % PAUSE_BYTES === 0) yield;
   }
-  if (word === '') return unexpected(bytes, start, 'value', undefined);
+  if (word === '') return unexpectedCharacter(bytes, start, 'value', undefined);
   if (WORD.test(word)) return start + word.length;
   if (/^(?:true|false|null|none)$/i.test(word)) {
     return [start, `${word} is not a value`, 'write true, false or null'];
@@ -135,7 +135,7 @@ function* wordEnd(bytes: Buffer, start: number): Generator<undefined, number | F
     : [start, 'text has no quotes', 'put it in double quotes'];
 }
 
-function unexpected(bytes: Buffer, at: number, expected: Expected, closer = ''): Fault {
+function unexpectedCharacter(bytes: Buffer, at: number, expected: Expected, closer = ''): Fault {
   const [char = ''] = bytes.toString('utf8', at, at + 4);
   if (char === '/' || char === '#') return [at, 'a comment begins here', 'remove it'];
   if (char === '`') return [at, 'a fence of Markdown is here', 'remove its lines'];
@@ -146,12 +146,12 @@ function unexpected(bytes: Buffer, at: number, expected: Expected, closer = ''):
     more: [`"," or "${closer}"`, 'add the comma or bracket, or write a quote in a string as \\"'],
     end: ['the end', 'remove the rest, or put all values into one list'],
   }[expected] as [string, string];
-  const message = `expected ${wanted}, found ${described(char)}`;
+  const message = `expected ${wanted}, found ${describeCharacter(char)}`;
   if (characterName(char) !== undefined) return [at, message, characterHint(char)];
   return [at, message, char === "'" ? 'use double quotes' : hint];
 }
 
-function described(char: string): string {
+function describeCharacter(char: string): string {
   const name = characterName(char);
   if (name !== undefined) return `a ${name}, ${codePointText(char)}`;
   return char === '"' ? 'a quote' : `"${char}"`;

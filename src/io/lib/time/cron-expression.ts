@@ -70,7 +70,7 @@ export function parseCron(text: string): Parsed<CronExpression> {
   }
   if (/[^\w*,/#?-]/.test(written.join(''))) return bad(`"${text}" is not a cron expression`, HINT);
   const backwardRanges: string[] = [];
-  const expression = joined(
+  const expression = joinFields(
     FIELDS.map((field, i) => storedField(written[i] ?? '', field, backwardRanges)),
   );
   if (expression === null) return bad(`"${text}" never occurs`, BACKWARD_RANGE_HINT);
@@ -128,7 +128,7 @@ function valueOf(text: string, { max, min, names }: Field): number | null {
 }
 
 /** Joins the five fields, of which null selects nothing. Returns null if the schedule then never occurs. */
-function joined(fields: readonly (string | null)[]): string | null {
+function joinFields(fields: readonly (string | null)[]): string | null {
   const [minute, hour, day = null, month, weekday = null] = fields;
   // Cron needs only one of the two day fields to match, unless one of them begins with a star.
   const needsOneDay = (day ?? weekday)?.startsWith('*') === false;

@@ -23,7 +23,7 @@ export function parseDuration(text: string): Parsed<number> {
   if (text === '0') return good(0);
   const match = text === '' ? null : DURATION.exec(text);
   if (match === null) return notADuration(text);
-  return bounded(
+  return checkMaximum(
     text,
     UNITS_MS.reduce((sum, unitMs, i) => sum + Number(match[i + 1] ?? 0) * unitMs, 0),
   );
@@ -55,7 +55,7 @@ export function parseGoDuration(text: string): Parsed<number> {
   for (const [, amount, unit] of text.matchAll(/([\d.]+)([a-zµμ]+)/g)) {
     sum += Number(amount) * (GO_UNITS_MS.get(unit ?? '') ?? 0);
   }
-  return bounded(text, Math.ceil(sum));
+  return checkMaximum(text, Math.ceil(sum));
 }
 
 /** Formats a duration as Prometheus does: `5m`, `1h30m`, `0s`. */
@@ -71,7 +71,7 @@ export function durationText(durationMs: number): string {
   return text === '' ? '0s' : text;
 }
 
-function bounded(text: string, value: number): Parsed<number> {
+function checkMaximum(text: string, value: number): Parsed<number> {
   return value <= DURATION_MAX_MS ? good(value) : bad(`"${text}" is over 292 years`);
 }
 

@@ -142,8 +142,8 @@ export class CarbonLines {
   }
 
   /** Returns a sample of dropped input with the secret metric prefix removed, so that it can be logged. */
-  shown(sample: string): string {
-    return this.#prefix?.hidden(sample) ?? sample;
+  redact(sample: string): string {
+    return this.#prefix?.redact(sample) ?? sample;
   }
 
   #begin(): void {
@@ -235,7 +235,7 @@ export class CarbonLines {
   ): void {
     this.#slow++;
     const spelling = bytes.subarray(start, end);
-    const text = decoded(spelling);
+    const text = decodeName(spelling);
     const name = normalSeriesName(this.#prefix?.cut(text) ?? text);
     if (name === null) {
       if (value !== null) this.#drop('bad-name', bytes, start, end);
@@ -258,7 +258,7 @@ export class CarbonLines {
       'other-shard',
       CARBON,
       1,
-      () => this.shown(foreignText(shard, name)),
+      () => this.redact(foreignText(shard, name)),
       this.#host,
     );
   }
@@ -290,7 +290,7 @@ export class CarbonLines {
       reason,
       CARBON,
       1,
-      () => this.shown(bytes.toString('latin1', start, end)),
+      () => this.redact(bytes.toString('latin1', start, end)),
       this.#host,
     );
   }
@@ -345,7 +345,7 @@ const LETTER_N = 0x4e;
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /** Decodes a series name. Returns the empty string, which is not a valid name, if the bytes are not UTF-8. */
-function decoded(bytes: Buffer): string {
+function decodeName(bytes: Buffer): string {
   try {
     return utf8.decode(bytes);
   } catch {

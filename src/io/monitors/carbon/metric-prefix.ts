@@ -45,19 +45,19 @@ export class PrefixCutter {
   }
 
   /** Returns the start of a dropped line, with every occurrence of the prefix replaced by `<secret>`. */
-  hidden(sample: string): string {
+  redact(sample: string): string {
     const prefix = this.#configured();
     if (prefix === undefined) return sample;
-    let shown = '';
-    for (let at = 0; at < sample.length && shown.length < SEARCHED_LENGTH;) {
+    let redacted = '';
+    for (let at = 0; at < sample.length && redacted.length < SEARCHED_LENGTH;) {
       const rest = sample.slice(at, at + prefix.length);
       // A line may be cut off within the prefix.
       const isPart = rest.length >= PART_LENGTH_MIN && this.#text?.startsWith(rest) === true;
       const isSecret = isPart || keyHashOf(rest) === prefix.hash;
-      shown += isSecret ? '<secret>' : rest.charAt(0);
+      redacted += isSecret ? '<secret>' : rest.charAt(0);
       at += isSecret ? rest.length : 1;
     }
-    return shown;
+    return redacted;
   }
 
   #isAt(name: string, start: number, { hash, length }: MetricPrefix): boolean {

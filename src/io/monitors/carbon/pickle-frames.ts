@@ -224,7 +224,7 @@ export class PickleFrames {
   #drop(reason: DropReason, sample: string): number {
     const { host, ingestCounters, lines } = this.#modules;
     ingestCounters.receive(1);
-    ingestCounters.drop(reason, CARBON, 1, () => lines.shown(sample), host);
+    ingestCounters.drop(reason, CARBON, 1, () => lines.redact(sample), host);
     return 1;
   }
 }

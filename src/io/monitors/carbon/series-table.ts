@@ -103,7 +103,7 @@ export class SeriesTable {
     const record = this.#recordsEnd;
     const end = record + HEAD + name.length;
     if (this.#size >= this.#options.namesMax || end > this.#options.bytesMax) return;
-    this.#makeRoom(end);
+    this.#ensureCapacity(end);
     this.#records.view.setInt32(record, id);
     this.#records.view.setInt32(record + 4, name.length);
     this.#records.bytes.set(name, record + HEAD);
@@ -159,7 +159,7 @@ export class SeriesTable {
   /**
    * Doubles the arrays that are full: at most half of the slots are used, which keeps probes short.
    */
-  #makeRoom(end: number): void {
+  #ensureCapacity(end: number): void {
     if (end > this.#records.bytes.length) {
       const grown = Buffer.alloc(Math.max(end, 2 * this.#records.bytes.length));
       grown.set(this.#records.bytes);

@@ -57,7 +57,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   const attempt = (): Observable<PollResult> =>
     abortable(send).pipe(
       map((answer) => {
-        const rendered = renamed(renderedOf(answer), settings.series_prefix);
+        const rendered = withSeriesPrefix(renderedOf(answer), settings.series_prefix);
         const { isEmpty, readings, ...rest } = newest.take(rendered, clock.now());
         const result = { ...rest, readings: [...readings, [up, 1] as const], problem: null };
         return isEmpty ? { ...result, warning: NO_POINTS } : result;
@@ -69,7 +69,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
   }));
 }
 
-function renamed(rendered: Rendered, prefix: string | undefined): Rendered {
+function withSeriesPrefix(rendered: Rendered, prefix: string | undefined): Rendered {
   if (prefix === undefined) return rendered;
   const series = rendered.series.map(({ points, target }) => {
     const name = monitorSeriesName(target);

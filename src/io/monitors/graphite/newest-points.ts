@@ -15,9 +15,9 @@ import type { Fault, Reading } from '../polling.ts';
 import { READINGS_MAX } from '../reading-batch.ts';
 import { describe, type RawPoint, type Rendered, type RenderedSeries } from './rendered-json.ts';
 import {
-  merged,
+  mergePoints,
   missedBreach,
-  packed,
+  packPoints,
   revisionsOf,
   type GoodPoint,
   type PackedPoints,
@@ -53,7 +53,7 @@ export interface NewestPointsOptions {
 /** The maximum number of points that one poll reports. Each series gets an equal share. */
 const POINTS_PER_POLL_MAX = 200_000;
 
-export interface Taken {
+export interface NewPoints {
   readonly readings: readonly Reading[];
   readonly faults: readonly Fault[];
   /** The names of the series whose newest point is late. They exist, but get no reading. */
@@ -107,7 +107,7 @@ export class NewestPoints {
     this.#options = options;
   }
 
-  take({ odd, series }: Rendered, nowMs: number): Taken {
+  take({ odd, series }: Rendered, nowMs: number): NewPoints {
     const faults = new Faults();
     for (const item of odd) faults.add('bad-point', item);
     const readings: Reading[] = [];
@@ -129,7 +129,7 @@ export class NewestPoints {
         // next answer.
         const isBehind = (newest?.seconds ?? -Infinity) < seen.observed;
         const known = isBehind ? this.#earlier.get(name) : undefined;
-        current.set(name, known ?? { points: packed(points), lastSeconds });
+        current.set(name, known ?? { points: packPoints(points), lastSeconds });
       }
       if (newest === undefined) continue;
       isEmpty = false;
@@ -197,7 +197,7 @@ export class NewestPoints {
     const older = revisions ?? this.#unseenPast(polled, observed);
     if (older.length === 0 && held.length === 0) return isNew ? [newest] : [];
     // After older points, report the newest point again. Otherwise an older point would count as the current value.
-    const due = merged(held, older, [newest]);
+    const due = mergePoints(held, older, [newest]);
     if (missed === undefined) return due;
     seen.held = due.filter(({ seconds }) => seconds > missed.seconds);
     return due.filter(({ seconds }) => seconds <= missed.seconds);
@@ -350,8 +350,8 @@ function stepMs({ points }: RenderedSeries): number {
 }
 
 function duplicateText(name: string, dropped: GoodPoint, other: GoodPoint | null): string {
-  const judged = other === null ? "the monitor's own" : other.value;
-  return `${name} (judged: ${judged}, not judged: ${dropped.value})`;
+  const evaluated = other === null ? "the monitor's own" : other.value;
+  return `${name} (judged: ${evaluated}, not judged: ${dropped.value})`;
 }
 
 /** Collects faults by reason. */

@@ -17,7 +17,7 @@ export interface GoodPoint {
 /** The valued points of one series in one answer, oldest first, flattened to time, value, time, value. */
 export type PackedPoints = Float64Array;
 
-export function packed(points: readonly GoodPoint[]): PackedPoints {
+export function packPoints(points: readonly GoodPoint[]): PackedPoints {
   const numbers = new Float64Array(2 * points.length);
   for (const [i, { seconds, value }] of points.entries()) {
     numbers[2 * i] = seconds;
@@ -64,7 +64,7 @@ export function missedBreach(
 }
 
 /** Merges lists of points, oldest first. If several points have the same time, the point from the last list wins. */
-export function merged(...lists: readonly (readonly GoodPoint[])[]): readonly GoodPoint[] {
+export function mergePoints(...lists: readonly (readonly GoodPoint[])[]): readonly GoodPoint[] {
   const byTime = new Map<number, GoodPoint>();
   for (const list of lists) for (const point of list) byTime.set(point.seconds, point);
   return [...byTime.values()].sort((a, b) => a.seconds - b.seconds);

@@ -26,10 +26,10 @@ type Json = Readonly<Record<string, unknown>>;
 /** Parses the body of a response. Returns null if it is not a valid answer of the query API. */
 export function* readAnswer(body: Buffer): Steps<Answer | null> {
   const cut = yield* withoutSamples(body);
-  if (cut === null) return failed(`the result has over ${RULE_ALERTS_MAX} samples`);
+  if (cut === null) return failedAnswer(`the result has over ${RULE_ALERTS_MAX} samples`);
   const { data, error, isPartial, status, warnings } = jsonObject(cut.envelope) ?? {};
   if (status === 'error')
-    return failed(typeof error === 'string' && error !== '' ? error : 'the query failed');
+    return failedAnswer(typeof error === 'string' && error !== '' ? error : 'the query failed');
   if (status !== 'success') return null;
   const incomplete = isPartial === true ? 'isPartial is true' : storageWarning(warnings);
   const { result, resultType } = (data ?? {}) as Json;
@@ -38,7 +38,7 @@ export function* readAnswer(body: Buffer): Steps<Answer | null> {
     return sample === null ? null : { ok: true, samples: [sample], incomplete };
   }
   if (typeof resultType !== 'string') return null;
-  if (resultType !== 'vector') return failed('rule result is not a vector or scalar');
+  if (resultType !== 'vector') return failedAnswer('rule result is not a vector or scalar');
   // Go encodes an empty list as null by default.
   if (result !== null && !Array.isArray(result)) return null;
   const samples: Sample[] = [];
@@ -69,7 +69,7 @@ function storageWarning(warnings: unknown): string | null {
   return texts.find((text) => text !== '' && !REMARK.test(text)) ?? null;
 }
 
-function failed(error: string): Answer {
+function failedAnswer(error: string): Answer {
   return { ok: false, error };
 }
 
@@ -145,14 +145,14 @@ function floatOf(text: unknown): number | null {
 const BRACKETS = ['(]', '[)', '()', '[]'] as const;
 
 function histogramOf({ buckets, count, sum }: Json): Histogram {
-  const shown = (text: unknown): string => floatText(floatOf(text) ?? NaN, 'g');
+  const formatFloat = (text: unknown): string => floatText(floatOf(text) ?? NaN, 'g');
   const lists = (Array.isArray(buckets) ? buckets : []).filter((each) => Array.isArray(each));
   return {
     count: floatOf(count) ?? NaN,
     sum: floatOf(sum) ?? NaN,
     buckets: lists.map(([bounds, lower, upper, size]: readonly unknown[]) => {
       const [open, close] = BRACKETS[Number(bounds)] ?? BRACKETS[0];
-      return `${open}${shown(lower)},${shown(upper)}${close}:${shown(size)}`;
+      return `${open}${formatFloat(lower)},${formatFloat(upper)}${close}:${formatFloat(size)}`;
     }),
   };
 }

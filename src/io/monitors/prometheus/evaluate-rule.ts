@@ -9,7 +9,7 @@ import type { AlertingRule, RuleGroup } from '../../../commands/rule-groups.ts';
 import type { RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import { RuleAlerts } from '../../lib/rule-alerts.ts';
 import { timeZones } from '../../lib/time/template-zones.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import { TEMPLATE_LIMITS } from '../../template/limits.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type QueryAnswer,
   type Sample,
 } from '../../template/prometheus/functions.ts';
-import type { Queried } from './replica.ts';
+import type { QueryResult } from './replica.ts';
 
 export interface RuleEvaluation {
   readonly group: RuleGroup;
@@ -34,7 +34,7 @@ export interface RuleEvaluation {
 
 export interface QueriedReplica {
   readonly link: string;
-  readonly query: (expression: string, timeMs: number) => Promise<Queried>;
+  readonly query: (expression: string, timeMs: number) => Promise<QueryResult>;
 }
 
 export interface ReplicaResult extends Pick<RuleOutcome, 'alerts' | 'generatorUrl'> {
@@ -43,7 +43,7 @@ export interface ReplicaResult extends Pick<RuleOutcome, 'alerts' | 'generatorUr
 }
 
 /** The result of evaluating one rule against one replica. */
-export interface Evaluated {
+export interface RuleResult {
   /** The alerts, or an error message. */
   readonly result: ReplicaResult | string;
   /** Set if the error is that the answer is incomplete. It holds the alerts that the partial answer does contain. */
@@ -54,7 +54,7 @@ export async function evaluateRule(
   rule: AlertingRule,
   evaluation: RuleEvaluation,
   replica: QueriedReplica,
-): Promise<Evaluated> {
+): Promise<RuleResult> {
   const queried = await replica.query(
     rule.expr,
     evaluation.timeMs - evaluation.group.queryOffsetMs,
@@ -92,7 +92,7 @@ async function alertsOf(
   let samplesLeft: number = TEMPLATE_LIMITS.ruleQuerySamples;
   let hasFailedText = false;
   for (;;) {
-    const stop = await finishedInTurns(clock, made.add(samples, expansion));
+    const stop = await runInTurns(clock, made.add(samples, expansion));
     if (stop === null) break;
     if ('error' in stop) return stop.error;
     // As in Prometheus, `query_offset` does not apply to the queries of templates.

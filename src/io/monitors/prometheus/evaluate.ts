@@ -10,11 +10,11 @@ import type { ReplicaStatus } from '../../../commands/evaluation.ts';
 import type { AlertingRule } from '../../../commands/rule-groups.ts';
 import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import { SECOND_MS } from '../../lib/time/durations.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import { evaluateRule, type RuleEvaluation } from './evaluate-rule.ts';
 import { mergedOutcome, type Reply } from './merge.ts';
-import type { Queried, Replica } from './replica.ts';
+import type { QueryResult, Replica } from './replica.ts';
 
 export interface GroupEvaluation extends RuleEvaluation {
   /** The time of the evaluation in log time. */
@@ -101,8 +101,8 @@ export class GroupEvaluator {
     const { clock, group } = evaluation;
     const { controller, replica, replies } = run;
     const dueMs = clock.monotonicMs() + group.intervalMs;
-    let unanswered: Queried[] = [];
-    const query = async (expression: string, timeMs: number): Promise<Queried> => {
+    let unanswered: QueryResult[] = [];
+    const query = async (expression: string, timeMs: number): Promise<QueryResult> => {
       const last = unanswered.length >= UNANSWERED_MAX ? unanswered.at(-1) : undefined;
       if (last !== undefined && clock.monotonicMs() > dueMs) return last;
       const queried = await replica.query(expression, timeMs, controller.signal);
@@ -144,7 +144,7 @@ async function outcomeOf(
       const result = `${replica.host}: no answer before the next evaluation`;
       return given.get(id) ?? { replica: replica.id, result, tookMs: 0 };
     });
-    outcomes.push(await finishedInTurns(clock, mergedOutcome(id, replies, statuses.get(id) ?? [])));
+    outcomes.push(await runInTurns(clock, mergedOutcome(id, replies, statuses.get(id) ?? [])));
   }
   return { group: group.id, at, isAnswered: runs.some((run) => run.isAnswered), rules: outcomes };
 }

@@ -8,10 +8,10 @@ import type { RuleAlert, RuleOutcome } from '../../../projections/prometheus/cha
 import { withLacking } from '../../../projections/prometheus/replicas.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { cutText } from '../../lib/text/cut-labels.ts';
-import type { Evaluated, ReplicaResult } from './evaluate-rule.ts';
+import type { RuleResult, ReplicaResult } from './evaluate-rule.ts';
 
 /** The reply of one replica for one rule. */
-export interface Reply extends Evaluated {
+export interface Reply extends RuleResult {
   readonly replica: string;
   readonly tookMs: number;
 }

@@ -22,7 +22,7 @@ import { isFailing } from '../../../projections/prometheus/replicas.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
@@ -82,7 +82,7 @@ async function runGroup(
     const { state } = node.view();
     const lastAt = Math.max(triedAt, lastIn(state));
     const isSettled = lastAt === 0 || isInSlot(slots, lastAt);
-    const own = isSettled ? slots : await finishedInTurns(clock, slotsAfter(state, group, lastAt));
+    const own = isSettled ? slots : await runInTurns(clock, slotsAfter(state, group, lastAt));
     if (signal.aborted) return;
     const now = node.time();
     const firstAt = firstEvaluationAt(own, groupCount, lastAt, started.at);

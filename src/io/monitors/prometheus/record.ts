@@ -8,7 +8,7 @@
 import { activeSets, groupStatus } from '../../../projections/prometheus/views.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { MonitorContext } from '../monitor-type.ts';
 import {
   evaluationCommands,
@@ -29,7 +29,7 @@ export async function record(
   let sent = outcome;
   let refusal = 'other evaluations of the group came between';
   for (let tries = 0; tries < TRIES && !signal.aborted; tries++) {
-    const commands = await finishedInTurns(clock, evaluationCommands(node.view().state, sent));
+    const commands = await runInTurns(clock, evaluationCommands(node.view().state, sent));
     let code: string | null = null;
     for (const command of commands) {
       const proposed = await node.propose([command]);
@@ -46,7 +46,7 @@ export async function record(
       return withError(outcome, isCut, `new alerts are left out: ${refusal}`);
     }
     if (code === 'over-limit' || code === 'memory') {
-      sent = await finishedInTurns(clock, withoutNewSets(state, outcome));
+      sent = await runInTurns(clock, withoutNewSets(state, outcome));
     }
   }
   return withError(outcome, () => true, `the evaluation is not recorded: ${refusal}`);

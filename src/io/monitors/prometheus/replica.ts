@@ -7,7 +7,7 @@
 
 import type { RuleGroup } from '../../../commands/rule-groups.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import { linkOf, pathOf, urlsById } from '../../lib/replica-urls.ts';
 import type { Sample } from '../../template/prometheus/functions.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
@@ -15,7 +15,7 @@ import type { MonitorContext } from '../monitor-type.ts';
 import { readAnswer } from './answer.ts';
 import type { Settings } from './schema.ts';
 
-export type Queried =
+export type QueryResult =
   | { readonly ok: true; readonly samples: readonly Sample[] }
   | {
       readonly ok: false;
@@ -76,10 +76,11 @@ export class Replica {
   }
 
   /** Runs an instant query at `timeMs`, which is wall-clock time in epoch milliseconds. */
-  async query(expression: string, timeMs: number, signal: AbortSignal): Promise<Queried> {
-    if (signal.aborted) return unanswered(`${this.host}: no answer before the next evaluation`);
+  async query(expression: string, timeMs: number, signal: AbortSignal): Promise<QueryResult> {
+    if (signal.aborted)
+      return unansweredResult(`${this.host}: no answer before the next evaluation`);
     const answer = await this.#send(this.#formOf(expression, timeMs), signal);
-    return typeof answer === 'string' ? unanswered(answer) : this.#judge(answer);
+    return typeof answer === 'string' ? unansweredResult(answer) : this.#readResponse(answer);
   }
 
   #formOf(expression: string, timeMs: number): URLSearchParams {
@@ -131,14 +132,14 @@ export class Replica {
     };
   }
 
-  async #judge({ body, isBroken, refusal, status }: HttpAnswer): Promise<Queried> {
+  async #readResponse({ body, isBroken, refusal, status }: HttpAnswer): Promise<QueryResult> {
     const answered = `${this.host}: answered ${status}`;
-    if (isBroken) return unanswered(`${answered} with an incomplete body`);
+    if (isBroken) return unansweredResult(`${answered} with an incomplete body`);
     if (body.length > ANSWER_BYTES_MAX) {
       const error = `${answered} with over ${ANSWER_BYTES_MAX} bytes: select fewer series`;
       return { ok: false, error, isAnswered: status < 500 };
     }
-    const answer = await finishedInTurns(this.#modules.clock, readAnswer(body));
+    const answer = await runInTurns(this.#modules.clock, readAnswer(body));
     if (answer?.ok === true && status < 300) {
       const why = answer.incomplete ?? (status === 206 ? 'Partial Content' : null);
       if (why === null || this.#group.allowsPartial === true) return answer;
@@ -150,12 +151,12 @@ export class Replica {
       return { ok: false, error, isAnswered: status < 500, isBadQuery: status === 400 };
     }
     if (status < 300)
-      return unanswered(`${answered} without a query result: is this the URL of Prometheus?`);
+      return unansweredResult(`${answered} without a query result: is this the URL of Prometheus?`);
     const error = refusal === null ? answered : `${answered}: ${refusal}`;
     return { ok: false, error, isAnswered: status >= 400 && status < 500 };
   }
 }
 
-function unanswered(error: string): Queried {
+function unansweredResult(error: string): QueryResult {
   return { ok: false, error, isAnswered: false };
 }

@@ -13,7 +13,7 @@ import {
 import { summarizeFullPages } from '../../../projections/series/name-summaries.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { finishedInTurns, Turns } from '../../lib/turns.ts';
+import { runInTurns, Turns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 
 export interface BreachCounterModules {
@@ -70,7 +70,7 @@ export class BreachCounter {
 
   /** Counts the current state, for a caller that can wait for the result. */
   current(): Promise<BreachBytes> {
-    return finishedInTurns(this.#modules.clock, this.#bytesOf(this.#tables()));
+    return runInTurns(this.#modules.clock, this.#bytesOf(this.#tables()));
   }
 
   *#update(tables: Counted, onCounted: () => void): Steps<void> {

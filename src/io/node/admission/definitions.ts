@@ -11,7 +11,7 @@ import { fileConfigOf } from '../../../projections/definitions/lists.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import { noMemoryFor, refuse, type AdmissionContext } from './context.ts';
 import { refusalOfGrowth } from './reloads.ts';
@@ -48,7 +48,7 @@ export async function refusalOfDefinitions(
     return refuse(context, 'memory', 1, noMemoryFor('definitions'));
   }
   const { limits } = state.config.command;
-  const growth = await finishedInTurns(context.clock, growthByDefine(changes, state));
+  const growth = await runInTurns(context.clock, growthByDefine(changes, state));
   return refusalOfGrowth({ subject: 'definition', limits, state, growth }, context);
 }
 

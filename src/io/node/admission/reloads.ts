@@ -18,7 +18,7 @@ import { hasRule } from '../../../projections/rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { AdmissionContext } from './context.ts';
 import { HARMLESS_BYTES, type Shortfall } from './memory-budget.ts';
@@ -31,9 +31,9 @@ export async function refusalOfReload(
 ): Promise<Refusal | null> {
   const { clock } = context;
   const state = context.state();
-  const clash = await finishedInTurns(clock, clashOf(command, state, context.refusalOfFile));
+  const clash = await runInTurns(clock, clashOf(command, state, context.refusalOfFile));
   if (clash !== null) return { ok: false, code: 'malformed', message: clash };
-  const growth = await finishedInTurns(clock, growthOf(command, state));
+  const growth = await runInTurns(clock, growthOf(command, state));
   const { limits } = command;
   return refusalOfGrowth({ subject: 'configuration', limits, state, growth }, context);
 }
@@ -50,7 +50,7 @@ export async function refusalOfIgnored(
   const state = context.state();
   if (state.config === null || state.config.index >= index || !hasRule(state, 'definitions'))
     return null;
-  const why = await finishedInTurns(context.clock, refusalOfFile(definitionsIn(state), config));
+  const why = await runInTurns(context.clock, refusalOfFile(definitionsIn(state), config));
   const message = why ?? 'a definition of the API was changed at the same time; reload again';
   return { ok: false, code: 'malformed', message };
 }

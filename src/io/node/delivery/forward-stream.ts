@@ -20,7 +20,7 @@ import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { changedDirectories, changesIn } from '../../../projections/store/table-changes.ts';
 import { entries, get } from '../../../projections/store/table.ts';
-import { finishedInTurns } from '../../lib/turns.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { DeliveryResult, ForwardedAlert } from '../../ports/notifier.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 
@@ -104,7 +104,7 @@ export class ForwardStream {
     const { clock, push } = this.#modules;
     let result = NOTHING_LEFT;
     while (!this.#isClosed) {
-      await finishedInTurns(clock, this.#collect());
+      await runInTurns(clock, this.#collect());
       const batch = [...takeBatch(this.#changed), ...takeBatch(this.#stale)];
       const alerts = this.#alertsOf(new Set(batch));
       const sent = alerts.length === 0 ? null : await push(this.#forward, alerts);

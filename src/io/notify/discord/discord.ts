@@ -3,11 +3,16 @@
  */
 
 import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';
+import {
+  httpIntegration,
+  classifyByStatus,
+  readUrl,
+  type HttpMessage,
+} from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { discordSchema } from './schema.ts';
 
 const LIMITS = {
@@ -22,7 +27,7 @@ const COLORS = { firing: 10_038_562, resolved: 3_066_993 };
 export const discord = httpIntegration({
   schema: discordSchema,
   repeatability: 'marked',
-  reading: readingOf('embeds.0.title', 'content', 'embeds.0.description'),
+  extractReadable: readableFrom('embeds.0.title', 'content', 'embeds.0.description'),
   url: async (settings) => {
     const url = await readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file);
     // Without `wait`, Discord responds with 204 even if it does not save the message.
@@ -63,5 +68,5 @@ export const discord = httpIntegration({
       },
     };
   },
-  judge: judgeByStatus,
+  classify: classifyByStatus,
 });

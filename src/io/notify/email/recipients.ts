@@ -11,7 +11,7 @@
 import { TemporaryValues } from '../../lib/temporary-values.ts';
 import type { DeliveryResult } from '../../ports/notifier.ts';
 import type { Clock } from '../../ports/system.ts';
-import type { Refusal, Sent } from './smtp.ts';
+import type { Refusal, SessionResult } from './smtp.ts';
 
 /** In the detail of an outcome, this precedes the addresses that will not get the mail. */
 export const REFUSED_DETAIL = 'refused for ';
@@ -48,7 +48,7 @@ export interface Addressed {
 export async function sendToRest(
   { idempotencyKey: key, integration, to }: Addressed,
   clock: Clock,
-  send: (to: readonly string[]) => Promise<Sent>,
+  send: (to: readonly string[]) => Promise<SessionResult>,
 ): Promise<DeliveryResult> {
   const before = progress.get(key, clock) ?? { accepted: [], refused: [] };
   const done = new Set([...before.accepted, ...before.refused.map(({ address }) => address)]);

@@ -55,7 +55,7 @@ export interface Refusal {
 }
 
 /** The result of a session. Both lists are empty unless the outcome for every recipient is known. */
-export interface Sent {
+export interface SessionResult {
   readonly result: DeliveryResult;
   readonly accepted: readonly string[];
   readonly refusals: readonly Refusal[];
@@ -104,12 +104,14 @@ export async function openSession(
     greetingTimeout: SESSION_MS_MAX,
     socketTimeout: SESSION_MS_MAX,
     socketCloseTimeout: 0,
-    customAuth: { PLAIN: (context) => context.sendCommand(plainCommand(login)).then(accepted) },
+    customAuth: {
+      PLAIN: (context) => context.sendCommand(plainCommand(login)).then(checkLoginReply),
+    },
   });
   // Ignore errors between two commands, when nothing is listening for them. The next command finds the connection
   // closed.
   connection.on('error', () => undefined).once('end', () => socket.destroy());
-  await settled(connection, signal, (done) => connection.connect(done));
+  await runOperation(connection, signal, (done) => connection.connect(done));
   return connection;
 }
 
@@ -129,14 +131,14 @@ export async function sendMail(
   confirm: () => Promise<Confirmation>,
   clock: Clock,
   signal: Cancellation,
-): Promise<Sent> {
+): Promise<SessionResult> {
   const { host, port, login } = server;
   const secrets = login === null ? [] : [login.password, login.secret];
   const say = (error: unknown): string => {
     const words = error instanceof Error ? error.message : String(error);
     return printable(blankOut(words, secrets).slice(0, DETAIL_LENGTH_MAX));
   };
-  const sent = (result: DeliveryResult, report: Report = {}): Sent => ({
+  const sent = (result: DeliveryResult, report: Report = {}): SessionResult => ({
     result,
     accepted: report.accepted ?? [],
     refusals: (report.rejectedErrors ?? []).map(({ recipient = '', response = '' }) => {
@@ -159,7 +161,7 @@ export async function sendMail(
       endPrelude();
     });
     if (!(await message.confirmed())) return sent(retry('leadership was not confirmed', true));
-    const report = await settled<Report>(open, ends, (done) =>
+    const report = await runOperation<Report>(open, ends, (done) =>
       open.send({ from: mail.from, to: [...mail.to] }, message, done),
     );
     const { response = '' } = report;
@@ -255,7 +257,7 @@ async function logIn(
     throw new Error('a password is not sent without TLS');
   }
   const pass = method === 'CRAM-MD5' ? secret : password;
-  await settled(connection, signal, (done) => connection.login({ method, user, pass }, done));
+  await runOperation(connection, signal, (done) => connection.login({ method, user, pass }, done));
 }
 
 function plainCommand(login: SmtpLogin | null): string {
@@ -263,7 +265,13 @@ function plainCommand(login: SmtpLogin | null): string {
   return `AUTH PLAIN ${Buffer.from(`${identity}\0${user}\0${password}`).toString('base64')}`;
 }
 
-function accepted({ status, response }: { readonly status: number; readonly response: string }) {
+function checkLoginReply({
+  status,
+  response,
+}: {
+  readonly status: number;
+  readonly response: string;
+}) {
   if (status === 235) return;
   throw Object.assign(new Error(`Invalid login: ${response}`), { responseCode: status });
 }
@@ -276,7 +284,7 @@ function codeOf(response: string): number {
  * Runs one nodemailer operation as a promise. It also rejects if the connection fails or ends, or if `signal` is
  * aborted.
  */
-function settled<T>(
+function runOperation<T>(
   connection: SMTPConnection,
   signal: Cancellation,
   run: (done: (error?: Error | null, value?: T) => void) => void,

@@ -8,7 +8,7 @@
 import { senderName } from '../../../commands/senders.ts';
 import { LEASE_MS_MAX } from '../../../projections/notifications/forwards.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
-import { inParts } from '../../lib/long-work.ts';
+import { runInSlices } from '../../lib/long-work.ts';
 import type { Delivery, DeliveryResult, Forwarding } from '../../ports/notifier.ts';
 import { canConnect } from '../http-integration.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
@@ -29,7 +29,7 @@ export const forward: Integration<ForwardSettings> = {
     push(settings, forwardingOf(delivery), context, signal),
   render: async (delivery, { urls }, { clock, texts }) => {
     const url = urlBelow(urls[0] as string, PATH);
-    const batches = await inParts(batchesOf(forwardingOf(delivery)));
+    const batches = await runInSlices(batchesOf(forwardingOf(delivery)));
     // No secrets need redacting: the body does not contain the URL, and the URL's path is not secret.
     return batches.map((batch) =>
       renderedMessage({ body: bodyOf(batch, clock.now()), url }, [], () => alertsInWords(texts)),
@@ -54,14 +54,14 @@ async function push(
 ): Promise<DeliveryResult> {
   let result: DeliveryResult = { result: 'delivered', status: 0, detail: 'nothing to send' };
   const { confirm } = forwarding;
-  const waiting = [...(await inParts(batchesOf(forwarding)))];
+  const waiting = [...(await runInSlices(batchesOf(forwarding)))];
   while (waiting.length > 0) {
     const batch = waiting.shift() ?? [];
     const posting = { path: PATH, body: () => bodyOf(batch, context.clock.now()), confirm };
     const posted = await postToFirst(settings, posting, context, signal);
     if (posted.result !== 'delivered') {
       if (posted.refusedAlerts === undefined) return posted;
-      const replacements = await inParts(replacementsOf(batch, posted, forwarding));
+      const replacements = await runInSlices(replacementsOf(batch, posted, forwarding));
       // Replacements go to the back of the queue, so that the search for a rejected alert delays no other batch.
       waiting.push(...replacements);
       if (replacements.length > 0) continue;

@@ -9,10 +9,10 @@ import type { Cancellation } from '../../ports/cancellation.ts';
 import type { DeliveryResult, Posting } from '../../ports/notifier.ts';
 import {
   attemptOverHttp,
-  judgeByStatus,
+  classifyByStatus,
   type Ask,
   type HttpAnswer,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import type { IntegrationContext } from '../integration.ts';
 import type { ForwardSettings } from './schema.ts';
@@ -97,19 +97,19 @@ async function postTo(
   signal: Cancellation,
 ): Promise<DeliveryResult> {
   let refusedAlerts: DeliveryResult['refusedAlerts'];
-  const converse = async (ask: Ask): Promise<Judgement> => {
+  const converse = async (ask: Ask): Promise<ResponseOutcome> => {
     const post = (bytes: Uint8Array): Promise<HttpAnswer> =>
       ask({ headers: { ...headers, 'content-type': 'application/json' }, body: bytes });
     const sent = body();
     const answer = await post(sent);
-    const judgement = judge(answer);
+    const judgement = classify(answer);
     if (judgement.result === 'delivered') onAnswer?.(answer.body);
     if (!BODY_REFUSALS.includes(answer.status) || sent.length === NO_ALERTS.length)
       return judgement;
     if (answer.status === 400 && INVALID_NAMES.test(answer.body)) refusedAlerts = 'invalid';
     // A proxy or a TLS port can also respond with 400. The alerts are the cause only if the same URL accepts an empty
     // list.
-    else if (judge(await post(NO_ALERTS)).result === 'delivered') refusedAlerts = 'all';
+    else if (classify(await post(NO_ALERTS)).result === 'delivered') refusedAlerts = 'all';
     // The response does not say which alerts are invalid, so every notification with an alert in this request gets this
     // detail.
     const kept =
@@ -129,8 +129,8 @@ async function postTo(
  * Classifies a response. API v2 confirms with an empty body or with JSON, so a web page must come from another program,
  * such as a login portal.
  */
-function judge(answer: HttpAnswer): Judgement {
-  const result = judgeByStatus(answer);
+function classify(answer: HttpAnswer): ResponseOutcome {
+  const result = classifyByStatus(answer);
   if (result !== 'delivered' || !/^\s*</.test(answer.body)) return { result };
   return { result: 'retry', detail: 'a web page, which is no answer of API v2; check the URL' };
 }

@@ -3,9 +3,9 @@
  * incident by the group key.
  */
 
-import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
+import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
-import { inParts } from '../../lib/long-work.ts';
+import { runInSlices } from '../../lib/long-work.ts';
 import { limitedPayload } from '../webhook/limited-payload.ts';
 import { incidentioSchema } from './schema.ts';
 
@@ -25,9 +25,9 @@ export const incidentio = httpIntegration({
         'idempotency-key': delivery.idempotencyKey,
         ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
       },
-      body: await inParts(limitedPayload(delivery.notification, texts, limits)),
+      body: await runInSlices(limitedPayload(delivery.notification, texts, limits)),
       secrets: [token],
     };
   },
-  judge: judgeByStatus,
+  classify: classifyByStatus,
 });

@@ -2,7 +2,12 @@
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
 import { goJson } from '../go-json.ts';
-import { judgeByStatus, type Ask, type HttpAnswer, type Judgement } from '../http-integration.ts';
+import {
+  classifyByStatus,
+  type Ask,
+  type HttpAnswer,
+  type ResponseOutcome,
+} from '../http-integration.ts';
 
 export interface Issue {
   readonly key: string;
@@ -14,11 +19,11 @@ export interface Issue {
 
 /** Thrown to end an attempt early. It carries the result of the attempt. */
 export class Refused extends Error {
-  readonly judgement: Judgement;
+  readonly outcome: ResponseOutcome;
 
-  constructor(judgement: Judgement) {
+  constructor(outcome: ResponseOutcome) {
     super('refused');
-    this.judgement = judgement;
+    this.outcome = outcome;
   }
 }
 
@@ -72,7 +77,7 @@ export class JiraClient {
     const url = this.#url(`issue/${key}`);
     url.searchParams.set('fields', 'status,labels');
     const answer = await this.#request('GET', url, null);
-    if (judgeByStatus(answer) === 'rejected') return null;
+    if (classifyByStatus(answer) === 'rejected') return null;
     const found: FoundIssue = objectOf(answer);
     const labels = found.fields?.labels;
     return Array.isArray(labels) && !labels.includes(label) ? null : issueOf(found);
@@ -82,11 +87,11 @@ export class JiraClient {
   async create(fields: Fields): Promise<Issue | null> {
     const answer = await this.#write('POST', 'issue', fields);
     if (UNCERTAIN_STATUSES.includes(answer.status)) throw new Refused({ result: 'unknown' });
-    return issueOf(jsonObject(accepted(answer).body));
+    return issueOf(jsonObject(requireSuccess(answer).body));
   }
 
   async update({ key }: Issue, fields: Fields): Promise<void> {
-    accepted(await this.#write('PUT', `issue/${key}`, fields));
+    requireSuccess(await this.#write('PUT', `issue/${key}`, fields));
   }
 
   /** Moves an issue through the workflow transition called `name`. */
@@ -99,7 +104,7 @@ export class JiraClient {
       const detail = `the issue is up to date, and has no transition "${name}" now`;
       throw new Refused({ result: 'rejected', detail });
     }
-    accepted(await this.#request('POST', url, { transition: { id } }));
+    requireSuccess(await this.#request('POST', url, { transition: { id } }));
   }
 
   /**
@@ -121,7 +126,7 @@ export class JiraClient {
       method,
       headers: { 'content-type': 'application/json', 'accept-language': 'en' },
       body: body === null ? null : Buffer.from(goJson(body)),
-      isQuestion: method === 'GET' || url.pathname.includes('/search'),
+      isQuery: method === 'GET' || url.pathname.includes('/search'),
     });
     // With an expired token, Jira treats the request as anonymous: a search succeeds and finds nothing. Only this
     // header reveals the failed login.
@@ -160,8 +165,8 @@ function issueOf(found: unknown): Issue | null {
   return { key, id: typeof id === 'string' ? id : '', isDone };
 }
 
-function accepted(answer: HttpAnswer): HttpAnswer {
-  const result = judgeByStatus(answer);
+function requireSuccess(answer: HttpAnswer): HttpAnswer {
+  const result = classifyByStatus(answer);
   if (result !== 'delivered') throw new Refused({ result });
   return answer;
 }
@@ -171,7 +176,7 @@ function accepted(answer: HttpAnswer): HttpAnswer {
  * to repeat.
  */
 function objectOf(answer: HttpAnswer): Readonly<Record<string, unknown>> {
-  const object = jsonObject(accepted(answer).body);
+  const object = jsonObject(requireSuccess(answer).body);
   if (object !== null) return object;
   if (!answer.isWhole) throw new Refused({ result: 'retry', detail: "Jira's answer broke off" });
   throw new Refused({ result: 'rejected', detail: 'Jira answered something that is no JSON' });

@@ -9,9 +9,9 @@
 
 import type { Delivery } from '../../ports/notifier.ts';
 import { goJson } from '../go-json.ts';
-import { httpDialogue, readUrl, type Judgement } from '../http-integration.ts';
+import { httpDialogue, readUrl, type ResponseOutcome } from '../http-integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { JiraClient, Refused, type Issue } from './client.ts';
 import { incidentLabel, issueFields, type JiraSettings } from './issue.ts';
 import { jiraSchema } from './schema.ts';
@@ -28,7 +28,7 @@ const SEARCH_PAUSE_MS = 3_000;
 export const jira = httpDialogue({
   schema: jiraSchema,
   repeatability: 'freely',
-  reading: readingOf(
+  extractReadable: readableFrom(
     'fields.summary',
     'fields.description',
     'fields.description.content.*.content.*.text',
@@ -45,7 +45,7 @@ export const jira = httpDialogue({
     try {
       return await keepIssue(client, delivery, settings, texts);
     } catch (error) {
-      if (error instanceof Refused) return error.judgement;
+      if (error instanceof Refused) return error.outcome;
       throw error;
     }
   },
@@ -56,7 +56,7 @@ async function keepIssue(
   delivery: Delivery,
   settings: JiraSettings,
   texts: NotificationTexts,
-): Promise<Judgement> {
+): Promise<ResponseOutcome> {
   const isFiring = texts.data.Status === 'firing';
   const project = texts.exact(settings.project ?? '');
   const transition = (isFiring ? settings.reopen_transition : settings.resolve_transition) ?? '';
@@ -74,7 +74,7 @@ async function keepIssue(
   if (issue !== null) {
     await client.update(issue, issueFields(delivery, settings, texts, false));
     if (isFiring === issue.isDone && transition !== '') await client.move(issue, transition);
-    return delivered(issue, project);
+    return deliveredOutcome(issue, project);
   }
   if ((delivery.uncertainForMs ?? Infinity) < SEARCH_LAG_MS) {
     const detail =
@@ -84,10 +84,13 @@ async function keepIssue(
   if (!isFiring) {
     return { result: 'delivered', detail: 'resolved, and there is no issue to change' };
   }
-  return delivered(await client.create(issueFields(delivery, settings, texts, true)), project);
+  return deliveredOutcome(
+    await client.create(issueFields(delivery, settings, texts, true)),
+    project,
+  );
 }
 
-function delivered(issue: Issue | null, project: string): Judgement {
+function deliveredOutcome(issue: Issue | null, project: string): ResponseOutcome {
   if (issue === null) return { result: 'delivered' };
   const { id, key } = issue;
   return { result: 'delivered', receipt: { key, project, ...(id === '' ? {} : { id }) } };
@@ -103,16 +106,16 @@ function searchFor(
   const minutes = Math.floor((settings.reopen_duration ?? 0) / MINUTE_MS);
   const isReopened = data.Status === 'firing' && reopen !== '' && minutes > 0;
   const conditions = [
-    ...(givenUp === '' ? [] : [`(resolution is EMPTY or resolution != ${quoted(givenUp)})`]),
+    ...(givenUp === '' ? [] : [`(resolution is EMPTY or resolution != ${quote(givenUp)})`]),
     isReopened
       ? `(resolutiondate is EMPTY OR resolutiondate >= -${minutes}m)`
       : 'statusCategory != Done',
-    `project=${quoted(exact(settings.project ?? ''))}`,
-    `labels=${quoted(incidentLabel(delivery))}`,
+    `project=${quote(exact(settings.project ?? ''))}`,
+    `labels=${quote(incidentLabel(delivery))}`,
   ];
   return `${conditions.join(' and ')} order by status ASC,resolutiondate DESC`;
 }
 
-function quoted(text: string): string {
+function quote(text: string): string {
   return JSON.stringify(text);
 }

@@ -5,13 +5,13 @@
 
 import type { Notification } from '../../../projections/state.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
+import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
-import { smallerIfRefused } from '../smaller-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { cutAsAlertmanager, cutMessage, cutText, inRunes } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { mattermostSchema } from './schema.ts';
 
 type MattermostSettings = ReturnType<typeof mattermostSchema.stored.parse>;
@@ -28,7 +28,7 @@ const SIZES = [Infinity, 4_000] as const;
 export const mattermost = httpIntegration({
   schema: mattermostSchema,
   repeatability: 'marked',
-  reading: readingOf(
+  extractReadable: readableFrom(
     'attachments.0.title',
     'text',
     'attachments.*.pretext',
@@ -39,27 +39,27 @@ export const mattermost = httpIntegration({
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const whole = messageBody(notification, settings, texts);
-    return smallerIfRefused(
+    return shrinkIfTooLarge(
       SIZES,
       (max) => ({
         headers: { 'content-type': 'application/json' },
-        body: Buffer.from(goJson(max === Infinity ? whole : shortened(whole, max, texts))),
+        body: Buffer.from(goJson(max === Infinity ? whole : truncateStrings(whole, max, texts))),
       }),
       ({ status, body }) => status >= 400 && body.includes('split_props_length'),
     );
   },
-  judge: judgeByStatus,
+  classify: classifyByStatus,
 });
 
 /** Returns a copy of the body in which every string is truncated to `max` code points. */
-function shortened(value: unknown, max: number, texts: NotificationTexts, key = ''): unknown {
+function truncateStrings(value: unknown, max: number, texts: NotificationTexts, key = ''): unknown {
   if (typeof value === 'string') {
     return (key === 'text' ? cutMessage : cutText)(texts, key, value, inRunes(max));
   }
-  if (Array.isArray(value)) return value.map((each) => shortened(each, max, texts));
+  if (Array.isArray(value)) return value.map((each) => truncateStrings(each, max, texts));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, each]) => [name, shortened(each, max, texts, name)]),
+    Object.entries(value).map(([name, each]) => [name, truncateStrings(each, max, texts, name)]),
   );
 }
 

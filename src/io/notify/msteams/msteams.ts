@@ -5,9 +5,9 @@
 
 import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { judgeTeams, teamsMessage } from '../teams.ts';
+import { classifyTeams, teamsMessage } from '../teams.ts';
 import { unlessBlank } from '../fitted-fields.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { msteamsSchema } from './schema.ts';
 
 const COLORS = { firing: '8C1A1A', resolved: '2DC72D' };
@@ -15,7 +15,7 @@ const COLORS = { firing: '8C1A1A', resolved: '2DC72D' };
 export const msteams = httpIntegration({
   schema: msteamsSchema,
   repeatability: 'marked',
-  reading: readingOf('title', 'text'),
+  extractReadable: readableFrom('title', 'text'),
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
@@ -36,5 +36,5 @@ export const msteams = httpIntegration({
       themeColor: COLORS[texts.data.Status],
     }));
   },
-  judge: judgeTeams,
+  classify: classifyTeams,
 });

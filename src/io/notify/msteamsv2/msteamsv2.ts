@@ -5,8 +5,8 @@
 
 import { httpIntegration, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { judgeTeams, teamsMessage, type CardTexts } from '../teams.ts';
-import { readingOf } from '../readable-message.ts';
+import { classifyTeams, teamsMessage, type CardTexts } from '../teams.ts';
+import { readableFrom } from '../readable-message.ts';
 import { msteamsv2Schema } from './schema.ts';
 
 const COLORS = { firing: 'Attention', resolved: 'Good' };
@@ -14,14 +14,17 @@ const COLORS = { firing: 'Attention', resolved: 'Good' };
 export const msteamsv2 = httpIntegration({
   schema: msteamsv2Schema,
   repeatability: 'marked',
-  reading: readingOf('attachments.0.content.body.0.text', 'attachments.0.content.body.1.text'),
+  extractReadable: readableFrom(
+    'attachments.0.content.body.0.text',
+    'attachments.0.content.body.1.text',
+  ),
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
     const whole = { title, summary: '', text: texts.text(settings.text) };
     return teamsMessage(texts, whole, (parts) => cardMessage(parts, COLORS[texts.data.Status]));
   },
-  judge: judgeTeams,
+  classify: classifyTeams,
 });
 
 function cardMessage({ title, text }: CardTexts, color: string): object {

@@ -8,15 +8,15 @@ import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   readUrl,
   type HttpAnswer,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import { readSecret, UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { smallerIfRefused } from '../smaller-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { cutMessage, cutText, fits, inJsonBytes } from '../text-limits.ts';
 import { ntfySchema, priorityOf, TOPIC, TOPIC_RULE } from './schema.ts';
 
@@ -61,7 +61,7 @@ export const ntfy = httpIntegration({
     const title = cutTitle(texts, 'title', line.trim(), LIMITS.title);
     const whole = unlessBlank(texts, 'message', texts.text(settings.message)).trim();
     const extras = extrasOf(settings, texts);
-    return smallerIfRefused(
+    return shrinkIfTooLarge(
       SIZES,
       (max) => {
         const head = fittedHead({ topic, title: unlessEmpty(title), ...extras }, max, texts);
@@ -80,7 +80,7 @@ export const ntfy = httpIntegration({
       (answer) => TOO_LONG.includes(codeOf(answer)),
     );
   },
-  judge: judgeNtfy,
+  classify: classifyNtfy,
 });
 
 /** The fields of a request other than its message. */
@@ -102,12 +102,13 @@ function bytesOf(head: Head): number {
  * is dropped last.
  */
 function fittedHead(head: Head, max: number, texts: NotificationTexts): Head {
-  const leavesRoom = (each: Head): boolean => bytesOf(each) <= 0.75 * max;
-  if (leavesRoom(head)) return head;
+  const leavesCapacity = (each: Head): boolean => bytesOf(each) <= 0.75 * max;
+  if (leavesCapacity(head)) return head;
   const { actions, priority, topic } = head;
   const title = unlessEmpty(cutText(texts, 'title', head.title ?? '', inJsonBytes(max / 5)));
   texts.adjustments.add('tags and click left out (too long)');
-  if (leavesRoom({ topic, title, priority, actions })) return { topic, title, priority, actions };
+  if (leavesCapacity({ topic, title, priority, actions }))
+    return { topic, title, priority, actions };
   if (actions !== undefined) texts.adjustments.add('button left out (too long)');
   return { topic, title, priority };
 }
@@ -137,19 +138,19 @@ function codeOf({ body }: HttpAnswer): unknown {
   return jsonObject(body)?.['code'];
 }
 
-function judgeNtfy(answer: HttpAnswer): Judgement {
+function classifyNtfy(answer: HttpAnswer): ResponseOutcome {
   if (codeOf(answer) === QUOTA_USED_UP) {
     return { result: 'rejected', detail: `the quota of this day is used up: ${answer.detail}` };
   }
-  const result = judgeByStatus(answer);
-  return result === 'delivered' ? judgeEcho(answer) : { result };
+  const result = classifyByStatus(answer);
+  return result === 'delivered' ? classifyEcho(answer) : { result };
 }
 
 /**
  * Classifies a 2xx response, in which ntfy echoes the published message. The echo contains the acknowledgement link, so
  * the detail must not quote it.
  */
-function judgeEcho({ body, isWhole }: HttpAnswer): Judgement {
+function classifyEcho({ body, isWhole }: HttpAnswer): ResponseOutcome {
   if (!isWhole) return { result: 'unknown', detail: 'the confirmation is incomplete' };
   const { attachment, event = 'message', id, message, topic } = jsonObject(body) ?? {};
   if (event !== 'message' || typeof (id ?? topic) !== 'string') {

@@ -9,13 +9,18 @@ import { valueLengthFor } from '../../lib/text/cut-labels.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, goMap, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl, type HttpMessage } from '../http-integration.ts';
+import {
+  httpIntegration,
+  classifyByStatus,
+  readUrl,
+  type HttpMessage,
+} from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { cutMessage, cutText, inRunes, inUnits } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { opsgenieSchema } from './schema.ts';
 
 type OpsgenieSettings = ReturnType<typeof opsgenieSchema.stored.parse>;
@@ -48,7 +53,7 @@ const RESPONDER_TYPES = ['team', 'user', 'escalation', 'schedule'];
 export const opsgenie = httpIntegration({
   schema: opsgenieSchema,
   repeatability: 'freely',
-  reading: readingOf('message', 'description'),
+  extractReadable: readableFrom('message', 'description'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: async (delivery, settings, texts) => {
     const { exact, data } = texts;
@@ -77,7 +82,7 @@ export const opsgenie = httpIntegration({
       request('PUT', byAlias('description'), { description }),
     ];
   },
-  judge: judgeByStatus,
+  classify: classifyByStatus,
 });
 
 function alertUrl(home: URL, path: string): URL {

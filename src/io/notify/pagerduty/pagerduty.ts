@@ -10,10 +10,10 @@ import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   readUrl,
   type HttpAnswer,
-  type Verdict,
+  type ResultKind,
 } from '../http-integration.ts';
 import { readSecret, UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
@@ -50,7 +50,7 @@ const DETAILS_REMOVED =
 export const pagerduty = httpIntegration({
   schema: pagerdutySchema,
   repeatability: 'freely',
-  reading: (at, texts) => {
+  extractReadable: (at, texts) => {
     const words = alertsInWords(texts);
     return { ...words, title: at('payload.summary', 'description') || words.title };
   },
@@ -75,7 +75,7 @@ export const pagerduty = httpIntegration({
     }
     return { headers: { 'content-type': 'application/json' }, body, secrets: [key] };
   },
-  judge: judgePagerduty,
+  classify: classifyPagerduty,
 });
 
 function isVersion1(settings: PagerdutySettings): boolean {
@@ -198,6 +198,6 @@ function ackLinks({ data }: NotificationTexts): readonly { href: string; text: s
 }
 
 /** API v1 responds with 403 when it rate-limits, so that status is retried. */
-function judgePagerduty(answer: HttpAnswer, settings: PagerdutySettings): Verdict {
-  return isVersion1(settings) && answer.status === 403 ? 'retry' : judgeByStatus(answer);
+function classifyPagerduty(answer: HttpAnswer, settings: PagerdutySettings): ResultKind {
+  return isVersion1(settings) && answer.status === 403 ? 'retry' : classifyByStatus(answer);
 }

@@ -20,7 +20,7 @@ const CANCELLED: DeliveryResult = {
  * Wraps an integration so that its attempts obey the limits. All Pushover receivers of a process share the limits,
  * because they share its IP address.
  */
-export function paced<Settings>(integration: Integration<Settings>): Integration<Settings> {
+export function withPacing<Settings>(integration: Integration<Settings>): Integration<Settings> {
   let running = 0;
   /** One callback for each waiting attempt. The dispatcher's concurrency limit bounds their number. */
   const waiting = new Set<() => void>();
@@ -44,9 +44,9 @@ export function paced<Settings>(integration: Integration<Settings>): Integration
     send: async (delivery, settings, context, signal) => {
       // An `unknown` outcome cannot carry a retry delay, so the next attempt waits here instead.
       if (delivery.notification.uncertain && delivery.try > 1) {
-        await waited((end) => context.clock.after(REPEAT_AFTER_MS, end), signal);
+        await waitUnlessAborted((end) => context.clock.after(REPEAT_AFTER_MS, end), signal);
       }
-      if (!(await waited(takeTurn, signal))) return CANCELLED;
+      if (!(await waitUnlessAborted(takeTurn, signal))) return CANCELLED;
       try {
         const result = await integration.send(delivery, settings, context, signal);
         // A request that never reached Pushover needs no delay. It may be retried at once, perhaps by another member.
@@ -63,7 +63,10 @@ export function paced<Settings>(integration: Integration<Settings>): Integration
  * Resolves to true when `wait` calls `end`, or to false if `signal` is aborted first. `wait` returns a function that
  * cancels the wait.
  */
-function waited(wait: (end: () => void) => () => void, signal: Cancellation): Promise<boolean> {
+function waitUnlessAborted(
+  wait: (end: () => void) => () => void,
+  signal: Cancellation,
+): Promise<boolean> {
   if (signal.aborted) return Promise.resolve(false);
   return new Promise((resolve) => {
     const onAbort = (): void => {

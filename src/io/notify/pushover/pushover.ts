@@ -6,17 +6,17 @@
 import { jsonObject } from '../../lib/text/json-answer.ts';
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   type HttpAnswer,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
-import { paced } from './pace.ts';
-import { readingOf } from '../readable-message.ts';
+import { withPacing } from './pace.ts';
+import { readableFrom } from '../readable-message.ts';
 import { pushoverSchema } from './schema.ts';
 
 type PushoverSettings = ReturnType<typeof pushoverSchema.stored.parse>;
@@ -35,11 +35,11 @@ const LIMITS = {
  */
 const EMERGENCY = { priority: '2', retryMsMin: 30_000, expireMsMax: 10_800_000 };
 
-export const pushover = paced(
+export const pushover = withPacing(
   httpIntegration({
     schema: pushoverSchema,
     repeatability: 'marked',
-    reading: readingOf('title', 'message'),
+    extractReadable: readableFrom('title', 'message'),
     url: () => Promise.resolve(new URL(API_URL)),
     message: async ({ notification }, settings, texts) => {
       const { exact, text, html } = texts;
@@ -80,7 +80,7 @@ export const pushover = paced(
         secrets: [user, token],
       };
     },
-    judge: judgePushover,
+    classify: classifyPushover,
   }),
 );
 
@@ -108,11 +108,11 @@ function urgencyOf(
  * No 4xx status is retried, not even 429. Such errors do not go away by waiting, and Pushover blocks an address that
  * causes many.
  */
-function judgePushover(answer: HttpAnswer): Judgement {
+function classifyPushover(answer: HttpAnswer): ResponseOutcome {
   if (answer.status === 429) {
     return { result: 'rejected', detail: `the quota of this month is used up: ${answer.detail}` };
   }
-  const result = judgeByStatus(answer);
+  const result = classifyByStatus(answer);
   const { status = 1 } = jsonObject(answer.body) ?? {};
   return { result: result === 'delivered' && status !== 1 ? 'rejected' : result };
 }

@@ -4,24 +4,24 @@
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
-import { judgeCutOff } from '../cut-off-answer.ts';
+import { classifyCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   readUrl,
   type HttpAnswer,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { smallerIfRefused } from '../smaller-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutMessage, inRunes, inUnits } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { rocketchatSchema } from './schema.ts';
 
 type RocketchatSettings = ReturnType<typeof rocketchatSchema.stored.parse>;
@@ -36,7 +36,11 @@ const SIZES = [Infinity, 5_000, 1_000] as const;
 export const rocketchat = httpIntegration({
   schema: rocketchatSchema,
   repeatability: 'marked',
-  reading: readingOf('attachments.0.title', 'attachments.0.text', 'attachments.0.fields.*.*'),
+  extractReadable: readableFrom(
+    'attachments.0.title',
+    'attachments.0.text',
+    'attachments.0.fields.*.*',
+  ),
   url: async (settings) => {
     const url = await readUrl('api_url', settings.api_url, undefined);
     url.pathname = `${url.pathname.replace(/\/+$/, '')}/api/v1/chat.postMessage`;
@@ -46,7 +50,7 @@ export const rocketchat = httpIntegration({
     const token = await readSecret('token', settings.token, settings.token_file);
     const user = await readSecret('token_id', settings.token_id, settings.token_id_file);
     const { attachment, ...head } = messageParts(delivery, settings, texts);
-    return smallerIfRefused(
+    return shrinkIfTooLarge(
       SIZES,
       (max) => {
         const text = unlessEmpty(cutMessage(texts, 'text', attachment.text, inUnits(max)));
@@ -59,7 +63,7 @@ export const rocketchat = httpIntegration({
       ({ body }) => String(jsonObject(body)?.['error']).includes('error-message-size-exceeded'),
     );
   },
-  judge: judgeRocketchat,
+  classify: classifyRocketchat,
 });
 
 function messageParts(
@@ -115,9 +119,9 @@ function messageParts(
  * Rocket.Chat can report an error with status 200, so `success` in the body decides. That key comes after the echo of
  * the message, so in a truncated body the echo counts as success.
  */
-function judgeRocketchat(answer: HttpAnswer): Judgement {
-  const result = judgeByStatus(answer);
+function classifyRocketchat(answer: HttpAnswer): ResponseOutcome {
+  const result = classifyByStatus(answer);
   if (result !== 'delivered') return { result };
-  if (!answer.isWhole) return judgeCutOff(answer, /"message":\s*\{|"success":\s*true/);
+  if (!answer.isWhole) return classifyCutOff(answer, /"message":\s*\{|"success":\s*true/);
   return { result: jsonObject(answer.body)?.['success'] === true ? result : 'rejected' };
 }

@@ -7,16 +7,16 @@
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
-import { judgeCutOff } from '../cut-off-answer.ts';
+import { classifyCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   readUrl,
   type HttpAnswer,
   type HttpMessage,
-  type Judgement,
-  type Verdict,
+  type ResponseOutcome,
+  type ResultKind,
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
@@ -25,7 +25,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutMessage, inRunes, type TextLimit } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { slackSchema } from './schema.ts';
 
 type SlackSettings = ReturnType<typeof slackSchema.stored.parse>;
@@ -59,7 +59,7 @@ const NOT_UPDATABLE = new Set<unknown>([
  * Slack's temporary errors, with the result for each. After an internal error the message may have been posted, so the
  * result is `unknown`.
  */
-const TRANSIENT = new Map<unknown, Verdict>([
+const TRANSIENT = new Map<unknown, ResultKind>([
   ['internal_error', 'unknown'],
   ['fatal_error', 'unknown'],
   ['service_unavailable', 'retry'],
@@ -73,7 +73,7 @@ const TRANSIENT = new Map<unknown, Verdict>([
 export const slack = httpIntegration({
   schema: slackSchema,
   repeatability: 'marked',
-  reading: readingOf(
+  extractReadable: readableFrom(
     'attachments.0.title',
     'text',
     'attachments.*.pretext',
@@ -108,7 +108,7 @@ export const slack = httpIntegration({
       },
     };
   },
-  judge: judgeSlack,
+  classify: classifySlack,
 });
 
 function urlOf(settings: SlackSettings): Promise<URL> {
@@ -201,14 +201,17 @@ function slackAction(
 }
 
 /** A webhook responds with `ok`. An API method responds with JSON, and uses status 200 for errors too. */
-function judgeSlack(answer: HttpAnswer, { update_message: keeps }: SlackSettings): Judgement {
-  const result = judgeByStatus(answer);
+function classifySlack(
+  answer: HttpAnswer,
+  { update_message: keeps }: SlackSettings,
+): ResponseOutcome {
+  const result = classifyByStatus(answer);
   if (result !== 'delivered') return { result };
   if (answer.body.trim() === 'ok') return { result };
   // If the body is truncated, parse only its start: `ok`, `channel` and `ts` come before the echo of the message.
   const [start] = answer.body.split(/,\s*"(?:text|message)":/, 1);
   const body = jsonObject(answer.body) ?? (answer.isWhole ? {} : jsonObject(`${start}}`));
-  if (body === null) return judgeCutOff(answer, /^\{\s*"ok":\s*true/);
+  if (body === null) return classifyCutOff(answer, /^\{\s*"ok":\s*true/);
   const { ok, error, channel, ts } = body;
   if (ok !== true) return { result: TRANSIENT.get(error) ?? 'rejected' };
   const isReceipt = keeps && typeof channel === 'string' && typeof ts === 'string';

@@ -69,13 +69,13 @@ export function signed(
 
 function canonicalQuery(parameters: URLSearchParams): string {
   return [...parameters]
-    .map((pair) => pair.map(awsEncoded).join('='))
+    .map((pair) => pair.map(awsEncode).join('='))
     .sort()
     .join('&');
 }
 
 /** Percent-encodes a string as AWS requires: every character except letters, digits and `-_.~`. */
-export function awsEncoded(text: string): string {
+export function awsEncode(text: string): string {
   return encodeURIComponent(text).replace(
     /[!'()*]/g,
     (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,

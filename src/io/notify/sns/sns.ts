@@ -6,15 +6,15 @@
 
 import { problemOf, unlessAborted } from '../../http-client/errors.ts';
 import { UnusableSetting } from '../../lib/secret-files.ts';
-import { httpDialogue, judgeByStatus, type Judgement } from '../http-integration.ts';
+import { httpDialogue, classifyByStatus, type ResponseOutcome } from '../http-integration.ts';
 import type { Integration } from '../integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { withAwsDefaults } from './aws-defaults.ts';
 import { awsLogin, type AwsLogin } from './credentials.ts';
 import { publication } from './publication.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { snsSchema, type SnsSettings } from './schema.ts';
-import { awsEncoded, signed } from './sigv4.ts';
+import { awsEncode, signed } from './sigv4.ts';
 
 /** The error codes that are retried although their status is 400, as AWS's own clients do. */
 const PASSING = /Throttl|^(?:RequestLimitExceeded|TooManyRequests|RequestTimeout)/;
@@ -25,13 +25,13 @@ const STALE = /^(?:ExpiredToken|InvalidClientTokenId)/;
 const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
   schema: snsSchema,
   repeatability: 'marked',
-  reading: readingOf('Subject', 'Message'),
+  extractReadable: readableFrom('Subject', 'Message'),
   url: (settings, texts) => Promise.resolve(endpointOf(settings, texts)),
   preview: (delivery, settings, texts) => ({
     headers: {},
     body: Buffer.from(formOf(publication(delivery, settings, texts))),
   }),
-  converse: async (ask, delivery, settings, { texts, clock }): Promise<Judgement> => {
+  converse: async (ask, delivery, settings, { texts, clock }): Promise<ResponseOutcome> => {
     const { credentials, forget } = settings.login as AwsLogin;
     const { region = '', service_name: service = 'sns' } = settings.sigv4 ?? {};
     const url = endpointOf(settings, texts);
@@ -47,7 +47,7 @@ const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
     const code = /<Code>([^<]*)/.exec(answer.body)?.[1] ?? '';
     const isStale = STALE.test(code) && credentials.sessionToken !== '';
     if (isStale) forget();
-    return { result: isStale || PASSING.test(code) ? 'retry' : judgeByStatus(answer) };
+    return { result: isStale || PASSING.test(code) ? 'retry' : classifyByStatus(answer) };
   },
 });
 
@@ -87,7 +87,7 @@ function endpointOf(settings: SnsSettings, texts: NotificationTexts | undefined)
 
 /** Encodes the parameters as a form for AWS's query protocol, sorted by name. */
 function formOf(query: Readonly<Record<string, string>>): string {
-  const encoded = (text: string): string => awsEncoded(text.toWellFormed()).replaceAll('%20', '+');
+  const encoded = (text: string): string => awsEncode(text.toWellFormed()).replaceAll('%20', '+');
   return Object.entries(query)
     .map((pair) => pair.map(encoded).join('='))
     .toSorted()

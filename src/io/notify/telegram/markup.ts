@@ -8,7 +8,7 @@
  * and it is resent as plain text.
  */
 export function parsedText(source: string, mode: string): string {
-  if (mode === 'HTML') return decoded(source.replace(TAG, ''));
+  if (mode === 'HTML') return decodeEntities(source.replace(TAG, ''));
   const markup = mode === 'MarkdownV2' ? MARKDOWN_V2 : MARKDOWN;
   return source.replace(markup, (_, escaped: string | undefined) => escaped ?? '');
 }
@@ -20,7 +20,7 @@ export function parsedText(source: string, mode: string): string {
 export function plainText(source: string, mode: string): string {
   if (mode === 'HTML') {
     const linked = source.replace(LINK, '$3 ($2)').replace(/<br ?\/?>/gi, '\n');
-    return decoded(linked.replace(TAG, ''));
+    return decodeEntities(linked.replace(TAG, ''));
   }
   return source.replace(mode === 'MarkdownV2' ? /\\([^\w\s]|_)/g : /\\([_*`[])/g, '$1');
 }
@@ -29,7 +29,7 @@ export function plainText(source: string, mode: string): string {
  * Escapes the brackets in a string that Tocsin adds, such as `[possible duplicate]`, so that Telegram shows them
  * literally.
  */
-export function escaped(text: string, mode: string): string {
+export function escapeBrackets(text: string, mode: string): string {
   if (mode === 'MarkdownV2') return text.replace(/[[\]]/g, '\\$&');
   return mode === 'Markdown' ? text.replaceAll('[', '\\[') : text;
 }
@@ -45,7 +45,7 @@ const MARKDOWN_V2 = /\\([^])|\]\([^)\]]*\)|[_*`[~|>]/g;
 
 const NAMED: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"' };
 
-function decoded(html: string): string {
+function decodeEntities(html: string): string {
   return html.replace(/&(lt|gt|amp|quot|#\d{1,7}|#x[\da-fA-F]{1,6});/g, (entity, name: string) => {
     if (!name.startsWith('#')) return NAMED[name] ?? entity;
     const point = Number(`0${name.slice(1)}`);

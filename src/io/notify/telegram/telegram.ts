@@ -5,14 +5,14 @@
  * Markup is never truncated. A message that is too long, or whose markup Telegram rejects, is sent as plain text.
  */
 
-import { judgeCutOff } from '../cut-off-answer.ts';
+import { classifyCutOff } from '../cut-off-answer.ts';
 import { goJson, goMap } from '../go-json.ts';
 import {
   httpIntegration,
   readUrl,
   type HttpAnswer,
   type HttpMessage,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
@@ -20,7 +20,7 @@ import { jsonObject } from '../../lib/text/json-answer.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutMessage, fits, inRunes, inUnits } from '../text-limits.ts';
-import { escaped, parsedText, plainText } from './markup.ts';
+import { escapeBrackets, parsedText, plainText } from './markup.ts';
 import { telegramSchema } from './schema.ts';
 
 type TelegramSettings = ReturnType<typeof telegramSchema.stored.parse>;
@@ -55,7 +55,7 @@ const REVISIONS_MAX = 3;
 export const telegram = httpIntegration({
   schema: telegramSchema,
   repeatability: 'marked',
-  reading: (at) => ({
+  extractReadable: (at) => ({
     title: '',
     text: at('parse_mode') === '' ? at('text') : plainText(at('text'), at('parse_mode')),
   }),
@@ -73,14 +73,14 @@ export const telegram = httpIntegration({
       // A token is `BOT_ID:SECRET`, and a response may quote the secret part alone.
       secrets: [token, token.slice(token.indexOf(':') + 1)],
       instead: (answer) => {
-        const next = revisions < REVISIONS_MAX ? revised(draft, answer, plain, texts) : null;
+        const next = revisions < REVISIONS_MAX ? correctDraft(draft, answer, plain, texts) : null;
         return next === null ? null : messageOf(next, revisions + 1);
       },
     });
     const thread = settings.message_thread_id ?? 0;
     return messageOf({ ...first, chat: await chatId(settings), thread }, 0);
   },
-  judge: judgeTelegram,
+  classify: classifyTelegram,
 });
 
 async function chatId({ chat_id: id, chat_id_file: file }: TelegramSettings): Promise<string> {
@@ -128,14 +128,17 @@ function contentsOf(
   }
   const shown = parsedText(start, mode);
   const isSendable = start === source && shown.trim() !== '' && fits(mark + shown, limit);
-  return { first: isSendable ? { text: escaped(mark, mode) + source, mode } : plain(), plain };
+  return {
+    first: isSendable ? { text: escapeBrackets(mark, mode) + source, mode } : plain(),
+    plain,
+  };
 }
 
 /**
  * Returns the draft with the problem that Telegram reported corrected, or null if the response is not an error that can
  * be corrected.
  */
-function revised(
+function correctDraft(
   draft: Draft,
   { status, body }: HttpAnswer,
   plain: () => Content,
@@ -159,11 +162,11 @@ function revised(
 }
 
 /** Unlike Alertmanager, which retries every failure, this does not retry a permanent rejection. */
-function judgeTelegram(answer: HttpAnswer): Judgement {
+function classifyTelegram(answer: HttpAnswer): ResponseOutcome {
   const { status, body, isWhole } = answer;
   if (jsonObject(body)?.['ok'] === true) return { result: 'delivered' };
   if (status >= 200 && status < 300) {
-    return isWhole ? { result: 'rejected' } : judgeCutOff(answer, /^\{\s*"ok":\s*true/);
+    return isWhole ? { result: 'rejected' } : classifyCutOff(answer, /^\{\s*"ok":\s*true/);
   }
   const isFinal = status >= 400 && status < 500 && status !== 429;
   return { result: isFinal ? 'rejected' : 'retry' };

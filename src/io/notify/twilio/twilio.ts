@@ -13,10 +13,10 @@ import { unlessBlank } from '../fitted-fields.ts';
 import {
   attemptOverHttp,
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   readUrl,
   type HttpAnswer,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
@@ -73,7 +73,7 @@ const sending = httpIntegration({
       readable: { title: `${isCall ? 'Call' : 'SMS'} to ${to}`, text },
     };
   },
-  judge: judgeTwilio,
+  classify: classifyTwilio,
 });
 
 export const twilio: Integration<TwilioSettings> = { ...sending, poll };
@@ -116,10 +116,10 @@ async function poll(
           headers,
           body: null,
           secrets: [secret],
-          isQuestion: true,
+          isQuery: true,
         });
         const resource = jsonObject(answer.body) ?? {};
-        if (judgeByStatus(answer) === 'delivered') found = statusOf(sid, resource);
+        if (classifyByStatus(answer) === 'delivered') found = statusOf(sid, resource);
         // The resource contains the message with its acknowledgement link, so the detail must not quote the response.
         const code = typeof resource['code'] === 'number' ? ` and error ${resource['code']}` : '';
         return { result: 'retry', detail: `the answer has HTTP status ${answer.status}${code}` };
@@ -149,10 +149,10 @@ async function loginOf(settings: TwilioSettings): Promise<readonly [user: string
  * Classifies Twilio's response. A successful response echoes the message with its acknowledgement link, so the detail
  * has only the id under which Twilio logs it.
  */
-function judgeTwilio(answer: HttpAnswer, settings: TwilioSettings): Judgement {
+function classifyTwilio(answer: HttpAnswer, settings: TwilioSettings): ResponseOutcome {
   const { code, sid, status } = jsonObject(answer.body) ?? {};
   if (code === QUOTA_USED_UP) return { result: 'rejected' };
-  const result = judgeByStatus(answer);
+  const result = classifyByStatus(answer);
   if (result !== 'delivered') return { result: TRANSIENT.has(code) ? 'retry' : result };
   if (status === 'failed') return { result: 'rejected' };
   if (typeof sid !== 'string' || !/^\w{1,64}$/.test(sid)) {

@@ -8,16 +8,16 @@ import { cutTitle } from '../fitted-fields.ts';
 import { goJson, goMap } from '../go-json.ts';
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   readUrl,
   type HttpAnswer,
-  type Verdict,
+  type ResultKind,
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutAsAlertmanager, cutText, inRunes, inUnits } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { victoropsSchema } from './schema.ts';
 
 const MESSAGE = inRunes(20_480);
@@ -28,7 +28,7 @@ const FIELD = inUnits(1_024);
 export const victorops = httpIntegration({
   schema: victoropsSchema,
   repeatability: 'freely',
-  reading: readingOf('entity_display_name', 'state_message'),
+  extractReadable: readableFrom('entity_display_name', 'state_message'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: async ({ notification }, settings, texts) => {
     const { exact, text } = texts;
@@ -62,7 +62,7 @@ export const victorops = httpIntegration({
       secrets: [key],
     };
   },
-  judge: judgeVictorops,
+  classify: classifyVictorops,
 });
 
 function messageType(wanted: string, { adjustments, data }: NotificationTexts): string {
@@ -73,8 +73,8 @@ function messageType(wanted: string, { adjustments, data }: NotificationTexts): 
 }
 
 /** VictorOps can report a failure with status 200, so the body is checked too. */
-function judgeVictorops(answer: HttpAnswer): Verdict {
-  const verdict = judgeByStatus(answer);
+function classifyVictorops(answer: HttpAnswer): ResultKind {
+  const resultKind = classifyByStatus(answer);
   const isFailure = jsonObject(answer.body)?.['result'] === 'failure';
-  return verdict === 'delivered' && isFailure ? 'rejected' : verdict;
+  return resultKind === 'delivered' && isFailure ? 'rejected' : resultKind;
 }

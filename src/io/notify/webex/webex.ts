@@ -1,12 +1,12 @@
 /** Sends notifications to a Webex room. Webex does not deduplicate messages, so a possible duplicate is marked. */
 
 import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, judgeByStatus, readUrl } from '../http-integration.ts';
+import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
-import { smallerIfRefused } from '../smaller-message.ts';
+import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutMessage, inBytes } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { webexSchema } from './schema.ts';
 
 /** Webex's limit on the size of a message. */
@@ -24,7 +24,7 @@ const LOCKED = 423;
 export const webex = httpIntegration({
   schema: webexSchema,
   repeatability: 'marked',
-  reading: readingOf('', 'markdown'),
+  extractReadable: readableFrom('', 'markdown'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   message: ({ notification }, settings, texts) => {
     const whole = markedText(
@@ -32,7 +32,7 @@ export const webex = httpIntegration({
       unlessBlank(texts, 'message', texts.text(settings.message)),
     );
     const roomId = unlessEmpty(texts.exact(settings.room_id ?? ''));
-    return smallerIfRefused(
+    return shrinkIfTooLarge(
       SIZES,
       (max) => {
         const cut = max === MESSAGE_BYTES_MAX ? cutAsAlertmanager : cutMessage;
@@ -45,5 +45,5 @@ export const webex = httpIntegration({
       ({ status, body }) => status === 400 && /length limited/i.test(body),
     );
   },
-  judge: (answer) => (answer.status === LOCKED ? 'retry' : judgeByStatus(answer)),
+  classify: (answer) => (answer.status === LOCKED ? 'retry' : classifyByStatus(answer)),
 });

@@ -39,14 +39,14 @@ export function* limitedPayload(
   { adjustments, data }: Pick<NotificationTexts, 'adjustments' | 'data'>,
   { alertsMax, bytesMax, version }: PayloadLimits,
 ): Steps<Buffer> {
-  const room = { mayGrow: (bytes: number): boolean => bytes <= bytesMax };
-  const whole = yield* webhookPayload(notification, data, alertsMax, room, version);
+  const reservation = { mayGrow: (bytes: number): boolean => bytes <= bytesMax };
+  const whole = yield* webhookPayload(notification, data, alertsMax, reservation, version);
   if (whole.length <= bytesMax) return whole;
   const { alerts: all } = notification;
   const wanted = alertsMax === 0 ? all : all.slice(0, alertsMax);
   const first: NotifiedAlert[] = [];
   for (const alert of (yield* byPriority(wanted)).slice(0, Math.ceil(bytesMax / ALERT_BYTES_MIN))) {
-    first.push(shortened(alert, data.ExternalURL, adjustments));
+    first.push(shortenAlert(alert, data.ExternalURL, adjustments));
     yield;
   }
   const short = {
@@ -62,17 +62,17 @@ export function* limitedPayload(
   let [fitting, tooMany] = [1, first.length + 1];
   while (tooMany - fitting > 1) {
     const count = (fitting + tooMany) >>> 1;
-    const { length } = yield* webhookPayload(short, shortData, count, room, version);
+    const { length } = yield* webhookPayload(short, shortData, count, reservation, version);
     if (length <= bytesMax) fitting = count;
     else tooMany = count;
   }
   if (fitting < wanted.length) {
     adjustments.add(`${wanted.length - fitting} of ${wanted.length} alerts left out`);
   }
-  return yield* webhookPayload(short, shortData, fitting, room, version);
+  return yield* webhookPayload(short, shortData, fitting, reservation, version);
 }
 
-function shortened(
+function shortenAlert(
   alert: NotifiedAlert,
   externalUrl: string,
   adjustments: Set<string>,

@@ -21,7 +21,7 @@ export function* webhookPayload(
   notification: Notification,
   whole: GroupData,
   alertsMax: number,
-  room: BodyReservation = { mayGrow: () => true },
+  reservation: BodyReservation = { mayGrow: () => true },
   version = '4',
 ): Steps<Buffer> {
   const { alerts: all } = notification;
@@ -32,7 +32,7 @@ export function* webhookPayload(
     : yield* templateDataInSteps(notification, whole.ExternalURL, alerts);
   const first = { receiver: data.Receiver, status: data.Status };
   const last = (count: number): object => {
-    if (count < alerts.length) room.omit?.(alerts.length - count);
+    if (count < alerts.length) reservation.omit?.(alerts.length - count);
     return {
       notification_reason: data.NotificationReason,
       groupLabels: goMap(data.GroupLabels),
@@ -48,7 +48,7 @@ export function* webhookPayload(
     };
   };
   const bodies = alertBodies(alerts, data.ExternalURL);
-  return yield* goJsonWithList(first, ['alerts', bodies], last, room.mayGrow);
+  return yield* goJsonWithList(first, ['alerts', bodies], last, reservation.mayGrow);
 }
 
 /**

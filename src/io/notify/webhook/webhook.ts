@@ -8,14 +8,14 @@
 
 import {
   httpIntegration,
-  judgeByStatus,
+  classifyByStatus,
   KnownWhenSent,
   readUrl,
   type HttpMessage,
 } from '../http-integration.ts';
 import { goJson } from '../go-json.ts';
 import { readSecretFile, UnsendableText } from '../http-settings.ts';
-import { inParts } from '../../lib/long-work.ts';
+import { runInSlices } from '../../lib/long-work.ts';
 import { WEBHOOK_PAYLOAD } from '../../lib/channel-texts.ts';
 import type { Integration } from '../integration.ts';
 import { channelBodies } from './channel-bodies.ts';
@@ -33,7 +33,7 @@ const SMALLER_BYTES_MAX = 1_000_000;
 const overHttp = httpIntegration({
   schema: webhookSchema,
   repeatability: 'same-id',
-  reading: (at, texts) => {
+  extractReadable: (at, texts) => {
     // A custom `payload` is usually a chat message, so look for the keys that chat services use.
     const text = at('text', 'message', 'content', 'body');
     return text === '' ? alertsInWords(texts) : { title: at('title'), text };
@@ -57,7 +57,7 @@ const overHttp = httpIntegration({
       ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
     };
     if (payload === WEBHOOK_PAYLOAD) {
-      const bodies = await inParts(channelBodies(notification.alerts));
+      const bodies = await runInSlices(channelBodies(notification.alerts));
       // Each alert's request gets its own key. Otherwise a receiver that deduplicates by the key would keep only the
       // first.
       const isOnly = notification.alerts.length === 1;
@@ -77,7 +77,7 @@ const overHttp = httpIntegration({
         const bytesMax = Math.min(SMALLER_BYTES_MAX, body.length >>> 1);
         const notes = { adjustments: new Set(['body made smaller after a 413']), data };
         const limits = { alertsMax, bytesMax, version: '4' };
-        const smaller = await inParts(limitedPayload(notification, notes, limits));
+        const smaller = await runInSlices(limitedPayload(notification, notes, limits));
         if (smaller.length >= body.length) return null;
         // The outcome should describe only the last body that was sent.
         adjustments.clear();
@@ -85,16 +85,16 @@ const overHttp = httpIntegration({
         return shrinking(smaller);
       },
     });
-    const room = {
+    const reservation = {
       mayGrow,
       omit: (count: number): void => {
         adjustments.add(`${count} alerts left out for lack of memory`);
         omit?.(count);
       },
     };
-    return shrinking(await inParts(webhookPayload(notification, data, alertsMax, room)));
+    return shrinking(await runInSlices(webhookPayload(notification, data, alertsMax, reservation)));
   },
-  judge: judgeByStatus,
+  classify: classifyByStatus,
 });
 
 export const webhook: Integration<WebhookSettings> = {

@@ -6,14 +6,14 @@
  */
 
 import type { Delivery } from '../../ports/notifier.ts';
-import { judgeCutOff } from '../cut-off-answer.ts';
+import { classifyCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpDialogue,
   readUrl,
   type Ask,
   type HttpAnswer,
-  type Judgement,
+  type ResponseOutcome,
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
@@ -23,7 +23,7 @@ import { optionalText } from '../optional-text.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { cutMessage, inBytes } from '../text-limits.ts';
-import { readingOf } from '../readable-message.ts';
+import { readableFrom } from '../readable-message.ts';
 import { wechatSchema } from './schema.ts';
 
 type WechatSettings = ReturnType<typeof wechatSchema.stored.parse>;
@@ -46,7 +46,7 @@ const tokens = new TemporaryValues<string>();
 export const wechat = httpDialogue({
   schema: wechatSchema,
   repeatability: 'marked',
-  reading: readingOf('', 'text.content', 'markdown.content'),
+  extractReadable: readableFrom('', 'text.content', 'markdown.content'),
   url: (settings) => readUrl('api_url', settings.api_url, undefined),
   preview: (delivery, settings, texts) => ({
     headers: {},
@@ -73,7 +73,7 @@ export const wechat = httpDialogue({
     });
     if (answer.isTaken === true) return { result: 'delivered' };
     if (answer.status !== 200) return { result: 'retry' };
-    if (!answer.isWhole) return judgeCutOff(answer, /"errcode":\s*0\b/);
+    if (!answer.isWhole) return classifyCutOff(answer, /"errcode":\s*0\b/);
     const code = codeOf(answer);
     if (code === 0) return { result: 'delivered' };
     if (DEAD_TOKEN.has(code)) tokens.forget(source.href);
@@ -88,13 +88,13 @@ function codeOf({ body }: HttpAnswer): unknown {
 async function newToken(
   ask: Ask,
   source: URL,
-): Promise<{ readonly token: string; readonly holdsMs: number } | Judgement> {
+): Promise<{ readonly token: string; readonly holdsMs: number } | ResponseOutcome> {
   const answer = await ask({
     url: source,
     method: 'GET',
     headers: {},
     body: null,
-    isQuestion: true,
+    isQuery: true,
   });
   const { access_token: token, expires_in: seconds } = jsonObject(answer.body) ?? {};
   if (typeof token === 'string' && token !== '') {

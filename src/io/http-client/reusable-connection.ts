@@ -11,7 +11,7 @@ import { problemOf } from './errors.ts';
 import type { KeptConnection } from './kept-connections.ts';
 
 /** The exchange that currently uses the connection. */
-export interface LineUser {
+export interface ConnectionUser {
   received(bytes: Buffer): void;
   /** Called when the connection has ended. `problem` can be shown to users. */
   ended(problem: string): void;
@@ -19,10 +19,10 @@ export interface LineUser {
 
 const CLOSED = 'closed without an answer';
 
-export class Line implements KeptConnection {
+export class ReusableConnection implements KeptConnection {
   readonly connection: Connection;
   readonly #socket: Socket;
-  #user: LineUser | null = null;
+  #user: ConnectionUser | null = null;
   #isListening = false;
   #isQuiet = true;
   #usedAtMs = Infinity;
@@ -57,7 +57,7 @@ export class Line implements KeptConnection {
   }
 
   /** Passes received bytes to `user` from now on. On a new connection this includes bytes that arrived earlier. */
-  listen(user: LineUser): void {
+  listen(user: ConnectionUser): void {
     this.#user = user;
     if (this.#isListening) return;
     this.#isListening = true;
