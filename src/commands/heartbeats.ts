@@ -52,7 +52,7 @@ export type Heartbeat = TypeOf<typeof heartbeatSchema>;
 
 export const PING_SIGNALS = ['success', 'fail', 'start', 'log'] as const;
 
-/** A character takes up to two UTF-16 units. */
+/** The limit is doubled, because a character takes up to two UTF-16 units. */
 const outputText = text(2 * OUTPUT_CHARACTERS_MAX);
 
 export const pingSchema = record(

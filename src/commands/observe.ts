@@ -252,7 +252,10 @@ function packNumber(code: number, number: number, offset: number): number {
   return end;
 }
 
-/** Returns how many times the bytes hold, or -1 if the bytes are not valid. Writes the times to `into`, if given. */
+/**
+ * Returns the number of times in `packed`, or -1 if the bytes are invalid. If `into` is given, the times are written to
+ * it.
+ */
 export function unpackTimes(packed: Uint8Array, into?: Float64Array): number {
   let count = 0;
   let lastTime = 0;

@@ -1,7 +1,7 @@
 /** Valid configurations with a secret in every key that the schemas mark, in every URL, and in headers. */
 
 import { stringify } from 'yaml';
-import { below } from '../../src/io/config/definitions/tree.ts';
+import { formsBelow } from '../../src/io/config/definitions/tree.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { SECTIONS } from '../../src/io/config/sections.ts';
@@ -17,12 +17,12 @@ export interface SchemaKey {
 }
 
 function keysBelow(path: readonly string[], own: readonly JsonSchema[]): readonly SchemaKey[] {
-  const forms = [...own, ...below(own, null)];
+  const forms = [...own, ...formsBelow(own, null)];
   const named = forms.flatMap(({ properties = {} }) => Object.keys(properties));
   const keys = path.at(-1) === 'http_headers' ? ['X-Own'] : [...new Set(named)];
   return keys
     .filter((key) => key !== 'routes')
-    .map((key) => ({ path: [...path, key], forms: below(forms, key) }))
+    .map((key) => ({ path: [...path, key], forms: formsBelow(forms, key) }))
     .flatMap((key) => [key, ...keysBelow(key.path, key.forms)]);
 }
 

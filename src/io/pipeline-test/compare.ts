@@ -20,7 +20,7 @@ export interface Comparison {
   readonly expected: string;
   /** The actual notification; empty when there was none. */
   readonly actual: string;
-  /** Why they differ; empty when they match. */
+  /** Why the two notifications differ; empty if they match. */
   readonly problem: string;
 }
 

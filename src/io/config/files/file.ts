@@ -202,7 +202,7 @@ async function readTemplates(
       if (!read.ok && !texts.has(path))
         (text === undefined ? problems : warnings).push(read.problem);
       if (text === undefined) continue;
-      // A file that two patterns match is applied at its last position.
+      // If two patterns match the same file, the file is loaded at the position of the later pattern.
       texts.delete(path);
       texts.set(path, text);
     }

@@ -37,7 +37,9 @@ export function policyOf(
   };
 }
 
-/** The keys of a receiver or person that promise something. */
+/**
+ * Returns the redacted delivery keys of a receiver or a person: its fallback, its `resolved_contract` and its digest.
+ */
 export function deliveryKeysOf(
   { digest, fallback, isPerson, resolvesAlways }: Receiver,
   { names, patterns }: Context,
