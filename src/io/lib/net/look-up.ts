@@ -40,7 +40,7 @@ export function sharedLookUp(resolve: Resolve, now: () => number): LookupFunctio
       throw error;
     }
   };
-  return (name, options, callback) => {
+  return (name, options, respond) => {
     const key = `${name} ${options.family ?? 0}`;
     let answer = running.get(key);
     if (answer === undefined) {
@@ -51,10 +51,10 @@ export function sharedLookUp(resolve: Resolve, now: () => number): LookupFunctio
     Promise.resolve(slow.get(key, { now }) ?? answer).then(
       (addresses) => {
         const [first] = addresses;
-        if (options.all === true || first === undefined) callback(null, [...addresses]);
-        else callback(null, first.address, first.family);
+        if (options.all === true || first === undefined) respond(null, [...addresses]);
+        else respond(null, first.address, first.family);
       },
-      (error: NodeJS.ErrnoException) => callback(error, []),
+      (error: NodeJS.ErrnoException) => respond(error, []),
     );
   };
 }

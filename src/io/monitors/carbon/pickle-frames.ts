@@ -42,7 +42,7 @@ export class PickleWork {
 
 export interface PickleFramesModules {
   readonly work: PickleWork;
-  readonly lines: Pick<CarbonLines, 'read' | 'readSpacedName' | 'shown'>;
+  readonly lines: Pick<CarbonLines, 'read' | 'readSpacedName' | 'redact'>;
   readonly ingestCounters: IngestCounters;
   /** The IP address of the sender. */
   readonly host: string | undefined;
