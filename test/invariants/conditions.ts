@@ -1,4 +1,10 @@
-/** How tracks, instances and alerts agree with one another and with the configuration: a part of `../invariants.ts`. */
+/**
+ * Checks invariant 15 of `state.ts`: tracks, instances and alerts agree with one another and with the configuration.
+ *
+ * A series has a track for exactly the inputs that match it. An instance lists exactly the series whose tracks name it,
+ * has at least one series unless it has no captures, and is listed by its check. A level fires exactly while its alert
+ * fires.
+ */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
 
@@ -131,7 +137,7 @@ function* faultsOfAlerts(state: State): Generator<string> {
         yield `${name} is ${phase} and has no timer`;
       if (phase !== 'firing') continue;
       firing.add(key);
-      // A push with the same labels takes an alert over, and may end it.
+      // A push with the same labels replaces the alert's origin with null, and may resolve the alert.
       const alert = get(state.alerts, key);
       if (alert?.resolved === true && alert.origin !== null) yield `the alert of ${name} has ended`;
     }

@@ -1,4 +1,8 @@
-/** What holds of definitions after every entry; `../invariants.ts` has the sentence. */
+/**
+ * Checks invariant 18 of `state.ts`: the rows of definitions, the defined items at the end of the configuration's
+ * lists, and the routes of definitions all name the same definitions. A name has one owner, everything that a
+ * definition uses exists, each check has an id, and each group has a route.
+ */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call this, and no node does. */
 
@@ -12,7 +16,7 @@ import { definedIn, fileConfigOf, isInFile } from '../../src/projections/definit
 import { positionsOf } from '../../src/projections/match/own-routes.ts';
 import { referenceTestOf } from '../../src/projections/definitions/refusals.ts';
 
-/** One line for each thing that does not hold. */
+/** Yields one message for each violation. */
 export function* faultsOfDefinitions(state: State): Generator<string> {
   const { definitions, facts } = state;
   const config = state.config?.command.config;

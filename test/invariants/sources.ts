@@ -1,4 +1,11 @@
-/** How the rows of alerts agree with their successors and with their sources: a part of `../invariants.ts`. */
+/**
+ * Checks two invariants of `state.ts`: the rows of alerts agree with their successors and with their sources.
+ *
+ * Invariant 19: a replaced alert is resolved, and each of its successors lists it and is not over. Only a firing alert
+ * has further sources.
+ *
+ * Invariant 20: each alert that a source fires is firing, and its row names exactly the kinds of its sources.
+ */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
 
@@ -38,7 +45,7 @@ export function* faultsOfSources(state: State): Generator<string> {
   for (const each of claimed) if (!fired.has(each)) yield `no source would end ${each}`;
 }
 
-/** The kind and the fingerprint for each source that the row of a firing alert names. */
+/** Yields `KIND FINGERPRINT` for each source that the row of a firing alert names. */
 function* claimsOf({ alerts }: State): Generator<string> {
   for (const [key, { origin, others = [], resolved }] of entries(alerts)) {
     for (const each of resolved ? [] : [origin, ...others.map((other) => other.origin)]) {

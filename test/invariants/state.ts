@@ -1,41 +1,8 @@
 /**
- * What holds of every state after every entry: numbered sentences, and one function for each that throws
- * when the sentence does not hold. Tests call all of them after each entry, the simulator at the end of a run.
+ * Checks the numbered invariants that every state must satisfy after every entry. Each function states one invariant,
+ * and throws if it is violated. Invariants 15 and 18 to 20 are stated in the other files of this folder.
  *
- * 1. No page, directory, minute or bucket is empty, and the size of a table is the number of its rows.
- * 2. Ids of series are below the count. Those without a name are counted as free, are found as free, and
- *    remember when they were freed.
- * 3. Each deadline of a row has its timer, and each timer belongs to a row. Only a timer that looks for
- *    missing readings may be left behind, by a series that was forgotten or a definition that was changed.
- * 4. An alert is stored under its fingerprint and names exactly the groups that hold it; a resolved one has
- *    a time at which it is looked at again, so it can be forgotten.
- * 5. A group holds alerts that exist, and those that leave are among them. A missed tick is before the regular one.
- * 6. What a group owes to an integration is a notification that names both and is not final. It is marked as
- *    a possible repetition exactly while the result of a delivery to the integration is uncertain.
- * 7. What an integration was last notified of came from a notification to it that was delivered, or from none
- *    of this cluster.
- * 8. A notification that is owed has a time for its next attempt; one that is being attempted has
- *    an attempt and no next time; a final one has no content, and a time at which it is
- *    forgotten. What was delivered or rejected was attempted.
- * 9. A removed member has no requests, and not too many are remembered.
- * 10. The requests that a row names are ascending, above what is settled, and not too many.
- * 11. Deferred breaches are counted and indexed by their series, and there are some only while a limit is reached.
- *     From version 7 on, alerts of checks are counted too.
- * 12. Only a series in breach has a value.
- * 13. Exactly the heartbeats of the configuration have rows. One has a timer unless its alert was raised, or it is another shard's.
- * 14. Only groups and rules of the configuration have rows. A rule lists exactly its label sets, and has a timer while it
- *     has any. Each firing alert of a rule has a label set.
- * 15. A series has a track for exactly the inputs that match it. An instance lists exactly the series whose tracks name it,
- *     has some unless it has no captures, and is listed by its check. A level fires exactly while its alert does.
- * 16. An alert counts exactly the groups that list it as departed. A held group is listed by the row of its digest, which
- *     has an open window or a digest that is not final.
- * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, lists
- *     an integration once, and is paused or has notified an alert that still fires without an acknowledgement.
- * 18. The rows of definitions, the ends of the configuration's lists and the own routes name the same definitions. A name has
- *     one owner, what a definition uses exists, each check has an id, and each group has a route.
- * 19. A replaced alert is resolved, and each of its successors lists it and is not over. Only a firing alert has further sources.
- * 20. In a cluster that was created with version 9 or later, each alert that a source fires is firing, and names exactly the kinds of
- *     its sources. `checkSources` is not part of `checkState`, because an earlier version may have left other rows.
+ * Tests check the invariants after each entry, and the simulator at the end of a run.
  */
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call these, and no node does. */
@@ -66,7 +33,7 @@ import { isDeferred } from '../../src/projections/tables/series.ts';
 import type { KeysAndRows } from '../../src/projections/store/row-page.ts';
 import { dueTimers, type Timers } from '../../src/projections/store/timers.ts';
 
-/** All of them. Takes time for each row. */
+/** Checks invariants 1 to 19. It reads every row of the state. */
 export function checkState(state: State): void {
   checkTables(state);
   checkSeriesIds(state);
@@ -91,7 +58,7 @@ export function checkState(state: State): void {
   for (const fault of faultsOfSuccessors(state)) hold(19, false, fault);
 }
 
-/** 1. */
+/** 1. No page, directory, minute or bucket is empty, and the size of a table is the number of its rows. */
 export function checkTables(state: State): void {
   for (const name of namesOf('keyed')) {
     const { directories, size } = state[name] as Table<unknown>;
@@ -126,7 +93,10 @@ function rowsUnder(name: string, directories: object): number {
   return rows;
 }
 
-/** 2. */
+/**
+ * 2. Ids of series are below `seriesCount`. An id without a name is counted as free, is found by the search for a free
+ *    id, and has a row that says when it was freed.
+ */
 export function checkSeriesIds({ facts, generations, series }: State): void {
   const { forgotten, seriesCount } = facts;
   let named = 0;
@@ -147,7 +117,10 @@ export function checkSeriesIds({ facts, generations, series }: State): void {
   }
 }
 
-/** 3. */
+/**
+ * 3. Each deadline of a row has a timer, and each timer belongs to a row. Only the timer of a `missing` check may be
+ *    left behind, after its series was forgotten or its definition was changed.
+ */
 export function checkTimers(state: State): void {
   const fold = new TimersLeft('foldTimers', state.foldTimers);
   for (const [series, breaches] of rowsOf(state.breaches)) {
@@ -209,10 +182,10 @@ export function checkTimers(state: State): void {
   for (const left of [fold, attempts, schedules, flushes]) left.expectNone();
 }
 
-/** The timers of one index; each is taken by the row that it belongs to. */
+/** The timers of one table that have not been matched with a row yet. */
 class TimersLeft {
   readonly #name: string;
-  /** The times by key: an outdated earlier timer may exist next to the current one. */
+  /** The times of each key's timers. An outdated earlier timer may exist next to the current timer. */
   readonly #timers = new Map<string, Set<number>>();
 
   constructor(name: string, timers: Timers) {
@@ -230,7 +203,7 @@ class TimersLeft {
     if (times?.size === 0) this.#timers.delete(key);
   }
 
-  /** Takes all timers of a key, whose row is checked when they fire. */
+  /** Removes all timers of a key, whatever their times. Use it where the fold checks the row when the timer fires. */
   takeAny(key: string): void {
     hold(3, this.#timers.delete(key), `${this.#name}: no ${key}`);
   }
@@ -245,7 +218,10 @@ class TimersLeft {
   }
 }
 
-/** 4. */
+/**
+ * 4. An alert is stored under its fingerprint, and names exactly the groups that contain it. A resolved alert has a
+ *    wake-up time, so that it can be forgotten.
+ */
 export function checkAlerts({ alerts, groups }: State): void {
   const holders = new Map<string, Set<string>>();
   for (const [key, group] of entries(groups)) {
@@ -268,7 +244,7 @@ export function checkAlerts({ alerts, groups }: State): void {
 /** An alert without a route is in no group. */
 const NO_GROUPS: ReadonlySet<string> = new Set();
 
-/** 5. */
+/** 5. A group's alerts exist, and include its leaving alerts. A missed tick is before the regular tick. */
 export function checkGroup(
   state: Pick<State, 'alerts' | 'reducers'>,
   key: string,
@@ -279,13 +255,16 @@ export function checkGroup(
   hold(5, alerts.size > 0 || waitsFor !== undefined, `group ${key} holds nothing`);
   hold(5, alerts.size === group.alerts.length, `group ${key} has an alert twice`);
   for (const each of alerts) hold(5, get(state.alerts, each) !== undefined, `${key}: no ${each}`);
-  // Before that rule, a decision could list an alert that had left since it was made.
+  // Before the fold rule `overtaking`, a decision could list an alert that had left the group in the meantime.
   const leaving = hasRule(state, 'overtaking') ? group.leaving : [];
   for (const each of leaving) hold(5, alerts.has(each), `${each} leaves ${key} twice`);
   hold(5, group.nextFlush < (group.regularTick ?? Infinity), `${key} has missed a later tick`);
 }
 
-/** 6. */
+/**
+ * 6. A notification that a group owes to an integration names both, and is not final. It is marked as a possible
+ *    duplicate exactly while the result of a delivery to the integration is uncertain.
+ */
 export function checkOwed(state: Pick<State, 'notifications'>, key: string, group: Group): void {
   for (const [integration, id] of Object.entries(group.owed)) {
     const row = get(state.notifications, id);
@@ -297,7 +276,7 @@ export function checkOwed(state: Pick<State, 'notifications'>, key: string, grou
   }
 }
 
-/** 7. */
+/** 7. An integration's last-notified record names a finished notification to it, or none from this cluster. */
 export function checkLastNotified(
   state: Pick<State, 'notifications'>,
   key: string,
@@ -306,7 +285,7 @@ export function checkLastNotified(
   for (const [integration, { notification, unconfirmed }] of Object.entries(told)) {
     if (notification === '' || notification === IMPORTED_NOTIFICATION_ID) continue;
     const row = get(state.notifications, notification);
-    // It is removed a day after its delivery, and a group may last longer.
+    // The notification's row is removed a day after its delivery, and a group may last longer.
     if (row === undefined) continue;
     const status =
       unconfirmed === undefined
@@ -320,7 +299,11 @@ export function checkLastNotified(
   }
 }
 
-/** 8. */
+/**
+ * 8. An owed notification has a time for its next attempt. A notification that is being sent has an attempt and no next
+ *    time. A final notification has no content, and a time at which it is forgotten. A delivered or rejected
+ *    notification has an attempt.
+ */
 export function checkNotification(id: string, row: Notification): void {
   const { alerts, status, tries, wakeAt } = row;
   const is = `${id} is ${status}, with ${alerts.length} alerts, ${tries} attempts, next at ${wakeAt}`;
@@ -341,7 +324,7 @@ export function checkNotification(id: string, row: Notification): void {
   }
 }
 
-/** 9. */
+/** 9. A removed member has no requests, and the number of remembered removed members is within its limit. */
 export function checkRemovedMembers({ members, requests }: State): void {
   const removed = [...entries(members)].filter(([, member]) => member.removed);
   for (const [node] of removed) {
@@ -350,7 +333,7 @@ export function checkRemovedMembers({ members, requests }: State): void {
   hold(9, removed.length <= LIMITS.removedMembers, `${removed.length} removed members`);
 }
 
-/** 10. */
+/** 10. A member's applied requests are ascending, above `settledBelow`, and within their limit. */
 export function checkRequests({ requests }: Pick<State, 'requests'>): void {
   for (const [node, { applied, settledBelow }] of entries(requests)) {
     const isAscending = applied.every(
@@ -361,7 +344,10 @@ export function checkRequests({ requests }: Pick<State, 'requests'>): void {
   }
 }
 
-/** 11. */
+/**
+ * 11. Deferred breaches are counted and indexed by series, and exist only while a limit is reached. From reducer
+ * version 7 on, the alerts of checks are counted too.
+ */
 export function checkDeferred(state: State): void {
   const series: number[] = [];
   let count = 0;
@@ -384,14 +370,17 @@ export function checkDeferred(state: State): void {
   hold(11, ofChecks === counted, `${ofChecks} alerts of checks are counted as ${counted}`);
 }
 
-/** 12. */
+/** 12. Only a series in breach has a value. */
 export function checkValues({ breaches, values }: State): void {
   for (const [id] of rowsOf(values)) {
     hold(12, rowAt(breaches, id) !== undefined, `series ${id} has a value and no breach`);
   }
 }
 
-/** 13. */
+/**
+ * 13. Exactly the configured heartbeats have rows. A heartbeat has a timer, unless its alert was raised or it belongs
+ * to another shard.
+ */
 export function checkHeartbeats(state: State): void {
   const all = heartbeatsOf(state);
   hold(
@@ -410,7 +399,10 @@ export function checkHeartbeats(state: State): void {
   }
 }
 
-/** 14. */
+/**
+ * 14. Only configured Prometheus rules and rule groups have rows. A rule lists exactly its label sets, and has a timer
+ * while it has any. Each firing alert of a rule has a label set.
+ */
 function checkAlertingRules(state: State): void {
   const { groups, rules } = ruleIndexOf(state);
   for (const [id] of entries(state.ruleGroups)) hold(14, groups.has(id), `no rule group ${id}`);
@@ -432,7 +424,10 @@ function checkAlertingRules(state: State): void {
   }
 }
 
-/** 16. */
+/**
+ * 16. An alert counts exactly the groups that list it as departed. A group that is held for a digest is listed by the
+ * digest's row. That row has an open window, or a notification that is not final.
+ */
 function checkPromises({ alerts, digests, followed, groups, notifications }: State): void {
   for (const [id] of entries(followed)) {
     const status = get(notifications, id)?.status;
@@ -458,7 +453,10 @@ function checkPromises({ alerts, digests, followed, groups, notifications }: Sta
   hold(16, counts.size === 0, `groups wait for ${counts.size} alerts that do not exist`);
 }
 
-/** 17. */
+/**
+ * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, and
+ * lists each integration once. Unless it is paused, it has notified an alert that is still firing and unacknowledged.
+ */
 function checkEscalations(state: State): void {
   for (const [key] of entries(state.acks)) {
     hold(
@@ -480,7 +478,7 @@ function checkEscalations(state: State): void {
   }
 }
 
-/** 20. */
+/** Checks invariant 20, which holds only in clusters that were created with reducer version 9 or later. */
 export function checkSources(state: State): void {
   for (const fault of faultsOfSources(state)) hold(20, false, fault);
 }

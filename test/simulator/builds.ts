@@ -1,12 +1,9 @@
 /**
- * The builds through which a simulated cluster is upgraded, and which of them may run in one
- * cluster.
+ * Lists the builds through which a simulated cluster is upgraded. A build is identified by its index in the list, and
+ * the last build is this code.
  *
- * The last one is the build of this code. Their index in the list identifies them.
- *
- * Promise: exactly the combinations of the documentation are allowed. Any build is upgraded directly
- * to a later one, and a member can go back as far as the build that created the cluster until the
- * upgrade may be finalized.
+ * The simulator allows exactly the combinations that the manual allows. Any build can be upgraded directly to a later
+ * build. Until the upgrade may be finalized, a member can be downgraded as far as the build that created the cluster.
  */
 
 import type { Command, CommandKind } from '../../src/commands/command.ts';
@@ -14,9 +11,9 @@ import { THIS_BUILD as THIS_CODE, type Build } from '../../src/projections/reduc
 import { FRAMES_LEVEL } from '../../src/io/node/consensus/wire.ts';
 
 interface SimulatedBuild extends Build {
-  /** The version of the program, as text. */
+  /** The version string of the program. */
   readonly version: string;
-  /** Which kinds of frames it reads. */
+  /** Determines which kinds of peer frames the build can read. */
   readonly framesLevel: number;
 }
 
@@ -39,18 +36,19 @@ const BUILDS: readonly SimulatedBuild[] = [
   { version: 'simulated-10', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
 ];
 
-/**
- * The build of this code: scenarios create clusters with it, and schedules of faults end with it.
- */
+/** The index of this code's build. Scenarios create clusters with it, and every schedule of faults ends with it. */
 export const NEWEST_BUILD = BUILDS.length - 1;
 
 /** The `--finalize-after` of simulated members. */
 export const FINALIZE_AFTER_MS = 10_000;
 
-/** A run has few upgrades, so the newest rules need clusters that begin with them. */
+/**
+ * The share of runs that begin with the newest build. A run has few upgrades, so the newest fold rules would otherwise
+ * rarely be tested.
+ */
 const NEWEST_SHARE = 0.25;
 
-/** The build that creates the cluster of a run, for a random number from 0 to 1. */
+/** Returns the index of the build that creates a run's cluster. `random` is a number from 0 to 1. */
 export function founderFor(random: number): number {
   return Math.min(NEWEST_BUILD, Math.floor((random / (1 - NEWEST_SHARE)) * NEWEST_BUILD));
 }
@@ -59,10 +57,7 @@ export function buildAt(place: number): SimulatedBuild {
   return BUILDS[place] ?? FIRST;
 }
 
-/**
- * The reducer version with which builds can read a kind of command; 1 for a kind that is not
- * listed.
- */
+/** For each kind of command, the lowest `reducersMax` of a build that can read it. The default is 1. */
 const READ_SINCE: Partial<Record<CommandKind, number>> = {
   admin: 3,
   imported: 4,
@@ -81,8 +76,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
 };
 
 /**
- * Whether a build can read a command: the simulated builds share one code, which can read all, and
- * real ones do not.
+ * Whether a real build could read a command. All simulated builds share this code, which can read every command, so the
+ * restriction has to be modelled here.
  */
 export function canRead(place: number, command: Command): boolean {
   const { reducersMax } = buildAt(place);
@@ -102,10 +97,12 @@ export function canRead(place: number, command: Command): boolean {
   return true;
 }
 
-/** Clocks of hosts run at slightly different rates. */
+/** A safety margin, because the clocks of hosts run at slightly different rates. */
 const MARGIN_MS = 1_000;
 
-/** Whether a host that has had the newest build for so long has not agreed to the switch yet. */
+/**
+ * Whether a host that has had the newest build for `installedMs` has certainly not yet agreed to finalize the upgrade.
+ */
 export function isBeforeFinalizing(installedMs: number): boolean {
   return installedMs < FINALIZE_AFTER_MS - MARGIN_MS;
 }

@@ -1,8 +1,8 @@
 /**
- * The laws of a simulated cluster, checked after every step.
+ * Checks the safety laws of a simulated cluster after every event.
  *
- * Promise: the first step that breaks a law throws {@link LawBroken} with the law's name and the
- * facts. It reads the events of the witness and the disks; it never affects the cluster.
+ * The first event that breaks a law throws {@link LawBroken}, with the law's name and the details. The checker only
+ * reads the witness's events and the disks; it never affects the cluster.
  */
 
 import type { Command } from '../../src/commands/command.ts';
@@ -23,43 +23,43 @@ export class LawBroken extends Error {
   }
 }
 
-/** Marks the alerts that are pushed more than once. */
+/** The label that marks alerts that are pushed more than once. */
 export const RECURRING_LABEL = 'recurring';
 
-/** The result of one command of a client. */
+/** A client's command that the cluster has acknowledged, with the index of its entry. */
 interface Acknowledged {
   readonly index: number;
   readonly name: string;
 }
 
-/** The entry that was folded first at an index. */
+/** The entry that the first node to reach an index has folded there. */
 interface Folded {
   readonly term: number;
   readonly digest: string;
-  /** It was committed in this term at the latest. */
+  /** The latest term in which the entry can have been committed. */
   readonly committedBy: number;
 }
 
 export class Checker {
   readonly #digest: Digest;
   readonly #leaders = new Map<number, string>();
-  /** Digest of each entry that was appended to any log, by term and index. */
+  /** The digest of each entry that was appended to any log, by term and index. */
   readonly #written = new Map<string, string>();
   readonly #folded = new Map<number, Folded>();
-  /** `id/try` of every attempt that is in the folded log. */
+  /** The `id/try` of every attempt in the folded log. */
   readonly #attempts = new Set<string>();
-  /** `id/try` of every attempt whose outcome is in the folded log. */
+  /** The `id/try` of every attempt whose outcome is in the folded log. */
   readonly #ended = new Set<string>();
-  /** How often each client command took effect, by the name it carries. */
+  /** How often each client command took effect, by the name of its alert. */
   readonly #effects = new Map<string, number>();
   readonly #countedAt = new Set<number>();
   readonly #acknowledged: Acknowledged[] = [];
-  /** `id/try` of every notification that was sent, and the key of each id. */
+  /** The `id/try` of every request that a receiver got. `#keys` has the idempotency key of each notification id. */
   readonly #sent = new Set<string>();
   readonly #keys = new Map<string, string>();
-  /** Ids of the notifications that arrived without the mark of a possible duplicate. */
+  /** The ids of the notifications that arrived without being marked as possible duplicates. */
   readonly #unmarked = new Set<string>();
-  /** For each process that was not ready yet, the last index that was acknowledged before its start. */
+  /** For each process that is not ready yet, the last index that was acknowledged before the process started. */
   readonly #starting = new Map<Host, number>();
   #acknowledgedUpTo = 0;
   #notificationsChecked = 0;
@@ -82,7 +82,7 @@ export class Checker {
     }
   }
 
-  /** Called when a node has folded an entry; the batch is without repeated requests. */
+  /** Called when a node has folded an entry. Repeated requests have already been removed from the batch. */
   applied(host: Host, { index, batch }: AppliedEntry): void {
     if (this.#countedAt.has(index)) return;
     this.#countedAt.add(index);
@@ -102,7 +102,7 @@ export class Checker {
     }
   }
 
-  /** Called when a client got the acknowledgement of its command. */
+  /** Called when a client receives the answer to its command. */
   answered(name: string, result: Proposed): void {
     if (!result.ok) return;
     if (!this.#effects.has(name)) {
@@ -130,7 +130,7 @@ export class Checker {
     }
   }
 
-  /** Checks the notifications since the last call. */
+  /** Checks the notifications that have arrived since the last call. */
   notifications(notifications: readonly ReceivedNotification[]): void {
     for (; this.#notificationsChecked < notifications.length; this.#notificationsChecked++) {
       const notification = notifications[this.#notificationsChecked];
@@ -138,7 +138,7 @@ export class Checker {
     }
   }
 
-  /** The names of everything that was acknowledged and has not taken effect: always none. */
+  /** Returns the names of the acknowledged commands that have not taken effect. The list must always be empty. */
   lost(): readonly string[] {
     return this.#acknowledged
       .filter(({ name }) => !this.#effects.has(name))
@@ -151,9 +151,8 @@ export class Checker {
     if (before !== undefined && before !== host.nodeId) {
       throw new LawBroken('election safety', `${before} and ${host.nodeId} lead in term ${term}`);
     }
-    // A leader that was stopped during its election must have only the entries that were committed
-    // before its term; an entry of an earlier term may have been committed by a leader of a later
-    // one.
+    // A leader needs only the entries that were committed before its term. If it was frozen during its election, a
+    // leader of a later term may have committed more entries meanwhile, even entries of earlier terms.
     let index = this.#foldedUpTo;
     while ((this.#folded.get(index)?.committedBy ?? 0) >= term) index--;
     const last = this.#folded.get(index);
@@ -201,8 +200,7 @@ export class Checker {
     if (!this.#attempts.has(key)) {
       throw new LawBroken('nothing is sent before its attempt is committed', key);
     }
-    // Another leader has recorded its outcome: a later request is stale, and may contradict that
-    // record.
+    // Another leader has recorded the attempt's outcome. A request after that is stale, and may contradict the record.
     if (this.#ended.has(key)) throw new LawBroken('nothing is sent for a try that is over', key);
     if (this.#sent.has(key)) throw new LawBroken('one attempt is started once', key);
     this.#sent.add(key);
@@ -211,7 +209,8 @@ export class Checker {
     if (keyBefore !== notification.idempotencyKey)
       throw new LawBroken('the key of a notification is stable', key);
     if (!notification.accepted || notification.uncertain) return;
-    // One of two duplicates is marked; not always the later one, because a process may be stopped.
+    // Of two duplicates, at least one must be marked. It need not be the later one, because a frozen process may send
+    // an earlier attempt late.
     if (this.#unmarked.has(notification.id))
       throw new LawBroken('a duplicate notification is marked', key);
     this.#unmarked.add(notification.id);
@@ -223,7 +222,7 @@ export class Checker {
   }
 }
 
-/** Each alert of a client has its own name, so that they can be distinguished. */
+/** Returns the names of the alerts in a push. Clients give each alert a unique name, except for recurring alerts. */
 function namesIn(command: Command): readonly string[] {
   if (command.kind !== 'alerts') return [];
   return command.alerts

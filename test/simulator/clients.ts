@@ -1,4 +1,4 @@
-/** The clients of a simulated cluster, which push alerts and send readings all the time, through any running node. */
+/** Simulates clients that continuously push alerts and send readings, each time through a random running node. */
 
 import type { Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
@@ -18,9 +18,14 @@ interface ClientsModules {
 
 export class Clients {
   readonly #modules: ClientsModules;
-  /** Their own random numbers, so that leaving out a fault does not change their actions. */
+  /**
+   * Clients have a separate random generator, so that leaving a fault out of a schedule does not change their actions.
+   */
   readonly #random: SeededRandom;
-  /** Separate numbers for the times of points, which thus change nothing in a cluster that logs no times. */
+  /**
+   * A separate generator for the timestamps of points, so that they do not affect a run whose cluster logs no
+   * timestamps.
+   */
   readonly #delays: SeededRandom;
   #commands = 0;
 
@@ -52,7 +57,10 @@ export class Clients {
     cluster.time.after(pauseMs, () => this.work(pauseMsMax));
   }
 
-  /** Most points are on time. Some are late, so that they follow newer points, and some come in a batch. */
+  /**
+   * Returns the timestamps of the next points. Most points are on time. Some are late, so that they arrive after newer
+   * points, and some arrive in a batch of three.
+   */
   #timesOfBatch({ process }: Host): readonly number[] {
     const node = process?.node;
     if (node === undefined) return [];
@@ -76,7 +84,7 @@ export class Clients {
   }
 }
 
-/** Gives a value to the node of a host, once for each of these times, as its carbon port does. */
+/** Offers a reading to a host's node, as the carbon listener does. The reading is repeated for each of `times`. */
 export function offerReading(
   host: Host,
   series: string,

@@ -1,9 +1,9 @@
 /**
- * A simulated cluster: hosts with disks and clocks, a network between them, receivers that are
- * notified. Processes start and end on the hosts; each finds the disk that the last one left.
+ * Simulates a cluster: hosts with disks and clocks, a network between them, and receivers of notifications. Processes
+ * start and end on the hosts, and each process finds the disk that the previous process left.
  *
- * Promise: the same seed and the same calls give the same run. The witness is notified of every
- * action of a process before anything else happens.
+ * The same seed and the same calls give the same run. The witness sees each action of a process before anything else
+ * happens.
  */
 
 import type { Command } from '../../src/commands/command.ts';
@@ -48,29 +48,26 @@ import {
 import { VirtualClock } from './virtual-clock.ts';
 import { VirtualTime } from './virtual-time.ts';
 
-/** The time at which simulated worlds begin. */
+/** The wall-clock time at which every simulation begins. */
 export const EPOCH_MS = Date.parse('2026-01-05T00:00:00Z');
 
 const CLUSTER_ID = 'cluster-1';
 const TICK_MS = 100;
 
 export interface ClusterOptions {
-  /** The heap of each member; not measured when left out. */
+  /** The heap of each member. By default, members do not measure their heap. */
   readonly heap?: SimulatedHeap | undefined;
   readonly seed: number;
-  /** Beside those of the simulated receivers. */
+  /** Notifiers in addition to the notifiers of the simulated receivers. */
   readonly notifiers?: readonly Notifier[];
   readonly config: Config;
   readonly snapshotEntries: number;
   readonly segmentBytesMax: number;
-  /** The limit of bytes of a member's log and snapshots; none when left out. */
+  /** The most bytes that a member's log and snapshots may use. By default there is no limit. */
   readonly retentionBytes?: number;
-  /**
-   * The build of its first members, as an index in the list of builds; the newest build when left
-   * out.
-   */
+  /** The build of the first members, as an index into the list of builds. The default is the newest build. */
   readonly founder?: number;
-  /** How receivers behave; some are far, slow or have trouble of their own when left out. */
+  /** How receivers behave. By default, some are slow to connect, slow to answer, or fail at random. */
   readonly receivers?: ReceiversOptions;
   /** See {@link VirtualClock}. */
   readonly slowness?: number;
@@ -118,21 +115,21 @@ export class SimulatedCluster {
     this.#configHash = hex(modules.digest.sha256(bytes));
   }
 
-  /** True while no upgrade has begun, and when every member has the newest build. */
+  /** Whether no upgrade is under way: none has begun, or every host has the newest build. */
   isUpgraded(): boolean {
     return (
       !this.#isUpgrading || [...this.hosts.values()].every(({ build }) => build === NEWEST_BUILD)
     );
   }
 
-  /** Hosts with a running process that has not failed. */
+  /** Returns the hosts with a running process that has not failed. */
   living(): readonly Host[] {
     return [...this.hosts.values()].filter(
       ({ process }) => process !== null && process.failures.length === 0,
     );
   }
 
-  /** Whether one wrong clock has no effect: the leader has frames of two other members. */
+  /** Whether one wrong clock would be outvoted, because there is a serving leader with at least three voters. */
   hasMajorityOfClocks(): boolean {
     return this.living().some(({ process }) => {
       return (
@@ -142,19 +139,19 @@ export class SimulatedCluster {
     });
   }
 
-  /** Whether a leader listens: a process that leads and is not stopped. */
+  /** Whether the cluster is listening for readings: it has a serving leader that is not frozen. */
   isListening(): boolean {
     return this.living().some(({ clock, process }) => {
       return process?.node.isServing() === true && !clock.isFrozen;
     });
   }
 
-  /** The time of a wall clock that was never stepped, in epoch milliseconds. */
+  /** Returns the true wall-clock time, without any jumps, in epoch milliseconds. */
   wallMs(): number {
     return EPOCH_MS + Math.floor(this.time.nowMs);
   }
 
-  /** A machine with an empty disk. */
+  /** Adds a machine with an empty disk. */
   addHost(name: string, founds = false): Host {
     const host: Host = {
       name,
@@ -192,7 +189,7 @@ export class SimulatedCluster {
     const { clock } = host;
     try {
       const process = await this.#start(host);
-      // The power may have failed meanwhile.
+      // The process may have been killed, or the power cut, during the start.
       if (host.clock !== clock || clock.isKilled) return;
       host.process = process;
       this.#modules.witness.started(host);
@@ -209,7 +206,7 @@ export class SimulatedCluster {
     const { clock, hasOthers, isFounder, name, nodeId } = host;
     const { framesLevel, version, ...build } = buildAt(host.build);
     const command = this.#configCommand();
-    // As large as those of real nodes, which begin to count at the time of the wall clock.
+    // Make the number as large as on real nodes, whose incarnations start at the wall-clock time.
     const incarnation = EPOCH_MS + ++host.starts;
     const snapshots = await openSnapshots(host.snapshots, clock, build);
     return startProcess(
@@ -271,11 +268,11 @@ export class SimulatedCluster {
     );
   }
 
-  /** Asks a member to admit the node of a host, so that it can be started. */
+  /** Asks the member on `through` to admit the node of `host`, so that this node can be started. */
   async admit(host: Host, through: Host): Promise<void> {
     const { nodeId } = host;
     if (this.#isUpgrading && host.process === null) {
-      // The switch does not wait for a node that is no member yet.
+      // Install the newest build, because finalizing an upgrade does not wait for a node that is not a member yet.
       if (host.build < NEWEST_BUILD) this.install(host, NEWEST_BUILD);
       this.#upgraded.delete(host);
     }
@@ -283,11 +280,11 @@ export class SimulatedCluster {
     if (answer?.ok === true && host.nodeId === nodeId) host.isAdmitted = true;
   }
 
-  /** Whether the next process of a host may be of another build, without being locked out. */
+  /** Whether `build` can be installed on a host without locking the host out of the cluster. */
   mayInstall(host: Host, build: number): boolean {
     if (build >= host.build) return build > host.build && build <= NEWEST_BUILD;
     const isEarly = isBeforeFinalizing(this.time.nowMs - host.installedAtMs);
-    // A host that was added later may have joined after the switch.
+    // Downgrade only hosts that were upgraded as members. A host that was added later may have joined after finalizing.
     return build >= this.founder && isEarly && this.#upgraded.has(host);
   }
 
@@ -299,12 +296,12 @@ export class SimulatedCluster {
     this.#isUpgrading = true;
   }
 
-  /** `kill -9`: the next process finds everything that was written, also what was not synced. */
+  /** Simulates `kill -9`. The next process finds everything that was written, even if it was not synced. */
   kill(host: Host): void {
     this.#end(host, (disk, options) => disk.afterKill(options));
   }
 
-  /** Power fails, and a part of the unsynced data is lost. */
+  /** Simulates a power cut, which loses a part of the unsynced data. */
   powerCut(host: Host, loss: Loss): void {
     const { snapshots } = host;
     this.#end(host, (disk, options) => disk.afterPowerCut(loss, options));
@@ -324,7 +321,7 @@ export class SimulatedCluster {
     };
   }
 
-  /** `kill -9`, and the next process starts with these parts of the folder from a copy. */
+  /** Kills the process, and restores `parts` of the data directory from an earlier copy. */
   putBack(host: Host, copy: FolderCopy, parts: readonly FolderPart[] = FOLDER_PARTS): void {
     const isPutBack = new Set(parts);
     const now = this.copyOf(host);
@@ -351,14 +348,15 @@ export class SimulatedCluster {
   }
 
   /**
-   * Removes the files next to the log, as an operator could, or as in a folder of an earlier build.
+   * Kills the process and removes the witness files next to the log. An operator could do that, and the directory of an
+   * earlier build lacks them too.
    */
   wipeWitness(host: Host): void {
     this.kill(host);
     host.witnessDisk = createSimulatedDisk(this.#diskOptions(host));
   }
 
-  /** Gives the host a new, empty disk; its next process is another node. */
+  /** Gives the host a new, empty disk. Its next process is a new node with a new id. */
   wipe(host: Host): void {
     this.#end(host, (_, options) => createSimulatedDisk(options));
     host.snapshots = new SimulatedDatabase(this.#databaseOptions(host));
@@ -393,13 +391,13 @@ export class SimulatedCluster {
     host.snapshots = host.snapshots.afterKill(this.#databaseOptions(host));
   }
 
-  /** A new host gets the build of one of the others. */
+  /** Returns the build for a new host, which is the build of a random existing host. */
   #buildOfNewHost(): number {
     const builds = [...this.hosts.values()].map(({ build }) => build);
     return builds[Math.floor(this.#newHosts.next() * builds.length)] ?? this.founder;
   }
 
-  /** No node id is used twice. */
+  /** Returns a node id that has never been used. */
   #freshNodeId(name: string): string {
     let nodeId = name;
     for (let i = 2; this.#nodeIds.has(nodeId); i++) nodeId = `${name}-${i}`;
@@ -423,7 +421,7 @@ export class SimulatedCluster {
     };
   }
 
-  /** Like the disk of the log, but its syncs do not count for the fitness of the host. */
+  /** Like `#diskOptions`, for the snapshot database. Its slow syncs are not counted in `host.troubles`. */
   #databaseOptions(host: Host): SimulatedDiskOptions {
     const { clock } = host;
     return {
@@ -450,7 +448,10 @@ function connectMsOf(ways: SeededRandom): number {
   return ways.next() < 0.8 ? 1 : 1 + Math.floor(ways.next() * 1_500);
 }
 
-/** Half of them close idle connections after at most the time for which a sender keeps them. */
+/**
+ * Returns how long a receiver keeps an idle connection. Half of the receivers close it within about the time for which
+ * Tocsin keeps it for reuse.
+ */
 function idleMsOf(patience: SeededRandom): number {
   return patience.next() < 0.5 ? Infinity : Math.floor(patience.next() * 1_100);
 }

@@ -1,4 +1,4 @@
-/** Maps effects of the core and log messages of a node to rows of the coverage table. */
+/** Maps the effects of the Raft core and the log messages of a node to rows of the coverage table. */
 
 import { LogFailed } from '../../src/log/damage.ts';
 import { isJoint } from '../../src/raft/confchange.ts';
@@ -59,13 +59,13 @@ export function countEffect(effect: Effect, count: Count): void {
   }
 }
 
-/** Whether a process ended because of its disk: a write failed, or a snapshot is unusable. */
+/** Whether an error that ended a process was caused by its disk: a write failed, or a snapshot is unusable. */
 export function isOfDisk(error: Error & { readonly code?: string }): boolean {
   const isWrite = error instanceof LogFailed || error.code === 'snapshot-write-failed';
   return isWrite || error.message.startsWith('snapshot ');
 }
 
-/** The counters of the network and the receivers. */
+/** Adds the counters of the network and of the receivers to the coverage table. */
 export function countWorld(
   { network, receivers }: SimulatedCluster,
   count: (condition: string, times: number) => void,

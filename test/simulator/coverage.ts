@@ -1,13 +1,11 @@
 /**
- * Counts how often simulated clusters reached each condition, which shows runs that test nothing.
+ * Counts how often simulated clusters have reached each interesting condition. A count of zero shows that the runs
+ * never test that condition.
  */
 
 import { ACTIONS } from './schedule.ts';
 
-/**
- * The conditions that a sufficient number of runs must reach together. These rows are also shown
- * while they are zero.
- */
+/** The conditions that a large set of runs must reach at least once. They are listed even if their count is zero. */
 const EXPECTED = [
   ...ACTIONS.map((kind) => `fault: ${kind}`),
   'alerts of checks deferred',
@@ -63,17 +61,17 @@ const EXPECTED = [
 export class Coverage {
   readonly #counts = new Map<string, number>(EXPECTED.map((name) => [name, 0]));
 
-  /** Bound, so that callers can pass it on as a function. */
+  /** An arrow function, so that callers can pass it on as a callback. */
   readonly count = (name: string, times = 1): void => {
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + times);
   };
 
-  /** Names and counts, sorted by name. */
+  /** Returns each condition with its count, sorted by name. */
   entries(): readonly (readonly [name: string, count: number])[] {
     return [...this.#counts].toSorted(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  /** Rows that are still zero. Enough runs leave none. */
+  /** Returns the conditions that no run has reached. After enough runs, the list must be empty. */
   missing(): readonly string[] {
     return this.entries().flatMap(([name, count]) => (count === 0 ? [name] : []));
   }

@@ -1,9 +1,12 @@
 /**
- * People who put and delete definitions through any member of a simulated cluster, also one that lags, and their laws.
- * When the faults end, they delete their checks.
+ * Simulates users who put and delete definitions through any member, even a member that lags. When the faults end, the
+ * users delete their checks.
  *
- * Promise: reports a change that overwrites another version than the one it names, an answer that differs from the fold,
- * a definition that is lost, and an alert of a deleted check whose end is not told.
+ * A law is broken if:
+ * - a change overwrites a version other than the version that it names;
+ * - the answer to a change differs from what the fold did;
+ * - a definition is lost;
+ * - the resolution of a deleted check's alert is not notified.
  */
 
 import type { Command } from '../../src/commands/command.ts';
@@ -28,7 +31,7 @@ import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
 const PAUSE_MS_MAX = 2_000;
 const CHECKS = ['Own1', 'Own2', 'Own3'];
-/** Each is promised all ends. */
+/** These receivers have `resolvesAlways`, so they must be notified of every resolution. */
 const RECEIVERS = ['own-a', 'own-b'];
 
 interface EditorsModules {
@@ -40,9 +43,9 @@ export class Editors {
   readonly #config: Config;
   readonly #modules: EditorsModules;
   readonly #random: SeededRandom;
-  /** The versions that the log has given, by key. */
+  /** The current version of each definition according to the log, by key. */
   readonly #versions = new Map<string, number>();
-  /** The requests that took effect. */
+  /** The ids of the requests that took effect. */
   readonly #effective = new Set<string>();
   #requests = 0;
   #wrongAnswer: string | null = null;
@@ -79,7 +82,7 @@ export class Editors {
     const config = this.#config;
     const choices: readonly (() => readonly Command[])[] = [
       ...Array.from({ length: 4 }, () => () => [put()]),
-      // Two people have opened the same version.
+      // Two users edit the same version at the same time.
       () => [put(), put()],
       () => [this.#define(change(state, 'checks', name, null))],
       () => [this.#define(this.#receiver(state, this.#pick(RECEIVERS) ?? ''))],
@@ -138,7 +141,7 @@ export class Editors {
     return items[Math.floor(this.#random.next() * items.length)];
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ batch, index }: AppliedEntry, state: State | undefined): void {
     const { count } = this.#modules;
     for (const command of batch.commands) {
@@ -163,7 +166,7 @@ export class Editors {
     }
   }
 
-  /** The first law that does not hold yet, or null. */
+  /** Returns the first law that does not hold yet, or null if all hold. */
   unsettled(): LawBroken | null {
     const { cluster } = this.#modules;
     if (this.#wrongAnswer !== null)
@@ -192,7 +195,7 @@ export function versionOf({ definitions }: State, kind: DefinitionKind, name: st
   return get(definitions, definitionKey(kind, name))?.version ?? 0;
 }
 
-/** Of the version that a member shows. */
+/** Returns a change that expects the definition's version in `state`. A null `model` deletes the definition. */
 export function change(
   state: State,
   kind: DefinitionKind,

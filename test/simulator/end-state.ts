@@ -1,7 +1,7 @@
 /**
- * The required state of a simulated cluster some time after the faults have ended.
+ * Checks the state that a simulated cluster must reach some time after the faults have ended.
  *
- * Promise: each function only reads the cluster. `expect…` throws a LawBroken that names the host.
+ * The functions only read the cluster. Each `expect…` function throws {@link LawBroken} if its law does not hold.
  */
 
 import { encodeCanonical } from '../../src/log/codec.ts';
@@ -14,18 +14,20 @@ import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
-/** How late reports of clocks may be. */
+/** How far log time may be from the true time. It allows for the delay with which members report their clocks. */
 const LOG_TIME_MS_MAX = 2_000;
 
-/** Every host runs, every member is one of them, and all have applied nearly everything. */
+/**
+ * Whether the cluster has recovered: every host runs, the voters are exactly these hosts, and all have applied nearly
+ * every committed entry.
+ */
 export function isWhole(cluster: SimulatedCluster): boolean {
   const hosts = cluster.living();
   if (hosts.length < cluster.hosts.size) return false;
   const statuses = hosts.map(({ process }) => process?.node.status());
   const leader = statuses.find((status) => status?.role === 'leader');
   if (leader === undefined || !cluster.isUpgraded()) return false;
-  // Compared by id, because only the numbers could agree by chance: a dead member and a host that
-  // is not a member yet.
+  // Compare ids, not only counts. With one dead member and one host that has not joined yet, the counts would agree.
   const ids = new Set(hosts.map(({ nodeId }) => nodeId));
   const members = leader.members.filter(({ role }) => role !== 'learner');
   if (members.length !== ids.size || !members.every(({ nodeId }) => ids.has(nodeId))) return false;
@@ -34,7 +36,7 @@ export function isWhole(cluster: SimulatedCluster): boolean {
   });
 }
 
-/** Every alert that was acknowledged between these times has a notification. */
+/** Checks that every alert that was acknowledged to its client between `from` and `until` was notified. */
 export function expectNotified(
   cluster: SimulatedCluster,
   answeredAtMs: ReadonlyMap<string, number>,
@@ -50,7 +52,10 @@ export function expectNotified(
   }
 }
 
-/** All members have had their builds for longer than they wait before they finalize. */
+/**
+ * Checks that the upgrade was finalized. Call it once all members have had their builds for longer than
+ * `--finalize-after`.
+ */
 export function expectSwitched(cluster: SimulatedCluster): void {
   for (const { build, name, process } of cluster.hosts.values()) {
     const { reducersMax } = buildAt(build);
@@ -63,7 +68,7 @@ export function expectSwitched(cluster: SimulatedCluster): void {
   }
 }
 
-/** A member whose log time is far from the real simulated time, and by how much; null for none. */
+/** Describes the first member whose log time is too far from the true time. Returns null if there is none. */
 export function wrongLogTime(cluster: SimulatedCluster): string | null {
   for (const { name, process } of cluster.hosts.values()) {
     if (process === null || !hasRule(process.node.view().state, 'clockOffsets')) continue;
@@ -74,7 +79,7 @@ export function wrongLogTime(cluster: SimulatedCluster): string | null {
   return null;
 }
 
-/** The numbered sentences of `test/invariants/state.ts` hold. */
+/** Checks the numbered invariants of `test/invariants/state.ts`. */
 export function expectInvariants(state: State): void {
   try {
     checkState(state);
@@ -86,7 +91,7 @@ export function expectInvariants(state: State): void {
   }
 }
 
-/** A checksum over all pages of a state. */
+/** Returns a checksum over all pages of a state. */
 export function rootOf(state: State, digest: Digest): string {
   let crc = 0;
   for (const { path, page } of pagesOf(state)) {
@@ -95,7 +100,7 @@ export function rootOf(state: State, digest: Digest): string {
   return String(crc);
 }
 
-/** One line for each host, for the report of a cluster that does not recover within `afterMs`. */
+/** Describes each host in one line, for the report about a cluster that has not recovered within `afterMs`. */
 export function pictureOf(cluster: SimulatedCluster, afterMs: number): string {
   const lines = [...cluster.hosts.values()].map(({ name, nodeId, process, starts }) => {
     if (process === null) return `${name} (${nodeId}) is down after ${starts} starts`;

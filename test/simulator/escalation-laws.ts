@@ -1,9 +1,14 @@
 /**
- * The laws of acknowledgements and escalations, for a configuration whose routes all have its first policy.
+ * Checks the laws of acknowledgements and escalations. All routes of the configuration must use its first policy.
  *
- * Promise: reports an open alert without a next step, a step that is lost, early or taken twice, an acknowledgement that
- * covers a later occurrence, and a reload that ends an escalation or repeats a page. It keeps its own account of the
- * transitions, and trusts no index in a row. It knows an integration by its settings, which must be unique.
+ * A law is broken if:
+ * - an open alert has no next step;
+ * - a step is lost, taken early or taken twice;
+ * - an acknowledgement covers a later occurrence of its alert;
+ * - a reload ends an escalation or repeats a notification.
+ *
+ * The checker follows the transitions itself, and trusts no log index that is stored in a row. It identifies an
+ * integration by its settings, so these must be unique.
  */
 
 import type { Config } from '../../src/commands/config.ts';
@@ -27,20 +32,20 @@ const CLIMBS = 'an alert that flaps climbs';
 const ONE_OCCURRENCE = 'an acknowledgement covers one occurrence';
 const SAME_MEANING = 'a reload that means the same changes nothing';
 
-/** In a cluster without faults. */
+/** How late a step may be in a cluster without faults. */
 const LATE_MS_MAX = 2_000;
-/** Simulated receivers are slow, and fail at times. */
+/** The time allowed for delivering a step. It is long because simulated receivers are slow, and sometimes fail. */
 const DELIVERED_WITHIN_MS = 25_000;
 
 type TransitionOf<Kind> = Extract<Transition, { readonly kind: Kind }>;
 
 interface Page {
-  /** The log index of its decision. */
+  /** The log index of the decision that created the notification. */
   readonly index: number;
   readonly row: Notification;
 }
 
-/** The reasons that say that an integration does not know an alert yet. */
+/** The reasons for a notification which imply that the integration does not know one of its alerts yet. */
 const NEWS: readonly Reason[] = ['first notification', 'new alerts added', 'escalation step'];
 
 interface Running {
@@ -49,11 +54,11 @@ interface Running {
   readonly step: number;
   readonly nextAt: number;
   readonly pausedAt?: number;
-  /** By integration, the time of the first step that it has not got. */
+  /** For each integration, the time of the first step that has not been delivered to it. */
   readonly undelivered: Map<string, number>;
-  /** By integration, the last page that it has got since the last step or pause. */
+  /** For each integration, the last notification that was delivered to it since the last step or pause. */
   readonly paged: Map<string, Page>;
-  /** The time of that step or pause. */
+  /** The time of the last step or pause. */
   readonly pagedFrom: number;
 }
 
@@ -69,7 +74,10 @@ export class EscalationLaws {
   readonly #count: (condition: string) => void;
   readonly #furtherLaws: readonly (ClimbingLaw | OffCallLaw)[];
   readonly #running = new Map<string, Running>();
-  /** Log indexes: by alert when it began to fire and when it last became open, by group its last tick. */
+  /**
+   * These maps hold log indexes: when each alert began to fire, when it last became open, and when each group last
+   * ticked.
+   */
   readonly #fired = new Map<string, number>();
   readonly #opened = new Map<string, number>();
   readonly #ticked = new Map<string, number>();
@@ -85,7 +93,7 @@ export class EscalationLaws {
     this.#furtherLaws = [new ClimbingLaw(count), new OffCallLaw(cluster, localTimeIn, count)];
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied(entry: AppliedEntry, state: State | undefined): void {
     if (this.#config.escalations === undefined) return;
     for (const law of this.#furtherLaws) law.applied(entry, state);
@@ -104,7 +112,7 @@ export class EscalationLaws {
     }
   }
 
-  /** Called when the faults have been over for some time. */
+  /** Checks that no step is overdue or undelivered. Call it when the faults have been over for some time. */
   expectOnTime(state: State | undefined): void {
     const now = this.#at;
     for (const [key, { pausedAt, undelivered }] of this.#running) {
@@ -127,13 +135,12 @@ export class EscalationLaws {
       this.#running.delete(transition.from);
       if (running !== undefined) this.#running.set(transition.group, running);
     } else if (transition.kind === 'firing') {
-      // An alert that returns to its escalation may still be acknowledged as the occurrence before its dip.
-      if (!this.#dipped.delete(transition.fingerprint))
-        this.#fired.set(transition.fingerprint, index);
+      // An alert that fires again after a dip returns to its escalation. An acknowledgement of the occurrence before
+      // the dip still applies to it.
+      if (!this.#dipped.delete(transition.fingerprint)) this.#fired.set(transition.fingerprint, index);
       this.#opened.set(transition.fingerprint, index);
     } else if (transition.kind === 'resolved') {
-      if (!this.#acknowledged.delete(transition.fingerprint))
-        this.#dipped.add(transition.fingerprint);
+      if (!this.#acknowledged.delete(transition.fingerprint)) this.#dipped.add(transition.fingerprint);
     } else if (transition.kind === 'acknowledged') {
       if (transition.isRestored === true) this.#fired.delete(transition.fingerprint);
       if ((this.#fired.get(transition.fingerprint) ?? 0) > Number(transition.ack.comment))
@@ -145,8 +152,7 @@ export class EscalationLaws {
       this.#opened.set(transition.fingerprint, index);
     } else if (transition.kind === 'escalationEnded') {
       this.#count(`escalation ended: ${transition.cause}`);
-      if (transition.cause === 'reload')
-        throw new LawBroken(SAME_MEANING, `${transition.group} has ended`);
+      if (transition.cause === 'reload') throw new LawBroken(SAME_MEANING, `${transition.group} has ended`);
       this.#running.delete(transition.group);
     } else if (transition.kind === 'escalationPaused' || transition.kind === 'escalationResumed') {
       this.#onPause(transition, at);
@@ -154,7 +160,10 @@ export class EscalationLaws {
     else if (transition.kind === 'notification') this.#onNotification(transition, index);
   }
 
-  /** A pause postpones the next step by its own length and no more, so the times of firing add up to the waits. */
+  /**
+   * Checks that a pause postpones the next step by no more than the length of the pause. Then the times for which an
+   * alert fires add up to the waits of the steps.
+   */
   #onPause(
     { escalation, group, kind }: TransitionOf<'escalationPaused' | 'escalationResumed'>,
     at: number,
@@ -190,7 +199,7 @@ export class EscalationLaws {
     const [from, to] = [before === undefined ? 0 : position(before), position(escalation)];
     const facts = `${group} takes step ${step} of round ${round}`;
     if (to <= from || at < (before?.nextAt ?? 0)) throw new LawBroken(ONCE, facts);
-    // Only a schedule can have nobody.
+    // A step may be skipped only if it has nobody to notify, which can happen only with a schedule.
     for (let skipped = from; skipped < to - 1; skipped++) {
       if (this.#integrationsOf(steps[skipped % steps.length]?.notify).length > 0)
         throw new LawBroken(NOT_LOST, facts);
@@ -221,7 +230,7 @@ export class EscalationLaws {
       this.#count(`${row.status}: ${row.reason}`);
       if (row.decidedAt >= (running?.undelivered.get(settings) ?? Infinity))
         running?.undelivered.delete(settings);
-      // An earlier decision may be delivered after the step.
+      // A notification that was decided before the step may be delivered after it, and does not count.
       if (row.decidedAt >= (running?.pagedFrom ?? Infinity))
         running?.paged.set(settings, { index: decidedAt, row });
     }
@@ -232,11 +241,12 @@ export class EscalationLaws {
       throw new LawBroken(NOT_LOST, `${id} to ${row.integration}: ${givenUp.cause}`);
   }
 
-  /** A page after a reload must have an alert that the last page before that reload lacked. */
+  /** Checks that a notification after a reload has an alert that the last notification before the reload lacked. */
   #expectNews(last: Page | undefined, row: Notification, facts: string): void {
     const { firing } = row;
     if (last === undefined || last.index > this.#reloadedAt || firing.length === 0) return;
-    // The notification of a step may come after a page for another reason: it waits for its `after`, or for a running attempt.
+    // A step's notification may repeat an earlier notification that had another reason, because it had to wait for its
+    // `after` or for a running attempt.
     const stepOf = ({ onCall, reason }: Notification): string =>
       `${reason} ${onCall?.round} ${onCall?.step}`;
     if (row.reason === 'escalation step' && stepOf(row) !== stepOf(last.row)) return;
@@ -245,7 +255,10 @@ export class EscalationLaws {
     if (firing.every(isKnown)) throw new LawBroken(SAME_MEANING, `${facts} repeats a page`);
   }
 
-  /** What changed since the last tick may have been folded after this one was decided. */
+  /**
+   * Checks at a tick that a group with an open alert has a running escalation. Alerts that became open since the
+   * previous tick are ignored, because they may have been folded after this tick was decided.
+   */
   #expectNextStep(state: State, { firing, group, verdicts }: Flush, index: number): void {
     const since = this.#ticked.get(group) ?? 0;
     this.#ticked.set(group, index);
@@ -263,7 +276,7 @@ export class EscalationLaws {
       throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
   }
 
-  /** The settings of the integrations that are notified at once. */
+  /** Returns the settings of the named receivers' integrations, except integrations that have an `after` delay. */
   #integrationsOf(names: readonly string[] = []): readonly string[] {
     return this.#config.receivers
       .filter(({ name }) => names.includes(name))

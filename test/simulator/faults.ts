@@ -1,10 +1,9 @@
 /**
- * Applies the actions of a schedule to a simulated cluster, and brings hosts back afterwards.
+ * Applies the actions of a schedule to a simulated cluster, and restarts hosts afterwards.
  *
- * Promise: the cluster can survive every fault: entries, or the snapshots that cover them, are
- * destroyed on one member at a time, and only while all the others have theirs, because no
- * replication survives the loss of a majority of disks. Builds change as the documentation allows.
- * All other faults may coincide.
+ * The cluster can survive every fault. Entries and snapshots are destroyed on one member at a time, and only while all
+ * other members have their data, because no replication survives the loss of a majority of disks. Builds change only as
+ * the manual allows. All other faults may coincide.
  */
 
 import { members } from '../../src/raft/confchange.ts';
@@ -30,11 +29,11 @@ const OPERATOR = { kind: 'user', name: 'operator' } as const;
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const HOSTS_MIN = 3;
-/** The longer clock steps last ten times as long. */
+/** If a clock jump is scheduled for longer than this, the clock stays wrong ten times as long as scheduled. */
 const LASTING_MS = 3_000;
 /**
- * The factor by which gray faults last longer than others, because a fault that lasts only seconds
- * would end before it is detected.
+ * Gray faults last this many times as long as other faults. A gray fault of a few seconds would end before it is
+ * detected.
  */
 const GRAY_FACTOR = 5;
 /** The time after which a process that was asked to stop is killed. */
@@ -42,16 +41,18 @@ const STOP_WITHIN_MS = 10_000;
 
 export class Faults {
   readonly #modules: FaultsModules;
-  /** Hosts that stay down until this time. */
+  /** For each host that is kept down, the time at which it may restart. */
   readonly #downUntil = new Map<string, number>();
   readonly #joining = new Set<string>();
-  /** New machines that start together. */
+  /** The names of new hosts that must start together. */
   readonly #together = new Set<string>();
-  /** Nodes whose removal was requested, by host: whether it took place is checked later. */
+  /**
+   * For each host whose removal was requested, its node id. `switchOff` checks later whether the removal took place.
+   */
   readonly #leaving = new Map<Host, string>();
   readonly #putBack: PutBack;
   #isOver = false;
-  /** The time until which one clock is wrong. */
+  /** The time at which the clock that has jumped is corrected. */
   #clocksRightAtMs = 0;
 
   constructor(modules: FaultsModules) {
@@ -89,13 +90,13 @@ export class Faults {
     }
   }
 
-  /** Starts the process of a host that has none; asks for admission first where that is needed. */
+  /** Starts a process on a host that has none. A node that is not a member yet first asks to be admitted. */
   revive(host: Host): void {
     const { cluster, coverage, note } = this.#modules;
     const { process } = host;
     if (process !== null && process.failures.length > 0) cluster.kill(host);
     if (host.process !== null && cluster.network.isOutdated(host.nodeId)) {
-      // Does what the log message of the node asks of the operator.
+      // Restart the node, as its log message tells the operator to do.
       coverage.count('earlier start refused');
       note(`${host.name} is started again: others have seen a later start`);
       cluster.kill(host);
@@ -119,7 +120,7 @@ export class Faults {
     this.#startTogether();
   }
 
-  /** Switches off the machines of removed nodes, also after a failed request. */
+  /** Switches off the hosts whose nodes have been removed. A removal may take effect even if its request failed. */
   switchOff(): void {
     const { cluster, note } = this.#modules;
     const all = cluster.living().map(({ process }) => process?.node.raftStatus());
@@ -127,14 +128,14 @@ export class Faults {
     for (const [host, nodeId] of this.#leaving) {
       if (leader === undefined || members(leader.config.confState).includes(nodeId)) continue;
       this.#leaving.delete(host);
-      // If the disk was wiped meanwhile, the host has another node.
+      // If the disk was wiped meanwhile, the host now runs a different node.
       if (host.nodeId !== nodeId) continue;
       note(`${host.name} is out`);
       cluster.removeHost(host);
     }
   }
 
-  /** After the faults: completes a started upgrade, one host after the other. */
+  /** After the faults have ended, continues an unfinished upgrade with the next host. */
   upgradeRest(): void {
     const { cluster, note } = this.#modules;
     const hosts = [...cluster.hosts.values()];
@@ -147,7 +148,7 @@ export class Faults {
     cluster.install(host, NEWEST_BUILD);
   }
 
-  /** New machines of one action start together, once all of them are admitted. */
+  /** Starts the hosts that one `grow` action has added, once all of them are admitted. */
   #startTogether(): void {
     const { cluster } = this.#modules;
     const group = [...this.#together].map((name) => cluster.hosts.get(name));
@@ -218,12 +219,12 @@ export class Faults {
       case 'slow syncs':
         return this.#slowDisk(host, 300 + how * 1_500, GRAY_FACTOR * lastsMs);
       case 'descriptors gone':
-        // Connections to members already exist; a new one to a receiver fails at once.
+        // Connections to members already exist and keep working. A new connection to a receiver fails at once.
         host.descriptorsFree = 0;
         this.#later(GRAY_FACTOR * lastsMs, () => (host.descriptorsFree = DESCRIPTORS));
         return this.#loseEgress(host, 'refused', lastsMs);
       case 'receivers down':
-        // Longer than most pauses between two attempts.
+        // The outage must last longer than most pauses between two attempts.
         return this.#trouble({ status: 503 }, 5 * lastsMs);
       case 'receivers throttle':
         return this.#trouble({ status: 429, retryAfterMs: 1_000 + how * 4_000 }, lastsMs);
@@ -234,7 +235,7 @@ export class Faults {
     }
   }
 
-  /** All receivers give the same answer for a while. */
+  /** Makes all receivers give the same answer for `lastsMs`. */
   #trouble(answer: Answer, lastsMs: number): boolean {
     const { receivers } = this.#modules.cluster;
     if (receivers.trouble !== null) return false;
@@ -254,7 +255,7 @@ export class Faults {
     return hosts[Math.floor(who * hosts.length)];
   }
 
-  /** The hosts to which the action can apply, or on which it has the most effect. */
+  /** Returns the hosts to which an action can apply, or on which it has the most effect. */
   #candidates(kind: Action['kind']): readonly Host[] {
     const { cluster } = this.#modules;
     const hosts = [...cluster.hosts.values()];
@@ -269,8 +270,7 @@ export class Faults {
       return hosts.filter(({ process }) => process?.node.isServing() === true);
     }
     if ((GRAY_ACTIONS as readonly ActionKind[]).includes(kind)) {
-      // These faults matter on a leader; on another member they only make it an unsuitable
-      // successor.
+      // Prefer the leader, where these faults matter. On another member they only make it an unsuitable successor.
       const leaders = hosts.filter(({ process }) => process?.node.isServing() === true);
       return [...leaders, ...leaders, ...hosts];
     }
@@ -290,7 +290,7 @@ export class Faults {
     });
   }
 
-  /** The power fails in the middle of one of the next writes. */
+  /** Cuts the power in the middle of one of the host's next writes. */
   #crashAtWrite(host: Host, how: number, lastsMs: number): boolean {
     if (host.process === null) return false;
     let left = 1 + Math.floor(how * 40);
@@ -310,9 +310,11 @@ export class Faults {
   }
 
   /**
-   * One clock steps, by a tenth of a second or by up to a year, for a short time or for longer than
-   * a step is ignored. Only one at a time, and of at least three, because with two clocks the
-   * cluster cannot know which one is right.
+   * Makes one wall clock jump, by between a tenth of a second and a year. The clock stays wrong either briefly, or for
+   * longer than the cluster ignores a jump.
+   *
+   * Only one clock is wrong at a time, and only among at least three. With two clocks, the cluster cannot know which is
+   * right.
    */
   #stepClock(host: Host, how: number, lastsMs: number): boolean {
     const { cluster } = this.#modules;
@@ -360,7 +362,7 @@ export class Faults {
     return true;
   }
 
-  /** A bit of the log flips while the process is down. Its vote record is another file. */
+  /** Kills the process and flips a bit in a log segment. The vote record is a separate file, and stays intact. */
   #rot(host: Host, how: number, lastsMs: number): boolean {
     if (!this.#mayDestroy(host)) return false;
     const { cluster } = this.#modules;
@@ -375,8 +377,8 @@ export class Faults {
   }
 
   /**
-   * A bit of a snapshot flips while the process is down, most often of the newest one. If the log
-   * begins after it, no other data on this disk can replace it.
+   * Kills the process and flips a bit in a snapshot, usually the newest. If the log begins after that snapshot, no
+   * other data on this disk can replace it.
    */
   #rotSnapshot(host: Host, how: number, lastsMs: number): boolean {
     const indexes = snapshotIndexes(host.snapshots);
@@ -384,7 +386,7 @@ export class Faults {
     if (index === undefined || !this.#mayDestroy(host)) return false;
     this.#modules.cluster.kill(host);
     const chunks = chunksOfSnapshot(host.snapshots, index);
-    // One in four hits the manifest, which comes before the pages.
+    // One flip in four hits the manifest, and the others hit a chunk.
     const place = ((how * 7_919) % 1) * 4 - 1;
     const chunk = place < 0 ? undefined : chunks[Math.floor((place / 3) * chunks.length)];
     const at = (how * 104_729) % 1;
@@ -393,7 +395,7 @@ export class Faults {
     return this.#stayDown(host, lastsMs / 4);
   }
 
-  /** The process is stopped in order, or is killed, and the next one is of another build. */
+  /** Stops the process gracefully or kills it, and installs another build for the next process. */
   #replaceBuild(host: Host, build: number, { how, lastsMs }: Action): boolean {
     const { cluster } = this.#modules;
     const { clock, process } = host;
@@ -424,8 +426,8 @@ export class Faults {
   }
 
   /**
-   * Only while every member is a voter that may vote and has all committed entries, and the last
-   * restarted host is running.
+   * Whether the data of a host may be destroyed. Every host must be running as an undamaged voter, with all committed
+   * entries on its disk.
    */
   #mayDestroy(host: Host): boolean {
     const { cluster } = this.#modules;
@@ -443,7 +445,7 @@ export class Faults {
     return isWhole && voters.length === hosts.length && leader.configCommitted;
   }
 
-  /** One more machine, or two at once: those become voters through a joint configuration. */
+  /** Adds one or two hosts. Two hosts become voters together, through a joint configuration. */
   #grow(how: number): boolean {
     const { cluster } = this.#modules;
     const free = NAMES.filter((name) => !cluster.hosts.has(name));
@@ -455,9 +457,7 @@ export class Faults {
     return names.length > 0;
   }
 
-  /**
-   * A member is removed in order, through a request to any member, and its machine is switched off.
-   */
+  /** Asks another member to remove the host's node. `switchOff` later switches the host off. */
   #shrink(host: Host): boolean {
     const { cluster } = this.#modules;
     if (cluster.hosts.size <= HOSTS_MIN || host.founds || !this.#mayDestroy(host)) return false;

@@ -1,10 +1,10 @@
 /**
- * The law of gray faults: a leader that cannot work transfers leadership to a member that can,
- * within seconds, and at most once a minute.
+ * Checks the law of gray faults, in which a node runs but cannot do its work. Such a leader must transfer leadership to
+ * a healthy member within seconds, but leadership is transferred at most once a minute.
  *
- * It is checked only without other faults: there is one leader, a network without partitions and
- * loss, and a member without faults since before the problem began. The state of machines is read
- * from the simulated world, never from the nodes that must detect it.
+ * The law is checked only while there are no other faults: there is one leader, the network has no partitions or loss,
+ * and some member has been healthy since before the problem began. The checker reads the health of hosts from the
+ * simulation, never from the nodes that must detect the problem.
  */
 
 import { buildAt } from './builds.ts';
@@ -15,14 +15,11 @@ import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../../src/io/node/cluster/fi
 import { FITNESS_LEVEL } from '../../src/io/node/consensus/wire.ts';
 import { FAIR_WEATHER } from './network.ts';
 
-/** The longest time from the loss of outgoing connections until notifications continue. */
+/** The longest time for which a leader may stay in office after its problem has become visible. */
 const WITHIN_MS = 12_000;
-/**
- * The number of slow syncs or failed notifications that counts as a problem: a single one is
- * ignored.
- */
+/** The number of slow syncs or failed notifications that counts as a problem. Fewer are ignored. */
 const TROUBLES_MIN = 3;
-/** The tolerance for network delays and for ages in whole milliseconds. */
+/** A tolerance for network delays, and for ages that are rounded to whole milliseconds. */
 const TOLERANCE_MS = 500;
 
 interface QuietPeriod {
@@ -30,16 +27,19 @@ interface QuietPeriod {
   readonly process: Host['process'];
   readonly successor: Host;
   readonly successorProcess: Host['process'];
-  /** The leader's counters when it last had no problem. */
+  /** The leader's `troubles` counter at the last time when it had no fault. */
   troubles: number;
-  /** When the present problem was first visible. */
+  /** When the current problem first became visible, or null if there is no problem. */
   troubledAtMs: number | null;
 }
 
 interface LastTransfer {
   readonly atMs: number;
   readonly term: number;
-  /** Since when the same processes have run and no frame was lost. */
+  /**
+   * Whether the same processes have run, and no frame was lost, since the transfer. Only then must all members know of
+   * it.
+   */
   isHeardOf: boolean;
 }
 
@@ -47,7 +47,7 @@ export class Gray {
   readonly #cluster: SimulatedCluster;
   #quiet: QuietPeriod | null = null;
   #lastTransfer: LastTransfer | null = null;
-  /** The running processes. */
+  /** The node id and the number of starts of each host at the last check, as JSON. */
   #processes = '';
 
   constructor(cluster: SimulatedCluster) {
@@ -61,7 +61,8 @@ export class Gray {
     const before = this.#lastTransfer;
     this.#lastTransfer = { atMs: nowMs, term, isHeardOf: true };
     this.#quiet = null;
-    // The same leader tries again, because its first transfer failed.
+    // The pause does not apply if the same leader tries again after a failed transfer, or if a member may not know of
+    // the last transfer.
     if (before === null || before.term === term || !before.isHeardOf) return;
     const agoMs = nowMs - before.atMs;
     if (agoMs >= TRANSFER_PAUSE_MS - TOLERANCE_MS) return;
@@ -91,10 +92,7 @@ export class Gray {
     );
   }
 
-  /**
-   * Whether no frame was lost, and no process has started, ended or been stopped, since the last
-   * check.
-   */
+  /** Whether no frame was lost, and no process has started, ended or been frozen, since the last check. */
   #isUndisturbed(): boolean {
     const hosts = [...this.#cluster.hosts.values()];
     const before = this.#processes;
@@ -113,7 +111,9 @@ export class Gray {
     return this.#isFair() && sinceMs > TRANSFER_PAUSE_MS;
   }
 
-  /** The present time without other faults, or a new one; null while there are faults. */
+  /**
+   * Returns the current period without other faults, or begins a new period. Returns null while there are other faults.
+   */
   #quietNow(): QuietPeriod | null {
     const before = this.#quiet;
     const leaders = this.#cluster.living().filter(({ process }) => process?.node.isServing());
@@ -154,7 +154,7 @@ function isFine({ descriptorsFree, trouble, way }: Host): boolean {
   return way === 'open' && descriptorsFree >= DESCRIPTORS_MIN && trouble.takesMs === undefined;
 }
 
-/** A voter without any fault that has all committed entries. */
+/** Whether a host is a voter without any fault that has applied nearly all committed entries. */
 function isWell(host: Host, leader: Host): boolean {
   const raft = host.process?.node.raftStatus();
   const { commitIndex = Infinity, config } = leader.process?.node.raftStatus() ?? {};

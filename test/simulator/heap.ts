@@ -1,4 +1,4 @@
-/** The heaps of a simulated cluster. */
+/** Simulates how full the heaps of a cluster's members are. */
 
 import { hasRule } from '../../src/projections/rules.ts';
 import { buildAt } from './builds.ts';
@@ -8,13 +8,19 @@ export interface SimulatedHeap {
   readonly percentAt: (nowMs: number) => number;
 }
 
-/** In turn it has room for a few alerts of checks and for none, and is never so full that input is refused. */
+/**
+ * A heap that alternates between having capacity for a few alerts of checks and for none. It is never so full that
+ * input is refused.
+ */
 const TIGHT: SimulatedHeap = {
   bytes: 60_000,
   percentAt: (nowMs) => (nowMs % 20_000 < 12_000 ? 79 : 5),
 };
 
-/** The heaps in a random run. Clusters that cannot defer alerts have none, so that their known seeds give the same runs. */
+/**
+ * Returns the heap for a random run. A cluster that is created by a build that cannot defer alerts gets no simulated
+ * heap, so that its known seeds keep giving the same runs.
+ */
 export function heapFor(founder: number): SimulatedHeap | undefined {
   return hasRule(buildAt(founder).reducersMax, 'deferrals') ? TIGHT : undefined;
 }

@@ -1,4 +1,4 @@
-/** A machine of a simulated cluster: its build, its disks, and its witness. */
+/** Declares the types for a host of a simulated cluster, and for the witness that observes its processes. */
 
 import type { Effect } from '../../src/raft/types.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
@@ -18,23 +18,21 @@ export interface DiskTrouble {
   readonly fault?: (operation: DiskOperation) => DiskFault | undefined;
 }
 
-/** Notified of everything that processes do, at the time. */
+/** An observer that is called synchronously for everything that processes do. */
 export interface Witness {
   started(host: Host): void;
   effect(host: Host, effect: Effect): void;
   applied(host: Host, entry: AppliedEntry): void;
-  /** A leader has found a fitter member. */
+  /** Called when a leader begins to transfer leadership to a healthier member. */
   transferring(host: Host, reason: TransferReason): void;
   logged(host: Host, level: 'info' | 'warn' | 'error', message: string): void;
-  /** A process failed. */
+  /** Called when a running process has failed. */
   failed(host: Host, error: Error): void;
-  /** A process refused to start. */
+  /** Called when a process has refused to start. */
   refused(host: Host, error: Error): void;
 }
 
-/**
- * The parts of a data folder that can be restored from an older copy, each alone or all together.
- */
+/** The parts of a data directory that can be restored from an older copy, either separately or all together. */
 export const FOLDER_PARTS = ['log', 'ballot', 'identity', 'acknowledged', 'snapshots'] as const;
 export type FolderPart = (typeof FOLDER_PARTS)[number];
 
@@ -44,7 +42,7 @@ export interface FolderCopy {
   /** The log directory without the vote record. */
   readonly log: ReadonlyMap<string, Uint8Array>;
   readonly ballot: ReadonlyMap<string, Uint8Array>;
-  /** `node.json`, and its copy in the directory `acknowledged`. */
+  /** The contents of `node.json`, and of its copy in the directory `acknowledged`. */
   readonly identity: Pick<Host, 'starts' | 'hasOthers'>;
   readonly acknowledged: ReadonlyMap<string, Uint8Array>;
   readonly snapshots: SimulatedDatabase;
@@ -53,41 +51,39 @@ export interface FolderCopy {
 /** A machine, with or without a process. */
 export interface Host {
   readonly name: string;
-  /** It changes when the disk is wiped. */
+  /** The id of the host's current node. It changes when the disk is wiped. */
   nodeId: string;
   disk: SimulatedDisk;
   /** The directory next to the log, with the copies of the durable mark and the vote record. */
   witnessDisk: SimulatedDisk;
-  /** The database of its snapshot store. */
+  /** The database of the snapshot store. */
   snapshots: SimulatedDatabase;
   clock: VirtualClock;
   process: Process | null;
   isStarting: boolean;
   trouble: DiskTrouble;
-  /** The state of its connections to receivers. */
+  /** Whether the host's connections to receivers work. */
   way: Way;
-  /** File descriptors that its process may still open. */
+  /** The number of file descriptors that the process may still open. */
   descriptorsFree: number;
-  /** How full the heap of its process is; not known when left out. */
+  /** How full the heap of the process is. If it is unset, the cluster's `heap` option applies. */
   heapPercent?: number;
-  /** Syncs that were slow, and notifications that could not be sent, so far. */
+  /** The number of slow syncs and of notifications that could not be sent, so far. */
   troubles: number;
-  /** Its build, as an index in the list of builds. */
+  /** The installed build, as an index into the list of builds. */
   build: number;
-  /** When it got that build, in simulated time. */
+  /** When the build was installed, in simulated time. */
   installedAtMs: number;
-  /** Starts so far, as `node.json` has them; incarnations count them. */
+  /** The number of starts so far, as recorded in `node.json`. The incarnation is derived from it. */
   starts: number;
-  /**
-   * Whether its node was one of several members at its last report; kept when the disk is wiped.
-   */
+  /** Whether the node last reported that its cluster has other members. */
   hasOthers: boolean;
-  /** Whether files of its present node were ever restored from a copy. */
+  /** Whether files of the current node were ever restored from a copy. */
   wasPutBack: boolean;
-  /** Whether its node belongs to the cluster, or creates it, so that it may be started. */
+  /** Whether the node may be started, because it belongs to the cluster or creates it. */
   isAdmitted: boolean;
-  /** Whether its first node creates the cluster. */
+  /** Whether the host's first node creates the cluster. */
   readonly founds: boolean;
-  /** Whether its present node created the cluster. */
+  /** Whether the host's current node created the cluster. */
   isFounder: boolean;
 }

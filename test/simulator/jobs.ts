@@ -1,8 +1,10 @@
 /**
- * The jobs of the heartbeats in a simulated cluster, and their laws. Every second job stops in the middle of the faults.
+ * Simulates the jobs that ping heartbeats, and checks their laws. Every second job stops halfway through the faults.
  *
- * Promise: reports a heartbeat that is overdue although nobody listened for its whole time, a stopped job that notifies
- * nobody, and a running job that stays down.
+ * A law is broken if:
+ * - a heartbeat becomes overdue although the cluster has not listened for its whole interval and grace;
+ * - nobody is notified of a stopped job;
+ * - the heartbeat of a running job stays down.
  */
 
 import type { Heartbeat, Ping } from '../../src/commands/heartbeats.ts';
@@ -13,7 +15,10 @@ import type { SimulatedCluster } from './cluster.ts';
 import type { Listening } from './listening.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
-/** After the cluster is whole: a minute of cron, the grace, and the waits of groups and receivers. */
+/**
+ * How long heartbeats may take to settle after the cluster has recovered: a minute of cron, the grace, and the waits of
+ * groups and receivers.
+ */
 export const JOBS_SETTLE_MS = 120_000;
 const PAUSE_MS_MAX = 3_000;
 const SIGNALS = ['success', 'success', 'success', 'start', 'log', 'fail'] as const;
@@ -43,14 +48,17 @@ export class Jobs {
     }
   }
 
-  /** A job that stops never fails, so that only a deadline can raise its alert. */
+  /**
+   * Sends one ping and schedules the next. A job that will stop never reports a failure, so that only a deadline can
+   * raise its alert.
+   */
   #run(heartbeat: string, stopsAtMs: number, faultyMs: number): void {
     const { cluster } = this.#modules;
     const { nowMs } = cluster.time;
     if (nowMs > stopsAtMs) return;
     const isTroubled = stopsAtMs === Infinity && nowMs < faultyMs;
     const signal = (isTroubled ? this.#pick(SIGNALS) : undefined) ?? 'success';
-    // Taken from the time, so that run ids use up no random number of the seed.
+    // Derive the run id from the time, so that it consumes no random number.
     const runId = isTroubled ? RUN_IDS[Math.floor(nowMs) % RUN_IDS.length] : undefined;
     const run = runId === undefined ? {} : { runId };
     const ping: Ping = { kind: 'ping', heartbeat, signal, exitStatus: null, output: '', ...run };
@@ -63,7 +71,7 @@ export class Jobs {
     return items[Math.floor(this.#random.next() * items.length)];
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ transitions }: AppliedEntry): void {
     for (const transition of transitions) {
       if (transition.kind !== 'overdue') continue;
@@ -82,7 +90,10 @@ export class Jobs {
     }
   }
 
-  /** The first law that does not hold yet, or null. At the very end an alert may still lack capacity, which the heaps keep tight. */
+  /**
+   * Returns the first law that does not hold yet, or null if all hold. With `isEnd`, an alert may still be deferred,
+   * because the simulated heaps keep capacity scarce.
+   */
   unsettled(isEnd = false): LawBroken | null {
     const { cluster } = this.#modules;
     const state = cluster.living()[0]?.process?.node.view().state;
@@ -109,7 +120,10 @@ function stops(position: number): boolean {
   return position % 2 === 1;
 }
 
-/** Receivers record an alert as its name, with any other labels in parentheses. */
+/**
+ * Whether a recorded alert has this name. Receivers record an alert as its name, followed by any other labels in
+ * parentheses.
+ */
 function isOf(alert: string, name: string): boolean {
   return alert === name || alert.startsWith(`${name}(`);
 }

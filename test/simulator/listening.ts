@@ -1,9 +1,8 @@
 /**
- * The laws of time in a simulated cluster, measured by the time of the world and not by any clock
- * in it.
+ * Checks the laws of time in a simulated cluster. It measures by the true simulated time, not by the clock of any host.
  *
- * Promise: reports, with the facts, the first alert that fires although no node listened for the
- * whole `for` of its check, and the first entry whose time differs from that of the world.
+ * A law is broken if an alert fires although the cluster has not listened for the whole `for` of its check, or if an
+ * entry's time is ahead of the true time.
  */
 
 import { fingerprint, labelValue } from '../../src/commands/labels.ts';
@@ -11,18 +10,24 @@ import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 
-/** A gap of up to a second counts as a change of leaders, and a breach may have one or two. */
+/**
+ * The time without a leader that may count towards `for`. The cluster treats a gap of up to a second as an ordinary
+ * change of leader, and a breach may include one or two such gaps.
+ */
 const UNCOUNTED_MS = 2_500;
-/** Reports of clocks have a network delay, and stamped entries wait for their disk. */
+/**
+ * How far an entry's time may be ahead of the true time. Reports of clocks have a network delay, and stamped entries
+ * wait for the disk.
+ */
 const STAMPED_MS_MAX = 2_000;
 
 interface Pending {
   readonly forMs: number;
-  /** The start of the breach, because the entry may be folded much later. */
+  /** The log time at which the breach began. The entry may be folded much later. */
   readonly since: number;
 }
 
-/** Somebody listened. */
+/** A period in which a leader was listening. */
 interface Span {
   readonly from: number;
   until: number;
@@ -30,17 +35,17 @@ interface Span {
 
 export class Listening {
   readonly #pending = new Map<string, Pending>();
-  /** In the time of the world. */
+  /** The periods in which a leader was listening, in true time. */
   readonly #spans: Span[] = [];
   #wasListening = false;
   #version: number;
 
-  /** The reducer version at the beginning of the log. */
+  /** `version` is the reducer version at the beginning of the log. */
   constructor(version: number) {
     this.#version = version;
   }
 
-  /** Called after each step of the world; `wallMs` is the time of a correct clock. */
+  /** Called after each event of the simulation. `wallMs` is the true time. */
   look(wallMs: number, isListening: boolean): void {
     const last = this.#spans.at(-1);
     if (this.#wasListening && last !== undefined) last.until = wallMs;
@@ -48,7 +53,7 @@ export class Listening {
     this.#wasListening = isListening;
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ batch, index, transitions }: AppliedEntry, wallMs: number): void {
     this.#stamped(index, batch.at, wallMs);
     for (const transition of transitions) {
@@ -82,7 +87,7 @@ export class Listening {
     }
     for (const command of batch.commands) {
       if (command.kind !== 'reducers' || command.version <= this.#version) continue;
-      // The log does not have the time of earlier missing readings.
+      // Ignore the breaches that began under an earlier version, because the log may not record the gaps of that time.
       this.#version = command.version;
       this.#pending.clear();
     }
@@ -95,7 +100,7 @@ export class Listening {
     this.expectListened(key, pending.since, pending.forMs);
   }
 
-  /** Throws unless a leader has listened for about `forMs` since a time. */
+  /** Throws unless leaders have listened for about `forMs` in total after the time `since`. */
   expectListened(key: string, since: number, forMs: number): void {
     let listenedMs = 0;
     for (const { from, until } of this.#spans) {
@@ -108,7 +113,10 @@ export class Listening {
     );
   }
 
-  /** An entry may be folded long after it was stamped, and never before. */
+  /**
+   * Checks that an entry's time is not in the future. It may be far in the past, because an entry can be folded long
+   * after it was stamped.
+   */
   #stamped(index: number, at: number, wallMs: number): void {
     if (!hasRule(this.#version, 'clockOffsets') || at <= wallMs + STAMPED_MS_MAX) return;
     throw new LawBroken(

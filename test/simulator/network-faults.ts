@@ -1,4 +1,4 @@
-/** The faults of a simulated network. Each function starts one, and returns what ends it. */
+/** Injects faults into a simulated network. Each function starts a fault, and returns a function that ends it. */
 
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
@@ -24,7 +24,7 @@ export function cutOneWay(cluster: SimulatedCluster, host: Host, how: number): R
   return () => network.heal();
 }
 
-/** All hosts reach the one host, and the others do not reach each other. */
+/** Cuts the links between all other hosts, so that they can reach only `host`. */
 export function bridge(cluster: SimulatedCluster, host: Host): Repair {
   const others = othersThan(host, cluster);
   for (const a of others) for (const b of others) if (a !== b) cluster.network.cut(a, b);

@@ -1,9 +1,9 @@
 /**
- * The network of a simulated world: frames between processes, and what may happen to them.
+ * Simulates the network that carries frames between processes.
  *
- * Frames are delayed by a seeded amount each, so they overtake one another; they may be dropped and
- * doubled; any direction between any two nodes may be cut. Promise: the same seed and the same sends
- * give the same arrivals. A frame in transit to a killed process is lost.
+ * Each frame has a random delay, so frames overtake one another. They may be dropped or duplicated, and either
+ * direction between two nodes may be cut. A frame in transit to a killed process is lost. The same seed and the same
+ * sends give the same arrivals.
  */
 
 import { FITNESS_LEVEL, numberIn } from '../../src/io/node/consensus/wire.ts';
@@ -18,13 +18,13 @@ import type { VirtualClock } from './virtual-clock.ts';
 
 /** How the network treats every frame. */
 export interface Weather {
-  /** Delays are drawn between these. */
+  /** Each delay is a random time between `delayMsMin` and `delayMsMax`. */
   readonly delayMsMin: number;
   readonly delayMsMax: number;
   /** The share of frames that is lost, from 0 to 1. */
   readonly lossShare: number;
   readonly doubledShare: number;
-  /** Added to the delay on the bulk channel, as if its frames waited behind a large one. */
+  /** An extra delay on the bulk channel, as if its frames waited behind a large frame. */
   readonly bulkDelayMs?: number;
 }
 
@@ -35,7 +35,7 @@ export const FAIR_WEATHER: Weather = {
   doubledShare: 0,
 };
 
-/** The frames that every build can read. */
+/** Every build can read the kinds of frames up to this number. */
 const FRAMES_TAKEN_UNSAID = 12;
 
 /** Counters of frames. */
@@ -46,7 +46,7 @@ export interface NetworkCounts {
   cut: number;
 }
 
-/** A process that sends. */
+/** The process that has sent a frame. */
 interface Sender {
   readonly nodeId: string;
   readonly incarnation: number;
@@ -55,15 +55,14 @@ interface Sender {
 
 interface Endpoint {
   readonly clock: VirtualClock;
-  /** The latest incarnation of each node from which it has received a frame. */
+  /** For each node, the latest incarnation from which this process has received a frame. */
   readonly seen: Map<string, Sender>;
   /**
-   * Whether another member has refused it, because that member knows a later incarnation of the
-   * same node.
+   * Whether another member has refused this process, because that member knows a later incarnation of the same node.
    */
   isOutdated: boolean;
   receiver: PeerReceiver | null;
-  /** The frames that its build can read. */
+  /** Determines which kinds of frames the build of this process can read. */
   readonly framesLevel: number;
 }
 
@@ -74,16 +73,18 @@ export class SimulatedNetwork {
   /** `from>to` for each direction that is cut. */
   readonly #cuts = new Set<string>();
   weather: Weather = FAIR_WEATHER;
-  /** Sees every frame as it is sent. */
+  /** A hook that is called with every frame as it is sent. */
   onSent: (to: string, frame: Uint8Array, from: string) => void = () => undefined;
-  /** Frames that a test drops. */
+  /** A hook with which a test selects frames to drop. */
   dropIf: ((frame: Uint8Array) => boolean) | null = null;
 
   constructor({ random }: { readonly random: SeededRandom }) {
     this.#random = random;
   }
 
-  /** The transport of a process of node `nodeId`; it replaces the previous one. */
+  /**
+   * Returns the transport for a new process of node `nodeId`. It replaces the transport of the node's previous process.
+   */
   join(nodeId: string, incarnation: number, clock: VirtualClock, framesLevel = 1): Transport {
     const endpoint: Endpoint = {
       clock,
@@ -105,7 +106,7 @@ export class SimulatedNetwork {
     };
   }
 
-  /** Whether others refuse the process of a node, which only a later incarnation can change. */
+  /** Whether peers refuse the current process of a node. Only a restart with a later incarnation ends that. */
   isOutdated(nodeId: string): boolean {
     return this.#endpoints.get(nodeId)?.isOutdated === true;
   }
@@ -115,7 +116,7 @@ export class SimulatedNetwork {
     this.#cuts.add(`${from}>${to}`);
   }
 
-  /** Cuts both directions between each node of one side and each of the other. */
+  /** Cuts both directions between each node in `one` and each node in `other`. */
   partition(one: readonly string[], other: readonly string[]): void {
     for (const a of one) {
       for (const b of other) {
@@ -157,7 +158,7 @@ export class SimulatedNetwork {
     const { incarnation, nodeId } = sender;
     const endpoint = this.#endpoints.get(to);
     if (endpoint === undefined) return;
-    // A real one would end the connection.
+    // A real node of that build would close the connection.
     if (endpoint.framesLevel < FITNESS_LEVEL && Number(numberIn(frame)) > FRAMES_TAKEN_UNSAID) {
       throw new Error(`${nodeId} sends ${to} a kind of frame that its build does not read`);
     }
@@ -172,7 +173,10 @@ export class SimulatedNetwork {
     });
   }
 
-  /** Like the check of a hello. Frames of a process that has ended may still arrive. */
+  /**
+   * Whether an endpoint accepts a frame. It checks the incarnation, as the handshake of a real connection does. Frames
+   * of a process that has since been replaced are accepted, because they were already in transit.
+   */
   #admits({ seen }: Endpoint, sender: Sender): boolean {
     const { endpoint, incarnation, nodeId } = sender;
     if (this.#endpoints.get(nodeId) !== endpoint) return true;

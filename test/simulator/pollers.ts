@@ -1,29 +1,33 @@
 /**
- * The law of monitors with `poll_from` in a simulated cluster.
+ * Checks the laws of monitors with `poll_from` in a simulated cluster.
  *
- * Promise: reports a monitor that has no running poller although a leader has served for some seconds and still commits,
- * and a member of a whole cluster that gets no share.
+ * A law is broken if a monitor has no running poller although a leader has served for some seconds and still commits,
+ * or if a voter of a recovered cluster is not listed as a poller.
  */
 
 import { membersOf, monitorsOf, needsPollers } from '../../src/projections/monitors/placement.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
-/** The five seconds of the manual, less one for the first poll. */
+/**
+ * How long a monitor may lack a poller: the five seconds that the manual promises, minus one second for the first poll.
+ */
 const UNPOLLED_MS_MAX = 4_000;
-/** Entries that a slow disk may commit before the one that the leader proposed in time. */
+/**
+ * The number of further entries that a slow disk may commit before the reassignment that the leader proposed in time.
+ */
 const LATER_ENTRIES = 3;
 
 interface Unpolled {
   readonly sinceMs: number;
-  /** The end of the leader's log when the time was over. */
+  /** The leader's last log index when `UNPOLLED_MS_MAX` ran out, or null until then. */
   lastIndex: number | null;
 }
 
 export class PollerLaw {
   readonly #cluster: SimulatedCluster;
   readonly #count: (condition: string) => void;
-  /** By term, monitor and its members. */
+  /** The monitors without a running poller. The key consists of the monitor, its assigned members and the term. */
   #unpolled = new Map<string, Unpolled>();
 
   constructor(cluster: SimulatedCluster, count: (condition: string) => void) {
@@ -55,7 +59,7 @@ export class PollerLaw {
     this.#unpolled = unpolled;
   }
 
-  /** Call when the cluster has been whole for a while. */
+  /** Checks that every running member is listed as a poller. Call it a while after the cluster has recovered. */
   expectAllListed(): void {
     for (const { name, process } of this.#cluster.living()) {
       const state = process?.node.view().state;

@@ -1,9 +1,9 @@
 /**
- * One process of a simulated world: the production node, started with the data on its disk.
+ * Starts a simulated process, which runs the production node on the data of a simulated disk.
  *
- * Promise: it starts by the same steps as the daemon. Killing its clock ends it as `kill -9` would,
- * if its disk and stores use that clock for their delays. Everything that exists longer than the
- * process belongs to the world and is passed in.
+ * The process starts in the same way as the daemon. Killing its clock ends it as `kill -9` would, provided that its
+ * disk and stores use that clock for their delays. Everything that outlives the process belongs to the simulation and
+ * is passed in.
  */
 
 import type { Compressor, Digest, Disk } from '../../src/log/disk.ts';
@@ -31,9 +31,9 @@ export interface ProcessOptions extends Omit<
   'addresses' | 'externalUrl' | 'finalizeInMs' | 'version'
 > {
   readonly version?: string;
-  /** At once when left out. */
+  /** The time until the node agrees to finalize an upgrade. By default it agrees at once. */
   readonly finalizeInMs?: number | null;
-  /** The owner of a new log. */
+  /** The cluster and node ids that are written to a new log. */
   readonly identity: LogIdentity;
   /** Whether a new log belongs to a new cluster. */
   readonly founds: boolean;
@@ -55,11 +55,11 @@ export interface ProcessModules {
   readonly logger: Logger;
   readonly observer: NodeObserver;
   readonly peerList?: () => PeerListView | null;
-  /** File descriptors that the process may still open; not known when left out. */
+  /** Returns the number of file descriptors that the process may still open. By default it is unknown. */
   readonly descriptorsFree?: () => number;
-  /** How full the heap is; not known when left out. */
+  /** Returns how full the heap is. By default it is unknown. */
   readonly heapPercent?: () => number | undefined;
-  /** Its size; not known when left out. */
+  /** The heap limit in bytes. By default it is unknown. */
   readonly heapBytes?: number | undefined;
   /** Called when the node fails. */
   readonly onFailure?: (error: Error) => void;
@@ -68,7 +68,7 @@ export interface ProcessModules {
 export interface Process {
   readonly log: Log;
   readonly node: Node;
-  /** Errors for which the node failed. */
+  /** The errors with which the node has failed. */
   readonly failures: readonly Error[];
 }
 
@@ -128,15 +128,16 @@ export async function openSnapshots(
   clock: VirtualClock,
   build: Partial<Build> = {},
 ): Promise<SnapshotStore> {
-  // A pause ends later in the same instant, so that other tasks run meanwhile and a killed process
-  // stops there.
+  // A pause takes no simulated time, but lets other tasks run. A killed process stops at its next pause.
   const pace = { monotonicMs: () => clock.monotonicMs(), pause: () => clock.pause(0) };
   const opened = await openStoreIn(database, build, pace);
   if (!opened.ok) throw new Error(opened.message);
   return opened.store;
 }
 
-/** Compresses nothing: a real compressor uses a separate thread, in real time. */
+/**
+ * A compressor that only copies. A real compressor runs on another thread, in real time, so it is not deterministic.
+ */
 export const storing: Compressor = {
   compress: (bytes) => Promise.resolve(Uint8Array.from(bytes)),
   decompress: (bytes) => Promise.resolve(Uint8Array.from(bytes)),

@@ -1,9 +1,11 @@
 /**
- * A client that pushes as Prometheus does: all its alerts to every member, again and again. Alerts begin, change their
- * annotations, end and begin again; half of them have no `endsAt` while they fire.
+ * Simulates a client that pushes as Prometheus does: it repeatedly sends all its alerts to every member. Alerts fire,
+ * change their annotations, resolve and fire again. Half of them have no `endsAt` while they fire.
  *
- * Promise: reports an acknowledged push that no committed state between its request and its answer reflects, unless a later
- * one to that member was acknowledged first, and an alert that expires before the end of an acknowledged push.
+ * A law is broken if:
+ * - a push is acknowledged, but no committed state between its request and its answer reflects it. A push is exempt if
+ *   the same member has already acknowledged a later push;
+ * - an alert expires before the end time of an acknowledged push.
  */
 
 import type { PushedAlert } from '../../src/commands/alerts.ts';
@@ -25,15 +27,17 @@ const ALERTS = 6;
 const PERIOD_MS = 2_000;
 /** Prometheus sets the end four periods ahead. */
 const VALID_MS = 4 * PERIOD_MS;
-/** Most copies arrive together, and a few after the next push. */
+/**
+ * The longest delay of one member's copy of a push. Most copies arrive together, and a few arrive after the next push.
+ */
 const SKEW_MS_MAX = 3_000;
-/** A copy without `endsAt` counts as received with the first one, if that is at most so much earlier. */
+/** A copy without `endsAt` counts as received at the time of the first copy, if that was at most this much earlier. */
 const SAME_RECEIPT_MS = 1_000;
 
 interface PushersModules {
   readonly cluster: SimulatedCluster;
   readonly count: (condition: string, times?: number) => void;
-  /** Runs a check outside of a step of a node. */
+  /** Runs a check of a law from outside a node's callbacks, and records a broken law. */
   readonly guard: (check: () => void) => void;
 }
 
@@ -43,7 +47,7 @@ interface Rule {
   isFiring: boolean;
 }
 
-/** A committed entry, with the pushes that it holds or stands for. */
+/** A committed entry, with its pushed alerts. A `refresh` command is expanded to the alerts that it stands for. */
 interface Committed {
   readonly at: number;
   readonly state: State;
@@ -56,9 +60,13 @@ export class Pushers {
   readonly #timeoutMs: number;
   readonly #rules: Rule[];
   readonly #log: Committed[] = [{ at: 0, state: INITIAL_STATE, pushes: [] }];
-  /** By fingerprint: the position in the log at which the alert last ended. */
+  /** For each fingerprint, the position in `#log` at which the alert last resolved. */
   readonly #endedAt = new Map<string, number>();
-  /** By fingerprint: the latest ends that were acknowledged since then. A push of one kind may replace an end of the other. */
+  /**
+   * For each fingerprint, the latest end time that was acknowledged since the alert last resolved. End times from
+   * `endsAt` and from `resolve_timeout` are kept apart, because a push of one kind may replace an end time of the other
+   * kind.
+   */
   readonly #promised = { explicit: new Map<string, number>(), timeout: new Map<string, number>() };
   /** The number of the latest push that each member has acknowledged. */
   readonly #latest = new Map<Host, number>();
@@ -98,7 +106,7 @@ export class Pushers {
       rule.alert = { ...rule.alert, ...(rule.isFiring ? { startsAt: now } : { endsAt: now }) };
     }
     if (!rule.isFiring) return;
-    // Few values, so that an earlier text comes back.
+    // Use only two values, so that an earlier annotation comes back.
     const value = String(Math.floor(this.#random.next() * 2));
     const annotations = chance > 0.8 ? labelsFrom([['value', value]]) : rule.alert.annotations;
     rule.alert = { ...rule.alert, annotations, endsAt: rule.hasEnd ? now + VALID_MS : 0 };
@@ -119,7 +127,10 @@ export class Pushers {
       });
   }
 
-  /** `from` is the newest committed entry at the time of the request. */
+  /**
+   * Checks an acknowledged push. `from` is the position in `#log` of the newest committed entry at the time of the
+   * request. `isReplaced` is true if the member has already acknowledged a later push.
+   */
   #acknowledged(host: Host, pushed: PushedAlert, from: number, isReplaced: boolean): void {
     const key = fingerprint(pushed.labels);
     const since = this.#log.slice(from);
@@ -141,7 +152,7 @@ export class Pushers {
     promised.set(key, Math.max(end, promised.get(key) ?? 0));
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ batch, index, transitions }: AppliedEntry, state: State | undefined): void {
     if (!this.#isPushing || state === undefined) return;
     const { count } = this.#modules;
@@ -168,7 +179,7 @@ export class Pushers {
       if (transition.cause !== 'expired' || promised === undefined) continue;
       const endedAt = expired?.endsByTimeout === true ? batch.at : (expired?.endsAt ?? 0);
       if (endedAt >= promised) continue;
-      // A push with an end so near replaces a later end.
+      // A push whose end time is this near rightly replaces a later end time.
       if (expired !== undefined && logTimeOf(endedAt, expired) - expired.updatedAt <= NEAR_END_MS)
         continue;
       const facts = `${transition.labels.join(' ')} in entry ${index}, ${promised - endedAt} ms early`;
@@ -190,7 +201,7 @@ function reflects(row: Alert | undefined, pushed: PushedAlert, timeoutAt: number
   if (row === undefined || row.startsAt > pushed.startsAt) return false;
   if (!sameLabels(row.annotations, pushed.annotations)) return false;
   if (pushed.endsAt === 0) return !row.resolved && logTimeOf(row.endsAt, row) >= timeoutAt;
-  // A later end stands, unless the push ends the alert.
+  // The row may keep a later end time than the push has, unless the push resolves the alert.
   const aheadMs = logTimeOf(pushed.endsAt, row) - row.updatedAt;
   const isRight = row.resolved ? aheadMs <= END_AHEAD_MS : aheadMs > 0;
   return row.endsAt === pushed.endsAt || (row.endsAt > pushed.endsAt && isRight);

@@ -1,13 +1,15 @@
 /**
- * Restores files of a member from an older copy at the worst possible time: when its vote could
- * elect a leader that lacks committed entries.
+ * Restores a member's files from an older copy at the worst possible time: when its vote could elect a leader that
+ * lacks committed entries.
  *
- * The copy is made without other faults. Then as many members are partitioned as the cluster can
- * lose, and the rest continues; finally the files of one of the rest, possibly the leader, are
- * restored, and it is connected to both sides. Some members are restarted in between, so that the
- * copy has an incarnation that others have seen. Promise: the members that know the position of
- * this one run and are connected until it has had time to detect the rollback, and there are no
- * other faults meanwhile; so no acknowledged entry may be lost.
+ * The scenario has these stages:
+ * 1. The member's data directory is copied while there are no other faults.
+ * 2. As many other members are cut off as the cluster can lose, and the majority continues. Sometimes the member is
+ *    restarted meanwhile, so that its peers know a later incarnation than the copy has.
+ * 3. The member, which may be the leader, is restored from the copy and connected to both sides of the partition.
+ *
+ * The peers that know the member's log position stay up and connected until it has had time to detect the rollback, and
+ * no other faults happen meanwhile. So no acknowledged entry may be lost.
  */
 
 import { FOLDER_PARTS, type FolderCopy, type FolderPart } from './host.ts';
@@ -22,12 +24,12 @@ export interface PutBackModules {
   readonly cluster: SimulatedCluster;
   readonly note: (line: string) => void;
   readonly coverage: Coverage;
-  /** The time after which the process of a host is restarted. */
+  /** Keeps the process of a host down for `ms`. */
   readonly stayDown: (host: Host, ms: number) => void;
 }
 
 /**
- * The parts that are restored; the whole folder is chosen often, because then no file on the disk
+ * The sets of parts that may be restored. The whole directory is chosen most often, because then no file on the disk
  * contradicts another.
  */
 const CHOICES: readonly (readonly FolderPart[])[] = [
@@ -42,27 +44,30 @@ const CHOICES: readonly (readonly FolderPart[])[] = [
   ['log', 'ballot', 'identity'],
   ['snapshots'],
 ];
-/** The first build that records the positions of other members. */
+/** The lowest `framesLevel` at which a build records the log positions of other members. */
 const REMEMBERS = 2;
-/** The time between the copy and its use, in which entries are acknowledged. */
+/** The shortest time between copying and restoring. Entries are acknowledged during this time. */
 const WORK_MS_MIN = 1_500;
 /**
- * After this time, longer than an election timeout, a leader without this member has lost its
- * quorum.
+ * The longest time for which the restored member stays down. It is longer than an election timeout, so that a leader
+ * that needs this member may lose its quorum.
  */
 const DOWN_MS_MAX = 5_000;
-/** Time for the process to start, to ask the others, and to become a candidate. */
+/** The time for the restored process to start, to ask its peers, and to become a candidate. */
 const FIND_OUT_MS = 4_000;
 
-/** The share of followers that are restarted between the copy and its use. */
+/** The share of followers that are restarted between copying and restoring. */
 const RESTARTED_SHARE = 0.4;
-/** The kind of the frame in which a member reports its position. */
+/** The number of the kind of frame in which a member reports its log position. */
 const HELD_FRAME = 13;
 
 interface Return {
   readonly cutOff: readonly Host[];
   readonly how: number;
-  /** For a leader: whether others know a later position of it than that of the copy. */
+  /**
+   * If the host is the leader, tells whether its peers know a later log position than the copy has. Null for a
+   * follower.
+   */
   readonly reported: (() => boolean) | null;
 }
 
@@ -74,12 +79,12 @@ export class PutBack {
     this.#modules = modules;
   }
 
-  /** Whether other faults are suspended. */
+  /** Whether the scenario is running. Other faults are suspended meanwhile. */
   get isUnderWay(): boolean {
     return this.#isUnderWay;
   }
 
-  /** Begins the scenario for `host`, in a cluster without other faults. */
+  /** Ends the other faults and begins the scenario for `host`. Returns false if the cluster has no serving leader. */
   begin(host: Host, how: number, lastsMs: number): boolean {
     const { cluster } = this.#modules;
     const { network, time } = cluster;
@@ -130,16 +135,19 @@ export class PutBack {
     });
   }
 
-  /** A follower has reported its position to its leader. */
+  /**
+   * Whether another host is the serving leader. That leader knows the log position of `host`, because followers report
+   * it.
+   */
   #isLedByAnother(host: Host): boolean {
     const hosts = [...this.#modules.cluster.hosts.values()];
     return hosts.some((each) => each !== host && each.process?.node.isServing() === true);
   }
 
   /**
-   * A leader reports its position once a second. No member knows its last second, so its files may
-   * be restored only after it has reported a later position than that of the copy; the result says
-   * whether it has.
+   * Returns a function that tells whether the leader has reported a later log position than the copy has. Only then may
+   * its files be restored. A leader reports its position once a second, so no peer could detect the loss of its last
+   * second.
    */
   #watchReports({ nodeId, process }: Host): () => boolean {
     const { network } = this.#modules.cluster;
@@ -155,7 +163,9 @@ export class PutBack {
     };
   }
 
-  /** All members run and record positions, and this node is the one of the copy. */
+  /**
+   * Whether the copy may be restored: all members are running and undamaged, and the host still has the copied node.
+   */
   #mayReturn(host: Host, { nodeId }: FolderCopy): boolean {
     const hosts = [...this.#modules.cluster.hosts.values()];
     const isSound = hosts.every(({ clock, process }) => {
@@ -172,7 +182,7 @@ export class PutBack {
     return choices[Math.floor(how * choices.length)] ?? FOLDER_PARTS;
   }
 
-  /** Ends the present faults. */
+  /** Ends the current faults of the network and the disks. */
   #makeFair(): void {
     const { cluster } = this.#modules;
     cluster.network.heal();

@@ -1,9 +1,8 @@
 /**
- * The connections of one process to its receivers: the production code keeps them between two
- * notifications, and receivers close them at any time.
+ * Simulates the connections of one process to its receivers. The production code keeps a connection open between two
+ * notifications, and a receiver may close it at any time.
  *
- * A process detects such a close with a delay. A request that it sends meanwhile is neither read
- * nor answered.
+ * The process detects the close only after a delay. A request that it sends meanwhile is neither read nor answered.
  */
 
 import { KeptConnections, type KeptConnection } from '../../src/io/http-client/kept-connections.ts';
@@ -11,14 +10,14 @@ import type { Clock } from '../../src/io/ports/system.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /**
- * The delay until a close is detected: long, so that runs of some minutes also have requests within
- * it.
+ * The delay until a close is detected. It is unrealistically long, so that even a run of a few minutes sends some
+ * requests during it.
  */
 const NEWS_MS = 250;
 
 export class ReceiverConnection implements KeptConnection {
   readonly #time: VirtualTime;
-  /** When the receiver closes it if there is no other request. */
+  /** The time at which the receiver closes the connection, unless another request arrives. */
   #endsAtMs = Infinity;
   #isClosed = false;
 
@@ -30,12 +29,12 @@ export class ReceiverConnection implements KeptConnection {
     return !this.#isClosed && this.#time.nowMs < this.#endsAtMs + NEWS_MS;
   }
 
-  /** Whether the receiver still reads it. */
+  /** Whether the receiver still reads from the connection. */
   get isRead(): boolean {
     return this.#time.nowMs < this.#endsAtMs;
   }
 
-  /** How long the receiver waits for the next request. */
+  /** Marks the connection as idle. The receiver waits `forMs` for the next request. */
   idle(forMs: number): void {
     this.#endsAtMs = this.#time.nowMs + forMs;
   }
@@ -50,7 +49,7 @@ export class ReceiverConnections {
   readonly #time: VirtualTime;
   readonly #idleMs: () => number;
 
-  /** `idleMs`: how long a receiver keeps an idle connection. */
+  /** `idleMs` returns how long a receiver keeps an idle connection. */
   constructor(
     idleMs: () => number,
     modules: { readonly clock: Clock; readonly time: VirtualTime },
@@ -68,13 +67,13 @@ export class ReceiverConnections {
     return new ReceiverConnection(this.#time);
   }
 
-  /** Its answer was read. */
+  /** Keeps a connection for reuse, after its answer was read. */
   keep(receiver: string, connection: ReceiverConnection): void {
     connection.idle(this.#idleMs());
     this.#kept.keep(receiver, connection);
   }
 
-  /** No answer came. */
+  /** Records that a request to `receiver` got no answer. */
   lose(receiver: string): void {
     this.#kept.distrust(receiver);
   }

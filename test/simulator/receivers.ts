@@ -1,9 +1,8 @@
 /**
- * All receivers of a simulated node: they exist longer than its processes, answer as the scenario
- * states, and record their notifications.
+ * Simulates the receivers of notifications. They outlive the processes of the cluster, answer as the scenario
+ * prescribes, and record what they receive.
  *
- * A notification arrives at the instant it is sent; its answer is lost when the process that waits
- * for it ends.
+ * A notification arrives at the instant at which it is sent. Its answer is lost if the sending process ends first.
  */
 
 import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
@@ -28,34 +27,40 @@ interface StatusAnswer {
 }
 
 /**
- * `garbage` accepts the notification and sends an answer that is not HTTP; the others give no
- * answer. `closed` has closed the connection before it read anything, which the sender cannot know.
+ * How a receiver answers, if not with an HTTP status:
+ * - `garbage` accepts the notification, and sends an answer that is not HTTP;
+ * - `never` does not answer;
+ * - `deaf` does not answer, and the call also ignores its abort signal;
+ * - `closed` has closed the connection without reading anything, which Tocsin cannot know.
  */
 export type Answer = StatusAnswer | 'garbage' | 'never' | 'deaf' | 'closed';
 
 /** A notification as its receiver sees it. */
 export interface ReceivedNotification {
-  /** In milliseconds of the world. */
+  /** The time of arrival, in simulated milliseconds. */
   readonly atMs: number;
-  /** `team/webhook[0]`. */
+  /** The key of the integration, such as `team/webhook[0]`. */
   readonly integration: string;
-  /** The id of its notification. */
+  /** The id of the notification, which is the same for all attempts. */
   readonly id: string;
   readonly try: number;
   readonly idempotencyKey: string;
-  /** Whether its receiver accepts it, also if the sender gets no answer. */
+  /** Whether the receiver accepted the notification. That can be true even if Tocsin got no answer. */
   readonly accepted: boolean;
-  /** True when it is marked as a possible duplicate. */
+  /** Whether the notification is marked as a possible duplicate. */
   readonly uncertain: boolean;
   readonly reason: string;
-  /** `HighCpu(servers.a.cpu)`: the name of each alert, and its other labels' values. */
+  /** Each firing alert as its name and the values of its other labels, such as `HighCpu(servers.a.cpu)`. */
   readonly firing: readonly string[];
   readonly resolved: readonly string[];
-  /** The message that shows it: one of its own, or an earlier one that was updated. Empty for a webhook. */
+  /**
+   * The chat message that shows the notification: a new message, or an earlier message that was updated. It is empty
+   * unless the integration has the type {@link UPDATED_TYPE}.
+   */
   readonly message: string;
 }
 
-/** Connections are made, are refused at once, or get no answer at all. */
+/** The state of a host's outgoing connections: they succeed, are refused at once, or time out. */
 export type Way = 'open' | 'refused' | 'lost';
 
 export interface NotifierModules {
@@ -69,43 +74,46 @@ interface ReceivingModules extends Required<Pick<NotifierModules, 'clock' | 'way
   readonly connections: ReceiverConnections;
 }
 
-/** The time-out of the real client for a connection. */
+/** The real HTTP client's timeout for connecting. */
 const CONNECT_MS_MAX = 4_000;
 
-/** The type whose messages are updated, as Slack's are. */
+/** The integration type whose messages are updated in place. */
 export const UPDATED_TYPE = 'slack';
 
-/** The type whose messages are only accepted, and report their end later, as Twilio's do. */
+/** The integration type whose service at first only accepts a message, and reports later whether it was delivered. */
 export const FOLLOWED_TYPE = 'twilio';
 
-/** How long an accepted message is on its way. */
+/** How long an accepted message stays pending before its final status can be polled. */
 const REPORTED_AFTER_MS = 2_500;
 
-/** The end of an accepted message. One that stays `pending` never gets a receipt. */
+/** The possible final statuses of an accepted message. A message that stays `pending` never gets a delivery report. */
 const ENDS = ['delivered', 'delivered', 'undelivered', 'pending'] as const;
 
 export interface ReceiversOptions {
-  /** The default answer; called for each notification if it is a function. */
+  /** The default answer. If it is a function, it is called for each notification. */
   readonly answer: Answer | (() => Answer);
-  /** The duration of connecting; 0 when left out. */
+  /** Returns how long connecting takes. The default is 0. */
   readonly connectMs?: () => number;
-  /** How long a receiver keeps an idle connection; for ever when left out. */
+  /** Returns how long a receiver keeps an idle connection. By default it is kept forever. */
   readonly idleMs?: () => number;
 }
 
 export class Receivers {
   readonly notifications: ReceivedNotification[] = [];
-  /** The present answer of all receivers without their own; null for the default. */
+  /** If not null, this replaces the default answer. Answers set by `next` or `usually` take precedence. */
   trouble: Answer | null = null;
-  /** The end of an accepted message, by the id of its notification. */
+  /** Returns the final status of an accepted message, given the id of its notification. */
   endOf = (id: string): MessageStatus['status'] => ENDS[hashOf(id) % ENDS.length] ?? 'pending';
-  /** Test connections, including failed ones. */
+  /** The number of test connections, including failed ones. */
   probes = 0;
-  /** Notifications that were sent on a reused connection. */
+  /** The number of notifications that were sent on a reused connection. */
   reused = 0;
-  /** Those of them that were not read, because the receiver was closing the connection. */
+  /** The number of notifications that were not read, because the receiver was closing the connection. */
   unread = 0;
-  /** The highest number of concurrent notifications, by integration; `all` for all of them. */
+  /**
+   * The highest number of concurrent notifications for each integration. The key `all` covers all integrations
+   * together.
+   */
   readonly busiest = new Map<string, number>();
   readonly #options: ReceiversOptions;
   readonly #time: VirtualTime;
@@ -125,14 +133,12 @@ export class Receivers {
     this.#script.set(integration, [...answers]);
   }
 
-  /** Sets the answer of an integration from now on, after those for its next notifications. */
+  /** Sets the usual answer of an integration. Answers set by `next` are given first. */
   usually(integration: string, answer: Answer): void {
     this.#usually.set(integration, answer);
   }
 
-  /**
-   * The Notifier port of one process. `way` is the state of its connections; working when left out.
-   */
+  /** Returns the `Notifier` port for one process. `way` gives the state of its connections, which work by default. */
   notifier(
     type: string,
     { clock, onFailing = () => undefined, way = () => 'open' }: NotifierModules,
@@ -194,7 +200,7 @@ export class Receivers {
       };
     }
     if (connection !== undefined) this.reused++;
-    // A connection that was closed during the confirmation of leadership is replaced.
+    // Replace a connection that was closed during the confirmation of leadership.
     if (connection?.isQuiet !== true) connection = connections.create();
     const answer = connection.isRead ? this.#answerOf(integration) : 'closed';
     if (answer === 'closed') this.unread++;
@@ -230,7 +236,7 @@ export class Receivers {
   }
 }
 
-/** Why no connection is made, or null. */
+/** Simulates connecting. Returns the reason for a failure, or null on success. */
 async function connected(clock: Clock, way: Way, signal: Cancellation): Promise<string | null> {
   if (way === 'open') return null;
   if (way === 'refused') return 'ECONNREFUSED';
@@ -247,7 +253,7 @@ async function connected(clock: Clock, way: Way, signal: Cancellation): Promise<
 
 function answered(answer: Answer, signal: Cancellation, clock: Clock): Promise<DeliveryResult> {
   return new Promise((resolve) => {
-    // It also ignores the abort, like a faulty integration.
+    // The call ignores even the abort signal, as a faulty integration would.
     if (answer === 'deaf') return;
     const giveUp = (): void =>
       resolve({ result: 'unknown', status: 0, detail: 'no answer in time' });
@@ -272,7 +278,7 @@ function answered(answer: Answer, signal: Cancellation, clock: Clock): Promise<D
   });
 }
 
-/** Like the webhook sender: a 429 or 5xx may succeed later, other refusals will not. */
+/** Classifies a status as the webhook integration does: 429 and 5xx are retried, and other errors are final. */
 function resultOf({ status, retryAfterMs }: StatusAnswer): DeliveryResult {
   const detail = `HTTP ${status}`;
   if (status < 300) return { result: 'delivered', status, detail };
@@ -308,7 +314,7 @@ function pageOf(delivery: Delivery, answer: Answer, atMs: number): ReceivedNotif
   };
 }
 
-/** The message that an earlier receipt names, or a new one. */
+/** Returns the chat message that an earlier receipt names, or else a new message. */
 function messageOf({ id, notification, receipt }: Delivery): string {
   if (!notification.integration.includes(`/${UPDATED_TYPE}[`)) return '';
   return receipt?.['message'] ?? `message ${id}`;

@@ -1,4 +1,7 @@
-/** What people do in a simulated cluster with escalations: their alerts end and fire again; they acknowledge, silence and reload. */
+/**
+ * Simulates activity in a cluster with escalations: alerts resolve and fire again, and people acknowledge alerts,
+ * create silences and reload the configuration.
+ */
 
 import type { Command } from '../../src/commands/command.ts';
 import type { Config } from '../../src/commands/config.ts';
@@ -38,7 +41,7 @@ export class Responders {
     this.#act(untilMs);
   }
 
-  /** They act through any member, also through one that lags. */
+  /** Proposes a random action through a random member, which may be lagging, and schedules the next action. */
   #act(untilMs: number): void {
     const { time } = this.#cluster;
     if (time.nowMs > untilMs) return;
@@ -59,7 +62,8 @@ export class Responders {
       kind: 'ack',
       alerts,
       author: this.#pick(['ana', 'ben']) ?? '',
-      // The law of occurrences reads from it what its author saw.
+      // The comment holds the last index that the author saw. `EscalationLaws` uses it to check which occurrence was
+      // meant.
       comment: String(seenIndex),
       durationMs: this.#random.next() < 0.7 ? spanMs : null,
       before: seenIndex + 1,
@@ -93,7 +97,10 @@ export class Responders {
     };
   }
 
-  /** Apart from the waits, the configuration means the same, so the laws know the steps. */
+  /**
+   * Returns a reload to a configuration that differs in meaning only by its waits, so that the laws still know the
+   * steps.
+   */
   #reload(waitMs: number): Command {
     const variant = variantOf(this.#config, waitMs);
     const escalations = (variant.escalations ?? []).map(({ name, steps }) => ({
@@ -109,7 +116,10 @@ export class Responders {
   }
 }
 
-/** A configuration with the same meaning. Each of the three lowest bits of `choice` selects one change. */
+/**
+ * Returns a variant of the configuration that has the same meaning. Each of the three lowest bits of `choice` selects
+ * one change.
+ */
 function variantOf(config: Config, choice: number): Config {
   const changes = [withOtherNames, withIntegrationsReversed, withChildRoute];
   return changes.reduce((each, change, bit) => ((choice >> bit) & 1 ? change(each) : each), config);
@@ -137,7 +147,10 @@ function withOtherNames(config: Config): Config {
   };
 }
 
-/** All integrations of a simulated receiver have one type. */
+/**
+ * Reverses the integrations of each receiver. They all have the same type, so their positions can be numbered straight
+ * through.
+ */
 function withIntegrationsReversed(config: Config): Config {
   const receivers = config.receivers.map((receiver) => ({
     ...receiver,
@@ -148,7 +161,7 @@ function withIntegrationsReversed(config: Config): Config {
   return { ...config, receivers };
 }
 
-/** A child that takes all alerts gives every group another key. */
+/** Adds a child route that matches all alerts, which gives every group a different key. */
 function withChildRoute(config: Config): Config {
   return { ...config, route: { ...config.route, routes: [config.route] } };
 }

@@ -1,9 +1,11 @@
 /**
- * The members of a simulated cluster evaluate its Prometheus rules, and the laws of their state. Each turn is taken by
- * any member, as in a permanent hand-over, so evaluations are repeated, overtaken, and compared with outdated states.
+ * Simulates members that evaluate Prometheus rules, and checks the laws of the rules' state. A random member makes each
+ * evaluation, as if a hand-over never ended. So evaluations are repeated, overtaken, and compared with outdated states.
  *
- * Promise: reports an alert that fires early or without an evaluation, a result that the state has wrong, a label set that
- * does not survive a fault, and one that is stuck at the end.
+ * A law is broken if:
+ * - an alert fires early, or without an evaluation;
+ * - the state differs from the last result of a rule;
+ * - a label set does not survive a fault, or is stuck at the end of the run.
  */
 
 import { fingerprint, labelsFrom, labelValue, type Labels } from '../../src/commands/labels.ts';
@@ -25,7 +27,10 @@ import type { SimulatedCluster } from './cluster.ts';
 import type { Listening } from './listening.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
-/** The label sets of each rule: one is always in the result, one until the faults end, and one comes and goes. */
+/**
+ * The label sets of each rule. `stays` is always in the result, `ends` until the faults end, and `flaps` comes and
+ * goes.
+ */
 const INSTANCES = ['stays', 'ends', 'flaps'] as const;
 const FLAP_MS = 4_000;
 const FAILURE_SHARE = 0.1;
@@ -48,7 +53,7 @@ export class RulePollers {
   readonly #random: SeededRandom;
   readonly #pending = new Map<string, Pending>();
   #leaders = 0;
-  /** In the time of the world. */
+  /** The true wall-clock time at which the faults end. */
   #faultsEndAt = Infinity;
 
   constructor(config: Config, seed: number, modules: PollersModules) {
@@ -87,7 +92,7 @@ export class RulePollers {
     return { rule: rule.id, error, tookMs: 0, generatorUrl: null, alerts: new Map(alerts) };
   }
 
-  /** It depends on the time alone, as the result of a query does. */
+  /** Returns the result of a rule's query. As with a real query, the result depends only on the evaluation time. */
   #resultAt({ name }: AlertingRule, at: number): readonly Labels[] {
     const isFaulty = at < this.#faultsEndAt;
     const isUp = new SeededRandom(this.#seed ^ Math.floor(at / FLAP_MS)).next() < 0.6;
@@ -97,7 +102,7 @@ export class RulePollers {
     );
   }
 
-  /** Called when the first node folds an entry, with a state of that node. */
+  /** Called once for each entry, when the first node folds it. `state` is the current state of that node. */
   applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
     if (this.#index.rules.size === 0) return;
     const isEvaluation = batch.commands.some(({ kind }) => kind === 'evaluation');
@@ -129,7 +134,7 @@ export class RulePollers {
       throw new LawBroken('pending comes first', key);
     const changes = this.#leaders - pending.leaders;
     this.#modules.count(changes > 0 ? 'rule fired under another leader' : 'rule fired');
-    // The first evaluation may be an interval old, and each gap may count up to one.
+    // Allow one interval for the age of the first evaluation, and one for each change of leader.
     const forMs = placed.rule.forMs - (1 + changes) * placed.group.intervalMs;
     this.#modules.listening.expectListened(key, pending.since, forMs);
   }
@@ -145,7 +150,7 @@ export class RulePollers {
     }
   }
 
-  /** The first law that does not hold yet at the end of a run, or null. */
+  /** Returns the first law that does not hold yet at the end of a run, or null if all hold. */
   unsettled(): LawBroken | null {
     const { cluster } = this.#modules;
     const state = cluster.living()[0]?.process?.node.view().state;

@@ -1,14 +1,13 @@
 /**
- * The schedule of faults of a simulated cluster, generated from a seed before the run.
+ * Generates the schedule of faults for a simulated cluster from a seed, before the run begins.
  *
- * Promise: the same seed gives the same list, and leaving out actions does not change the others,
- * so that a failure can be reduced to the relevant actions. Whether an action can apply is decided
- * at its time.
+ * The same seed gives the same list. Leaving out some actions does not change the other actions, so a failure can be
+ * reduced to the actions that cause it. Whether an action can apply is decided when its time comes.
  */
 
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
-/** The first kinds of actions. This list never changes, so that known seeds give the same runs. */
+/** The basic kinds of actions. Never change this list, or known seeds will give different runs. */
 export const FIRST_ACTIONS = [
   'kill',
   'power cut',
@@ -29,23 +28,21 @@ export const FIRST_ACTIONS = [
   'transfer',
 ] as const;
 
-/** Later kinds use separate random numbers, and do not change the first list. */
+/**
+ * Each further list of kinds has its own random generator, so that adding a list does not change the actions of the
+ * other lists.
+ */
 const LATER_ACTIONS = ['upgrade', 'downgrade', 'snapshot rot'] as const;
-/** The latest kinds, in the same way. */
+/** Restores the files of a follower from an older copy. */
 const LAST_ACTIONS = ['put back'] as const;
 
-/** Restores the files of a leader from an older copy. Also with separate random numbers. */
+/** Restores the files of a leader from an older copy. */
 const LEADER_ACTIONS = ['put back leader'] as const;
 
-/**
- * Gray faults: a member runs but cannot do the work of a leader. Also with separate random numbers.
- */
+/** Gray faults, in which a member runs but cannot do the work of a leader. */
 export const GRAY_ACTIONS = ['lost egress', 'slow syncs', 'descriptors gone'] as const;
 
-/**
- * All receivers fail at once. Only runs that request these kinds have them, and they have no
- * others.
- */
+/** Faults of all receivers at once. A run has them only if it asks for them in `kinds`. */
 export const RECEIVER_ACTIONS = [
   'receivers down',
   'receivers throttle',
@@ -66,14 +63,14 @@ export type ActionKind = (typeof ACTIONS)[number] | (typeof RECEIVER_ACTIONS)[nu
 export interface Action {
   readonly atMs: number;
   readonly kind: ActionKind;
-  /** Numbers from 0 to 1, which each action uses in its own way. */
+  /** `who` selects the host, and `how` the variant or strength of the action. Both are numbers from 0 to 1. */
   readonly who: number;
   readonly how: number;
   /** The duration, for actions that have one. */
   readonly lastsMs: number;
 }
 
-/** The weight of each kind. */
+/** The relative frequency of each kind within its list. */
 const WEIGHTS: Readonly<Record<ActionKind, number>> = {
   kill: 6,
   'power cut': 5,
@@ -106,10 +103,10 @@ const WEIGHTS: Readonly<Record<ActionKind, number>> = {
   'receivers slow': 2,
 };
 
-/** Actions of the later list for each one of the first. */
+/** The number of `LATER_ACTIONS` for each of the `FIRST_ACTIONS`. */
 const LATER_SHARE = 0.5;
 /**
- * Rare, because each suspends all others for seconds, and most of them cannot apply to the state of
+ * Restoring files is rare, because it suspends all other faults for seconds, and usually cannot apply to the state of
  * the cluster.
  */
 const LAST_SHARE = 0.15;
@@ -119,11 +116,11 @@ const RECEIVER_SHARE = 0.2;
 export interface ScheduleOptions {
   readonly seed: number;
   readonly lengthMs: number;
-  /** Actions of the first list in ten seconds, on average. */
+  /** The average number of `FIRST_ACTIONS` in ten seconds. */
   readonly perTenSeconds: number;
 }
 
-/** The actions of the first list, then those of the later lists, each in the order of time. */
+/** Returns the actions of all lists, one list after the other. The actions of each list are sorted by time. */
 export function scheduleOf({ seed, lengthMs, perTenSeconds }: ScheduleOptions): readonly Action[] {
   const count = Math.round((lengthMs / 10_000) * perTenSeconds);
   return [
@@ -165,8 +162,8 @@ function pick(kinds: readonly ActionKind[], share: number): ActionKind {
 }
 
 /**
- * The retention of members: half of all clusters have such a low limit that they drop history all
- * the time.
+ * Returns the retention settings for a seed. Half of all clusters have such a low limit that they drop history all the
+ * time.
  */
 export function historyOf(seed: number): { segmentBytesMax: number; retentionBytes?: number } {
   const isSmall = new SeededRandom(seed ^ 0x4157).next() < 0.5;

@@ -1,9 +1,11 @@
 /**
- * The shards that forward to a simulated cluster, and their laws. One lives, one pauses again and again, one dies, and one is
- * retired. Reloads also make the cluster itself one shard or another.
+ * Simulates four shards that forward alerts to the cluster, and checks their laws. One shard keeps running, one pauses
+ * repeatedly, one dies, and one is retired. Reloads also change the cluster's own `shard` setting.
  *
- * Promise: reports a sender that is down although it lived, a dead one that notifies nobody, the end of an alert that its
- * sender still has, an alert that outlives its cause, and a series of another shard.
+ * A law is broken if:
+ * - a running shard is reported as down, or nobody is notified of the dead shard;
+ * - an alert resolves while its shard still has it, or keeps firing after its cause has ended;
+ * - the cluster has a series that belongs to another shard.
  */
 
 import type { Command } from '../../src/commands/command.ts';
@@ -21,10 +23,10 @@ import { LawBroken, RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 
-/** The shortest period of a real sender, and half of its shortest lease, so that alerts expire within a run. */
+/** The shortest period of a real shard, and half of its shortest lease, so that alerts can expire within a run. */
 const TERMS = { periodMs: 1_000, refreshMs: 15_000, settleMs: 5_000 };
 const REFRESH_MS = 4_000;
-/** As in the integration: the time for one URL. */
+/** The timeout for one URL, as in the real integration. */
 const FAIL_OVER_MS = 3_000;
 const PAUSE_MS_MAX = 30_000;
 const RELOAD_MS_MAX = 20_000;
@@ -40,13 +42,13 @@ interface Sender {
   readonly name: Name;
   cluster: string;
   phase: 'running' | 'silent' | 'leaving';
-  /** Counts its silences. */
+  /** The number of times that the shard has fallen silent. */
   run: number;
-  /** The run of its last acknowledged announcement. */
+  /** The value of `run` at the shard's last acknowledged announcement. */
   heardRun: number;
-  /** The position of the member that it tries first. */
+  /** The index of the member that the shard tries first. */
   member: number;
-  /** The start of each alert, by name. */
+  /** The start time of each firing alert, by name. */
   readonly firing: Map<string, number>;
   readonly ended: Map<string, { readonly startsAt: number; readonly endsAt: number }>;
 }
@@ -61,7 +63,7 @@ export class Senders {
   readonly #modules: SendersModules;
   readonly #random: SeededRandom;
   readonly #senders = new Map<string, Sender>();
-  /** The alerts whose cause lasts, also while they move between senders. */
+  /** The names of the alerts whose cause still exists, including alerts that are moving between shards. */
   readonly #lasting = new Set<string>();
   #shards: readonly string[] = NAMES;
   #alerts = 0;
@@ -102,7 +104,7 @@ export class Senders {
     sender.run++;
   }
 
-  /** One of its alerts recovers meanwhile, and gets no end. */
+  /** Pauses a shard for a while. One of its alerts recovers meanwhile, and no resolution is sent for that alert. */
   #pause(sender: Sender): void {
     if (this.#isOver()) return;
     this.#silence(sender);
@@ -114,7 +116,7 @@ export class Senders {
     });
   }
 
-  /** Its newest alert moves to the successor, and the others recover. */
+  /** Retires a shard. Its newest alert moves to `successor`, and its other alerts recover. */
   #retire(sender: Sender, successor: Sender): void {
     this.#shards = NAMES.filter((name) => name !== sender.name);
     this.#silence(sender);
@@ -195,7 +197,7 @@ export class Senders {
     if (isTaken) for (const [name] of ended) sender.ended.delete(name);
   }
 
-  /** Tries each member once, as the integration does. */
+  /** Sends a command, trying each member once as the real integration does. Returns whether a member accepted it. */
   async #send(sender: Sender, commandFor: (node: NodeHandle) => Command): Promise<boolean> {
     const { cluster } = this.#modules;
     const { member, run } = sender;
@@ -215,7 +217,7 @@ export class Senders {
     return false;
   }
 
-  /** One at a time. */
+  /** Runs `work` every `periodMs`, but never twice at the same time. */
   #repeat(periodMs: number, work: () => Promise<void>): void {
     const { time } = this.#modules.cluster;
     const dueMs = time.nowMs + periodMs;
@@ -239,7 +241,7 @@ export class Senders {
   // -------------------------------------------------------------------------------------------
   // Laws
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ transitions }: AppliedEntry, state: State | undefined): void {
     if (this.#senders.size === 0 || state === undefined) return;
     for (const transition of transitions) this.#judge(transition, state);
@@ -272,7 +274,7 @@ export class Senders {
       throw new LawBroken('a released alert leaves no end to notify', name);
   }
 
-  /** The first law that does not hold yet, or null. */
+  /** Returns the first law that does not hold yet, or null if all hold. */
   unsettled(): LawBroken | null {
     const state = this.#modules.cluster.living()[0]?.process?.node.view().state;
     if (this.#senders.size === 0 || state === undefined) return null;
@@ -295,7 +297,10 @@ export class Senders {
     return this.#isDeathTold(state) ? null : new LawBroken('a dead sender is notified', 'dies');
   }
 
-  /** Its alert may lack capacity, which the heaps keep tight. */
+  /**
+   * Whether the dead shard is down and was notified. A deferred alert counts too, because the simulated heaps keep
+   * capacity scarce.
+   */
   #isDeathTold({ senders }: State): boolean {
     const row = get(senders, 'dies');
     if (row?.state !== 'down') return false;

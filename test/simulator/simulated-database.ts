@@ -1,18 +1,16 @@
 /**
- * The key-value port of the snapshot store in memory, with the possible faults of LevelDB on a real
- * disk.
+ * Implements the key-value port of the snapshot store in memory, with the faults that LevelDB can have on a real disk.
  *
- * A power cut may undo the newest batches after the last `syncDirectory`. Calls can fail, be slow,
- * or never return; a value can be damaged; deleted values use space until `compact`.
+ * A power cut may undo the newest batches since the last `syncDirectory`. Calls can fail, be slow, or never return. A
+ * value can be damaged, and deleted values use space until `compact`.
  *
- * Promise: the same calls with the same options give the same bytes. It guarantees exactly what the
- * port guarantees.
+ * The same calls with the same options give the same bytes. The database guarantees no more than the port does.
  */
 
 import type { KeyRange, KeyValues, KeyValueWrite } from '../../src/io/snapshots/key-value.ts';
 import type { DiskOperation, Loss, SimulatedDiskOptions } from './simulated-disk.ts';
 
-/** The operations of a database, in order. */
+/** One change of the database: a batch of writes, or a new note. */
 type Change = readonly KeyValueWrite[] | { readonly note: string };
 
 interface Contents {
@@ -25,9 +23,9 @@ export class SimulatedDatabase implements KeyValues {
   /** Resolves when the power has failed. */
   readonly whenOff: Promise<void>;
   readonly #options: SimulatedDiskOptions;
-  /** The content that any power cut leaves. */
+  /** The content that survives any power cut. */
   readonly #durable: Contents;
-  /** The content for readers. */
+  /** The content that readers see. */
   readonly #now: Contents;
   /** The batches that a power cut may undo. */
   #pending: Change[] = [];
@@ -87,31 +85,31 @@ export class SimulatedDatabase implements KeyValues {
     return Promise.resolve();
   }
 
-  /** The database for the process that follows a killed one: all that was written is there. */
+  /** Returns the database as the next process finds it after a kill. Everything that was written is still there. */
   afterKill(options: SimulatedDiskOptions = {}): SimulatedDatabase {
     const next = new SimulatedDatabase(options, this.#durable);
     for (const change of this.#pending) next.#change(change);
     return next;
   }
 
-  /** The database after power comes back. This one stays as it was. */
+  /** Returns the database as it is found after a power cut. This object is not changed. */
   afterPowerCut(loss: Loss, options: SimulatedDiskOptions = {}): SimulatedDatabase {
     const contents = copyOf(this.#durable);
     for (const change of this.#pending.slice(0, this.#kept(loss))) apply(contents, change);
     return new SimulatedDatabase(options, contents);
   }
 
-  /** The bytes at a key, as readers get them. */
+  /** Returns the bytes that readers get for a key. */
   valueOf(key: string): Uint8Array | undefined {
     return this.#now.values.get(key);
   }
 
-  /** The keys of a range, in order. */
+  /** Returns the keys in a range, in order. */
   keysIn({ gt, lt }: Pick<KeyRange, 'gt' | 'lt'>): readonly string[] {
     return [...this.#now.values.keys()].filter((key) => key > gt && key < lt).toSorted();
   }
 
-  /** Bit rot in a value; `at`, from 0 to 1, says where. */
+  /** Flips one bit of a value. `at` is its relative position, from 0 to 1. */
   flipBit(key: string, at: number): void {
     const value = this.valueOf(key);
     if (value === undefined) throw new RangeError(`nothing is stored at ${key}`);

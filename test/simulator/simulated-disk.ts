@@ -1,13 +1,11 @@
 /**
- * The Disk port in memory, with all possible faults of a real disk.
+ * Implements the `Disk` port in memory, with the faults that a real disk can have:
+ * - A power cut may lose some or all unsynced data. The file ends early, or some of its sectors were never written.
+ * - A power cut may undo the creation, renaming or removal of a file, until the directory is synced.
+ * - As on Linux, a failed sync leaves data that readers still see, but that no later sync will write.
+ * - Calls can fail, write only some of the bytes, be slow, or never return.
  *
- * Unsynced data may be lost in a power cut, wholly or in part: the file ends early, or some
- * of its sectors were never written. Created, renamed or removed names may revert until the
- * directory is synced. A sync that fails leaves pages that readers still see and that no later sync
- * will write (as Linux does). Calls can fail, take part of the bytes, be slow, or never return.
- *
- * Promise: the same calls with the same options give the same bytes. It guarantees exactly what the
- * port guarantees.
+ * The same calls with the same options give the same bytes. The disk guarantees no more than the port does.
  */
 
 import type { Disk, DiskFile } from '../../src/log/disk.ts';
@@ -26,14 +24,14 @@ export interface DiskOperation {
     | 'write'
     | 'truncate'
     | 'sync';
-  /** The file; empty for the directory. */
+  /** The name of the file. It is empty for an operation on the directory. */
   readonly name: string;
-  /** From 1, over all operations of this disk. */
+  /** The position among all operations of this disk, counted from 1. */
   readonly number: number;
 }
 
 export type DiskFault =
-  /** The call rejects. A failing write may have taken some bytes. */
+  /** The call rejects. A failing write may have written `bytesWritten` bytes first. */
   | { readonly kind: 'error'; readonly code: 'EIO' | 'ENOSPC'; readonly bytesWritten?: number }
   /** This call and every later one never return. */
   | { readonly kind: 'power-off' };
@@ -42,34 +40,34 @@ export type DiskFault =
 export type Loss =
   | { readonly kind: 'everything' }
   | { readonly kind: 'nothing' }
-  /** Each file keeps so many bytes of what was written to it, in the order of writing. */
+  /** Each file keeps the first `bytesKept` of its unsynced bytes, in the order of writing. */
   | { readonly kind: 'cut'; readonly bytesKept: number }
-  /** Some names, some length, some sectors. */
+  /** A random number of directory changes, a random file length and random sectors survive. */
   | { readonly kind: 'random'; readonly seed: number };
 
 export interface SimulatedDiskOptions {
-  /** Resolves when an operation may finish; by default at once. */
+  /** Returns a promise that resolves when the operation may finish. By default, operations finish at once. */
   readonly pace?: (operation: DiskOperation) => Promise<void> | undefined;
-  /** Called before each operation. */
+  /** Called before each operation. Returns the fault to inject, if any. */
   readonly fault?: (operation: DiskOperation) => DiskFault | undefined;
 }
 
 export interface SimulatedDisk extends Disk {
   /** Resolves when the power has failed. */
   readonly whenOff: Promise<void>;
-  /** The disk after power comes back. This one stays as it was, for other losses to be tried. */
+  /** Returns the disk as it is found after a power cut. This object is not changed, so other losses can be tried. */
   afterPowerCut(loss: Loss, options?: SimulatedDiskOptions): SimulatedDisk;
-  /** The disk for the process after a killed one: all written data is still there. */
+  /** Returns the disk as the next process finds it after a kill. All written data is still there. */
   afterKill(options?: SimulatedDiskOptions): SimulatedDisk;
-  /** Bytes that a power cut could destroy, in the file that has the most of them. */
+  /** Returns the highest number of unsynced bytes in any one file. */
   unsyncedBytes(): number;
-  /** Copies of all files as readers see them. */
+  /** Returns copies of all files as readers see them. */
   files(): Map<string, Uint8Array>;
-  /** Bit rot: bit 0 to 7 of a byte changes without a write. */
+  /** Flips one bit (0 to 7) of a byte without a write, as bit rot does. */
   flipBit(name: string, offset: number, bit: number): void;
 }
 
-/** A disk that holds these files, durably. */
+/** Creates a disk on which `files` are already durable. */
 export function createSimulatedDisk(
   options: SimulatedDiskOptions = {},
   files: ReadonlyMap<string, Uint8Array> = new Map(),
@@ -87,12 +85,12 @@ interface Change {
   readonly sizeAfter: number;
   before: Uint8Array;
   sizeBefore: number;
-  /** A sync of it failed: it stays in memory and never reaches the disk. */
+  /** Whether a sync of this change has failed. It then stays in memory, and never reaches the disk. */
   isDoomed: boolean;
 }
 
 interface Inode {
-  /** With room to grow; only the first `size` bytes count. */
+  /** The content, with spare capacity. Only the first `size` bytes are valid. */
   bytes: Uint8Array;
   size: number;
   pending: Change[];
@@ -101,9 +99,9 @@ interface Inode {
 type Names = Map<string, Inode>;
 
 interface Directory {
-  /** As it is on disk. */
+  /** The durable entries of the directory. */
   readonly names: Names;
-  /** The later changes, in order. */
+  /** The changes since the last sync of the directory, in order. */
   readonly pending: ((names: Names) => void)[];
 }
 
@@ -222,7 +220,7 @@ class MemoryDisk implements SimulatedDisk {
     bytes[offset] = (bytes[offset] ?? 0) ^ (1 << bit);
   }
 
-  /** Goes through faults and pace to the work itself. */
+  /** Applies faults and delays, and then runs `work`. */
   async perform<T>(
     kind: DiskOperation['kind'],
     name: string,
@@ -347,7 +345,7 @@ function put(inode: Inode, offset: number, bytes: Uint8Array, size: number): voi
   inode.size = size;
 }
 
-/** A successful sync: all changes are now durable, except those whose sync has failed before. */
+/** Performs a successful sync. All changes become durable, except changes whose sync has failed before. */
 function settle(inode: Inode): void {
   const doomed = inode.pending.filter((each) => each.isDoomed);
   for (const settled of inode.pending) {
@@ -357,7 +355,7 @@ function settle(inode: Inode): void {
   inode.pending = doomed;
 }
 
-/** The state before a failed change now includes a durable change that overlaps it. */
+/** Updates the undo data of a failed change, so that undoing it keeps an overlapping change that has become durable. */
 function rebase(doomed: Change, settled: Change): void {
   doomed.sizeBefore = Math.max(doomed.sizeBefore, settled.sizeAfter);
   const from = Math.max(doomed.offset, settled.offset);
@@ -424,7 +422,7 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-/** A small seeded generator (mulberry32), from 0 inclusive to 1 exclusive. */
+/** Returns a seeded generator (mulberry32) of numbers from 0 inclusive to 1 exclusive. */
 function randomFrom(seed: number): () => number {
   let state = seed;
   return () => {

@@ -1,10 +1,8 @@
 /**
- * One simulated run of a cluster: it forms, works, and gets all faults of its schedule; then the
- * faults end, and it must recover by itself.
+ * Runs one simulation: a cluster forms, works and suffers the faults of its schedule, and must then recover by itself.
  *
- * Promise: the same options give the same run, with the same trace hash. A broken law, a node that
- * fails without a reason, or a cluster that does not recover is reported with the seed and the
- * trace; nothing else ends a run early.
+ * The same options give the same run and trace hash. A run ends early only if a law is broken, a node fails without a
+ * reason, or the cluster does not recover. The problem is reported with the seed and the trace.
  */
 
 import type { Config } from '../../src/commands/config.ts';
@@ -58,10 +56,7 @@ export interface SimulationOptions {
   /** Length of the phase with faults. */
   readonly faultyMs: number;
   readonly actionsPerTenSeconds: number;
-  /**
-   * The longest pause between two commands of clients; a fifth of it on average, because some are
-   * close together. Infinity for a cluster without clients.
-   */
+  /** The longest pause between two client commands; the average is a fifth of it. Infinity means no clients. */
   readonly clientPauseMsMax: number;
   /** Whether people change definitions through the API. */
   readonly hasEditors?: boolean;
@@ -69,34 +64,31 @@ export interface SimulationOptions {
   readonly hasPushers?: boolean;
   /** Whether people relabel and rename a check and a heartbeat while they fire. */
   readonly hasRelabellers?: boolean;
-  /** Members at the beginning. */
+  /** The number of members at the beginning. */
   readonly members: number;
-  /** Whether shards forward to it, and reloads change its own `shard`. */
+  /** Whether shards forward alerts to the cluster, and reloads change its own `shard` setting. */
   readonly hasSenders?: boolean;
-  /** Only these actions of the schedule, by their index in it; all when left out. */
+  /** If set, only the actions at these indexes of the schedule are applied. */
   readonly only?: ReadonlySet<number>;
-  /**
-   * The build that creates the cluster, as an index in the list of builds; chosen by the seed when
-   * left out.
-   */
+  /** The index of the build that creates the cluster. By default, the seed chooses it. */
   readonly founder?: number;
-  /** Only actions of these kinds; all but those of receivers when left out. */
+  /** The kinds of actions to apply. The default is all kinds except the faults of receivers. */
   readonly kinds?: readonly ActionKind[];
 }
 
 export interface SimulationModules {
   readonly digest: Digest;
   readonly localTimeIn: LocalTimeIn;
-  /** Called with each entry of the log once, in their order, when it is committed. */
+  /** Called once for each committed entry, in the order of the log. */
   readonly onCommitted?: (entry: LogEntry) => void;
 }
 
 export interface SimulationResult {
   readonly seed: number;
-  /** The problem; null for a clean run. */
+  /** What went wrong, or null for a clean run. */
   readonly problem: string | null;
   readonly simulatedMs: number;
-  /** Tasks of virtual time that ran. */
+  /** The number of tasks that ran in virtual time. */
   readonly tasks: number;
   readonly traceHash: string;
   /** The last events, one line each. */
@@ -107,20 +99,17 @@ export interface SimulationResult {
   readonly notifications: number;
 }
 
-/** After the faults end: time to elect, heal, catch up and notify. */
+/** The time that the cluster has after the faults to elect a leader, heal and catch up. */
 const WHOLE_WITHIN_MS = 120_000;
-/**
- * The time after that in which every notification must arrive, including waits of groups and slow
- * or refusing receivers.
- */
+/** The time after recovery in which every notification must arrive, despite group waits and slow receivers. */
 const TOLD_WITHIN_MS = 20_000;
 const TRACE_LINES = 120;
 /** How often the run checks whether the cluster has recovered; no law depends on it. */
 const LOOK_EVERY_MS = 50;
 
-/** The text in every refusal of data of a later build. */
+/** A string that occurs in every message with which a build refuses the data of a later build. */
 const TOO_NEW = 'newer tocsin';
-/** The log message of a member when others know a later position than that on its disk. */
+/** The start of the message that a member logs when peers know a later log position than its disk has. */
 const ROLLED_BACK = 'data folder is older than';
 
 export async function simulate(
@@ -153,7 +142,7 @@ class Simulation implements Witness {
   #committedIndex = 0;
   readonly #actions: readonly Action[];
   readonly #trace: string[] = [];
-  /** When clients got the acknowledgement of their alert, by its name. */
+  /** For each alert name, the time at which its client got the acknowledgement. */
   readonly #answeredAtMs = new Map<string, number>();
   #hash = 0;
   #problem: string | null = null;
@@ -250,10 +239,7 @@ class Simulation implements Witness {
     await this.#becomeWhole();
   }
 
-  /**
-   * Lets this much time pass, and checks the laws after every step; returns whether the run is
-   * over.
-   */
+  /** Lets up to `ms` pass, checking the laws after every task. Returns true if `isOver` ended the wait. */
   async #pass(ms: number, isOver = (): boolean => false): Promise<boolean> {
     const { receivers, time } = this.#cluster;
     const until = time.nowMs + ms;
@@ -272,7 +258,7 @@ class Simulation implements Witness {
     return isDone && this.#problem === null;
   }
 
-  /** Starts a process on hosts without one, repeatedly, as a supervisor does. */
+  /** Repeatedly starts a process on each host that has none, as a supervisor does. */
   #keepRunning(): void {
     this.#faults.switchOff();
     this.#faults.upgradeRest();
@@ -316,7 +302,7 @@ class Simulation implements Witness {
     await this.#compareStates();
   }
 
-  /** A leader that began between two differing clocks believes the right one only after some time. */
+  /** Checks log time. A leader that was elected while clocks differed needs some time to believe the right clock. */
   async #expectLogTime(): Promise<void> {
     const isRight = (): boolean => wrongLogTime(this.#cluster) === null;
     if (!isRight()) await this.#pass(BELIEF_MS, isRight);
@@ -324,7 +310,7 @@ class Simulation implements Witness {
     if (wrong !== null) throw new LawBroken('log time keeps to the time of the world', wrong);
   }
 
-  /** At an equal index all states are equal, page for page. */
+  /** Checks that the states of all members are equal at the same index, page for page. */
   async #compareStates(): Promise<void> {
     const roots = new Map<number, Map<string, string>>();
     await this.#pass(10_000, () => {
@@ -447,7 +433,7 @@ class Simulation implements Witness {
     if (message.startsWith(ROLLED_BACK) && !host.wasPutBack) this.#falselyAccused(host, message);
   }
 
-  /** Running members that lack entries which another one has just dropped. */
+  /** Counts the running members that lack entries which `host` has just dropped. */
   #countLacking(host: Host): void {
     const firstIndex = host.process?.log.firstIndex ?? 1;
     const ends = this.#cluster.living().map(({ process }) => process?.log.lastIndex ?? Infinity);

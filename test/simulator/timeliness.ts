@@ -1,4 +1,7 @@
-/** The laws of version 8 of the fold: no tick is lost in a send, and no alert shows an old reading. */
+/**
+ * Checks two laws of reducer version 8. A tick that a group misses while a notification is being sent becomes due as
+ * soon as the attempt ends. And a breach always shows the newest reading.
+ */
 
 import type { Batch } from '../../src/commands/command.ts';
 import { hasMissedTick } from '../../src/projections/alerts/missed-ticks.ts';
@@ -28,7 +31,7 @@ function expectCaughtUp(state: State, { at, commands }: Batch, count: Count): vo
     const group = row === undefined ? undefined : get(state.groups, row.group);
     if (row?.lastAt !== at || group?.flushed !== true) continue;
     if (row.status === 'trying' || !hasMissedTick(group, row.integration)) continue;
-    // The attempt may have outlasted an earlier group of this key.
+    // Skip an attempt that belongs to an earlier group with the same key.
     if ((group.owed[row.integration] ?? command.notification) !== command.notification) continue;
     count('missed tick made due');
     if (group.nextFlush <= at + 1) continue;
@@ -40,14 +43,14 @@ function expectNewestValues(state: State, { commands }: Batch, count: Count): vo
   const newest = new Map<number, number>();
   for (const command of commands) {
     if (command.kind !== 'observe') continue;
-    // The id of a name is known only to the fold.
+    // Skip an entry with new names, because only the fold knows their ids.
     if (command.names.length > 0) return;
-    // A reload may have given its ids to other series.
+    // Skip an entry with outdated ids, because a reload may have given them to other series.
     if ((command.generation ?? 0) < seriesGenerationOf(state.facts)) return;
     for (const [i, id] of command.ids.entries()) newest.set(id, command.values[i] as number);
   }
   for (const [id, value] of newest) {
-    // The last reading was older than the newest point of the breach.
+    // Skip a series whose last reading was out of order, because such a reading does not replace the value.
     if (rowAt(state.newestPoints, id)?.older !== undefined) continue;
     for (const breach of rowAt(state.breaches, id) ?? []) {
       if (breach.value !== value) count('value changed in a breach');

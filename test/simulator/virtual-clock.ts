@@ -1,29 +1,29 @@
 /**
- * The Clock port of one simulated process.
+ * Implements the `Clock` port for one simulated process.
  *
- * Promise: timers and monotonic time follow the time line of the world; the wall clock is
- * independent of it and may be stepped, as by an operator or by NTP. After a kill no task of the
- * process runs. A task that reads too many rows of the state without a pause is an error.
+ * Timers and monotonic time follow the simulation's time. The wall clock is independent, and may jump as if an operator
+ * or NTP had set it. After a kill, no task of the process runs. A task that visits too many rows of the state without
+ * yielding throws an error.
  */
 
 import { rowsVisited } from '../../src/projections/store/visited.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
-/** Timers of Node.js fire at once when they are set further ahead than this. */
+/** The longest delay of a timer. Node.js fires a timer with a longer delay at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-/** The simulated time for each row that a walk over the state reads, including the work for it. */
+/** The simulated time for visiting one row of the state, including the work on that row. */
 const ROW_MS = 0.005;
-/** No work holds the event loop for over 100 ms. */
+/** The most rows that one task may visit. At `ROW_MS` each, they hold the event loop for 100 ms. */
 const ROWS_MAX = 20_000;
 
 export interface VirtualClockOptions {
   /** The time of the wall clock when the world begins, in whole epoch milliseconds. */
   readonly epochMs: number;
   /**
-   * How many times slower than a usual machine this one is: a process is busy for the time of its
-   * work. Work takes no time when left out.
+   * How many times slower than a typical machine this machine is. The process is busy for as long as its work takes. By
+   * default, work takes no time.
    */
   readonly slowness?: number;
 }
@@ -38,7 +38,7 @@ export class VirtualClock implements Clock {
   /** The time for which the monotonic clock stopped while the machine was suspended. */
   #suspendedMs = 0;
   #timersFired = 0;
-  /** Cancels each task that this process waits for. */
+  /** The function that cancels each pending task of this process. */
   readonly #waiting = new Set<() => void>();
 
   constructor(
@@ -50,7 +50,7 @@ export class VirtualClock implements Clock {
     this.#time = time;
   }
 
-  /** How many timers have fired: wake-ups of this process. */
+  /** The number of timers that have fired, which is how often this process was woken. */
   get timersFired(): number {
     return this.#timersFired;
   }
@@ -87,9 +87,8 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Resolves after `delayMs`, 0 being later in this instant; never, if the process is killed
-   * meanwhile. Disks and stores use it for delays, so that unfinished operations of a killed
-   * process do not complete.
+   * Resolves after `delayMs`, or never if the process is killed meanwhile. A delay of 0 means later in the same
+   * instant. Disks and stores use it for their delays, so that a killed process completes no unfinished operations.
    */
   pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => this.whenAwake(delayMs, resolve));
@@ -105,15 +104,12 @@ export class VirtualClock implements Clock {
     this.#epochMs = epochMs - Math.floor(this.#time.nowMs);
   }
 
-  /** Stops the process for this time (SIGSTOP, a stalled host); due timers wait. */
+  /** Freezes the process for `ms`, as SIGSTOP or a stalled host would. Timers that become due wait. */
   freeze(ms: number): void {
     this.#frozenUntilMs = this.#time.nowMs + ms;
   }
 
-  /**
-   * Suspends the machine for this time: its monotonic clock also stops, and the wall clock
-   * continues.
-   */
+  /** Suspends the machine for `ms`. Unlike `freeze`, this also stops the monotonic clock. The wall clock continues. */
   suspend(ms: number): void {
     this.freeze(ms);
     this.#suspendedMs += ms;
@@ -123,13 +119,16 @@ export class VirtualClock implements Clock {
     return this.#time.nowMs < this.#frozenUntilMs;
   }
 
-  /** Ends the process: none of its timers will fire. */
+  /** Ends the process. None of its timers will fire. */
   kill(): void {
     this.#isKilled = true;
     for (const cancel of this.#waiting) cancel();
   }
 
-  /** Runs `task` after `delayMs`, or once a stopped process continues; never if it is killed. */
+  /**
+   * Runs `task` after `delayMs`, or later if the process is frozen or busy then. The task never runs if the process is
+   * killed. Returns a function that cancels the task.
+   */
   whenAwake(delayMs: number, task: () => void): () => void {
     if (this.#isKilled) return () => undefined;
     let cancelTask = this.#time.after(delayMs, () => {

@@ -1,27 +1,24 @@
 /**
- * The time line of a simulated world, and its driver.
+ * Keeps the time of a simulation and runs its tasks. It knows nothing of nodes or wall clocks, and never waits for real
+ * time.
  *
- * Promise: tasks run in the order of (time, sequence of setting), one at a time, and everything
- * that follows from a task without time passing has happened before the next one runs. The same
- * tasks give the same run. An endless loop is an error that names the tasks of the loop. Boundary:
- * it has no node and no wall clock, and never waits for real time.
+ * Tasks run one at a time, ordered by their time and then by the order in which they were scheduled. All promise
+ * callbacks that follow from a task run before the next task. The same tasks give the same run. An endless loop of
+ * tasks throws an error that names these tasks.
  */
 
-/** The most tasks at one instant; more mean an endless loop. */
+/** The most tasks that may run at one instant. More are treated as an endless loop. */
 const TASKS_AT_ONE_INSTANT_MAX = 10_000;
-/** For this number of the last tasks, the error names the code that set them. */
+/** The error for an endless loop shows where this many of the last tasks were scheduled. */
 const TRACE_LENGTH = 8;
-/**
- * After this number of tasks Node.js gets time for other work: reports of rejections, garbage
- * collection.
- */
+/** After this many tasks, the real event loop gets a turn, to report rejections and to collect garbage. */
 const TASKS_BETWEEN_TURNS = 1_000;
 
 interface Task {
   readonly at: number;
   readonly sequence: number;
   readonly run: () => void;
-  /** The code that set it; recorded only when an endless loop is suspected. */
+  /** The stack trace of the code that scheduled the task. It is recorded only when an endless loop is suspected. */
   readonly setBy: string | undefined;
   isCancelled: boolean;
 }
@@ -29,15 +26,15 @@ interface Task {
 export class VirtualTime {
   #nowMs = 0;
   #sequence = 0;
-  /** A binary heap: no task is due before the one at half its place. */
+  /** The pending tasks, as a binary min-heap by time and sequence. */
   readonly #tasks: Task[] = [];
   #tasksRun = 0;
   #tasksAtInstant = 0;
   readonly #trace: string[] = [];
-  /** Runs once everything that follows from the present task has happened. */
+  /** A callback to run after the current task and all its promise callbacks. */
   #whenDone: (() => void) | null = null;
 
-  /** Milliseconds since this world began. Never goes back. */
+  /** The milliseconds since the simulation began. The value never decreases. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -47,7 +44,7 @@ export class VirtualTime {
     return this.#tasksRun;
   }
 
-  /** Runs `run` once after `delayMs`; 0 is later in this instant. The result cancels it. */
+  /** Runs `run` once after `delayMs`, where 0 means later in this instant. Returns a function that cancels the task. */
   after(delayMs: number, run: () => void): () => void {
     if (!(delayMs >= 0)) throw new RangeError(`a task cannot be ${delayMs} ms ahead`);
     const task: Task = {
@@ -63,7 +60,7 @@ export class VirtualTime {
     };
   }
 
-  /** Called within a task: runs `look` once everything that follows from the task has happened. */
+  /** Runs `look` after the current task and all its promise callbacks. Call it from within a task. */
   whenDone(look: () => void): void {
     this.#whenDone = look;
   }
@@ -81,8 +78,8 @@ export class VirtualTime {
   }
 
   /**
-   * Lets time pass until a promise has its result, and gives it. Throws when nothing is left to
-   * happen, or `limitMs` have passed, and the promise still waits.
+   * Lets time pass until a promise settles, and returns its result. Throws if the promise is still pending when no task
+   * is left, or after `limitMs`.
    */
   async until<T>(promise: Promise<T>, limitMs = 600_000): Promise<T> {
     let isPending = true;
@@ -101,7 +98,7 @@ export class VirtualTime {
     return promise;
   }
 
-  /** Runs the task that is due next, and what follows from it. */
+  /** Runs the next task and all its promise callbacks. */
   async runOne(): Promise<void> {
     this.#runNext();
     await settle();
@@ -109,8 +106,8 @@ export class VirtualTime {
   }
 
   /**
-   * Lets time pass until `untilMs`, or until `isOver` says so after a task and what followed from it;
-   * answers whether it did. As {@link runUntil}, but without a promise for each task.
+   * Lets time pass until `untilMs`, or until `isOver` returns true after a task. Returns true if `isOver` ended the
+   * wait. Unlike {@link runUntil}, it does not await a promise for each task.
    */
   async runWhile(untilMs: number, isOver: () => boolean): Promise<boolean> {
     await settle();
@@ -153,7 +150,7 @@ export class VirtualTime {
     look?.();
   }
 
-  /** When the next task is due, or Infinity. */
+  /** Returns the time of the next task, or Infinity if there is none. */
   #nextAt(): number {
     while (this.#tasks[0]?.isCancelled === true) this.#pop();
     return this.#tasks[0]?.at ?? Infinity;
@@ -219,17 +216,17 @@ function isBefore(a: Task, b: Task): boolean {
   return a.at === b.at ? a.sequence < b.sequence : a.at < b.at;
 }
 
-/** Resolves when no promise has anything left to do. */
+/** Resolves once all pending promise callbacks have run. */
 function settle(): Promise<void> {
   return new Promise(whenSettled);
 }
 
 /**
- * Calls `next` when no promise has anything left to do. What is set by `nextTick` from within a
- * microtask runs only after all microtasks, and those that they queue in turn; unlike an immediate
- * it asks no kernel for events. This is sound as long as nothing in the world does real I/O or uses
- * `nextTick` itself, and as long as disks and networks answer through a task: an endless loop of
- * promises alone would never end.
+ * Calls `next` once all pending promise callbacks have run. A callback that a microtask passes to `nextTick` runs only
+ * after all microtasks, including microtasks that are queued later. Unlike `setImmediate`, it makes no system call.
+ *
+ * This is correct as long as nothing in the simulation does real I/O or uses `nextTick` itself. Disks and networks must
+ * answer through a task, because an endless chain of promises would never give way.
  */
 function whenSettled(next: () => void): void {
   void Promise.resolve().then(() => process.nextTick(next));

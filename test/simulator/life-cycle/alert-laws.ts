@@ -1,8 +1,11 @@
 /**
- * The laws of the life cycle of alerts that hold in every run. The checker keeps its own account of the transitions.
+ * Checks the laws of the life cycle of alerts, which hold in every run. The checker follows the transitions itself.
  *
- * Promise: reports a resolution that is owed while the alert or a successor fires, a source whose breach has no alert, an
- * unchanged reload that ends something, and an outcome in the log that differs from what the receiver saw.
+ * A law is broken if:
+ * - a resolved notification is owed while the alert or a successor fires;
+ * - a source is in breach and has no alert;
+ * - a reload of an unchanged file ends a breach or resolves an alert;
+ * - an outcome in the log differs from what the receiver saw.
  */
 
 import { labelsText } from '../../../src/commands/labels.ts';
@@ -26,10 +29,10 @@ interface AlertLawsModules {
 
 export class AlertLaws {
   readonly #modules: AlertLawsModules;
-  /** Whether the whole log is folded with the rule that lets an alert list its sources. */
+  /** Whether the fold rule `sharedAlerts`, under which an alert lists its sources, applies to the whole log. */
   readonly #knowsSources: boolean;
   readonly #firing = new Set<string>();
-  /** For each replaced alert, the firing alerts in which its problem goes on. */
+  /** For each replaced alert, its successors that are still firing. */
   readonly #successors = new Map<string, Set<string>>();
   /** The firing and the resolved alerts of each notification, as receivers name them. */
   readonly #contents = new Map<string, readonly (readonly string[])[]>();
@@ -42,7 +45,7 @@ export class AlertLaws {
     this.#knowsSources = hasRule(version, 'sharedAlerts');
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied(entry: AppliedEntry, state: State | undefined): void {
     for (const [position, transition] of entry.transitions.entries()) {
       if (transition.kind === 'firing') {
@@ -104,7 +107,8 @@ export class AlertLaws {
   ): void {
     const before = this.#file;
     this.#file = JSON.stringify(transition.config);
-    // Another command of the entry may end an alert, and so may a timer that was due before the reload.
+    // Check only a reload that is the entry's last command, and only the transitions after it. Another command, or a
+    // timer that was due before the reload, may rightly resolve an alert.
     if (this.#file !== before || batch.commands.at(-1)?.kind !== 'config') return;
     if (transitions.findLast(({ kind }) => kind === 'config') !== transition) return;
     this.#modules.count('reload that changes nothing');

@@ -1,9 +1,10 @@
 /**
- * A series and a job that are in trouble for as long as the faults last, and people who meanwhile relabel and rename the
- * check and the heartbeat through any member. A client pushes the labels of their alerts at times, and ends its pushes.
- * The unchanged file is reloaded now and then.
+ * Simulates a series and a job that stay unhealthy for as long as the faults last. Meanwhile, users relabel and rename
+ * the check and the heartbeat through any member. A client sometimes pushes and resolves alerts with the same labels,
+ * and the unchanged file is sometimes reloaded.
  *
- * Promise: reports a resolution before the recovery, a resolution that is missing after it, and a breach that is shown as `ok`.
+ * A law is broken if a resolution is notified before the recovery, a resolution is missing after the recovery, or a
+ * breach is shown as `ok`.
  */
 
 import type { PushedAlert } from '../../../src/commands/alerts.ts';
@@ -26,13 +27,13 @@ const PAUSE_MS_MAX = 1_000;
 const PUSH_VALID_MS = 6_000;
 const SERIES = 'steady.load';
 const [BAD, GOOD] = [95, 20];
-/** The beginning of the name of each alert whose problem lasts. */
+/** The prefix of the names of the alerts whose problem lasts until the faults end. */
 const STEADY = 'Steady';
 const NAMES = {
   checks: [`${STEADY}LoadA`, `${STEADY}LoadB`],
   heartbeats: [`${STEADY}JobA`, `${STEADY}JobB`],
 } as const;
-/** A check on the same series whose threshold is moved above and below the reading. */
+/** The name of a second check on the same series. Its threshold is moved above and below the reading. */
 const MOVED = 'Moved';
 
 type Kind = keyof typeof NAMES;
@@ -40,7 +41,7 @@ type Kind = keyof typeof NAMES;
 interface RelabellersModules {
   readonly cluster: SimulatedCluster;
   readonly count: (condition: string) => void;
-  /** Runs a check outside of a step of a node. */
+  /** Runs a check of a law from outside a node's callbacks, and records a broken law. */
   readonly guard: (check: () => void) => void;
 }
 
@@ -82,7 +83,7 @@ export class Relabellers {
       () => this.#define([change(state, 'checks', MOVED, moved())]),
       () => this.#push(state),
       () => [{ kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config }],
-      // The receivers need time to learn of an alert.
+      // Sometimes do nothing, so that the receivers have time to be notified of an alert.
       () => [],
     ];
     return this.#pick(choices)?.() ?? [];
@@ -111,14 +112,17 @@ export class Relabellers {
     ];
   }
 
-  /** Pushes the labels of a firing alert, or the end of the last push. A push without an end expires. */
+  /**
+   * Pushes an alert with the labels of a firing alert, or resolves the last pushed alert. A pushed alert that is not
+   * resolved expires.
+   */
   #push(state: State): readonly Command[] {
     const now = Math.floor(this.#modules.cluster.wallMs());
     let alert = this.#pushed && { ...this.#pushed, endsAt: now };
     this.#pushed = null;
     if (alert === null || this.#random.next() < 0.3) {
       const firing = [...entries(state.alerts)].filter(([, row]) => !row.resolved && isSteady(row));
-      // The order of a table differs between members.
+      // Sort the alerts, because the order of a table differs between members.
       const labels = this.#pick(firing.sort(([a], [b]) => (a < b ? -1 : 1)))?.[1].labels;
       if (labels === undefined) return [];
       const times = { startsAt: now, endsAt: now + PUSH_VALID_MS };
@@ -157,7 +161,7 @@ export class Relabellers {
     }
   }
 
-  /** The law that does not hold yet, or null. */
+  /** Returns the law that does not hold yet, or null if it holds. */
   unsettled(): LawBroken | null {
     const open = new Set<string>();
     for (const { accepted, firing, resolved } of this.#modules.cluster.receivers.notifications) {

@@ -1,8 +1,9 @@
 /**
- * The law that an escalation climbs, whatever its alert does between two steps.
+ * Checks that an escalation reaches its last step, even if its alert flaps between two steps.
  *
- * Promise: reports an alert that has been open for the sum of the waits while its escalation has not taken the last step.
- * The law adds up the time of firing by itself, so an escalation that starts again after each dip breaks it.
+ * The law is broken if an alert has been open for the sum of the steps' waits, and its escalation has not taken the
+ * last step. The checker adds up the firing time itself. So it detects an escalation that starts again after each dip,
+ * which is a short time in which the alert is resolved.
  */
 
 import type { Flush } from '../../../src/commands/decisions.ts';
@@ -14,14 +15,17 @@ import { LawBroken } from '../checker.ts';
 
 const CLIMBS = 'an alert that is open for the sum of the waits reaches the last step';
 
-/** A longer time between two entries may be an outage, in which no step is taken. Only this much of it counts. */
+/**
+ * At most this much of the time between two entries counts as open time. A longer time may be an outage, in which no
+ * step can be taken.
+ */
 const GAP_MS_MAX = 1_000;
-/** A longer time between two entries is a step of log time, after which an escalation may have ended. */
+/** A longer time between two entries means that log time has jumped, which may have ended an escalation. */
 const JUMP_MS = 60_000;
 /** How late each step may be while the cluster commits entries. */
 const STEP_LATE_MS_MAX = 1_500;
 
-/** An alert since the first decision that has escalated it. */
+/** The progress of an alert since the first decision that escalated it. */
 interface Climb {
   openMs: number;
   /** The greatest sum of the waits in any configuration since that decision. */
@@ -30,9 +34,9 @@ interface Climb {
 
 export class ClimbingLaw {
   readonly #count: (condition: string) => void;
-  /** By fingerprint. */
+  /** The progress of each escalated alert, by fingerprint. */
   readonly #climbs = new Map<string, Climb>();
-  /** By fingerprint, the group of the last decision that has named the alert. */
+  /** For each fingerprint, the group of the last decision that named the alert. */
   readonly #groups = new Map<string, string>();
   /** The time of the last entry. */
   #at = 0;
@@ -41,7 +45,7 @@ export class ClimbingLaw {
     this.#count = count;
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
     const gapMs = batch.at - this.#at;
     this.#at = batch.at;
@@ -53,7 +57,7 @@ export class ClimbingLaw {
       if (transition.kind === 'decision') this.#onDecision(transition.flush, state);
       else if (transition.kind === 'acknowledged') this.#forgetGroupOf(transition.fingerprint);
       else if (transition.kind === 'firing') begun.add(transition.fingerprint);
-      // A decision between ticks may find a silence, and have no verdict that reports it.
+      // A decision between ticks may end an escalation because of a silence, without listing the alerts as muted.
       else if (transition.kind === 'escalationEnded' && transition.cause === 'muted')
         for (const alert of transition.escalation.alerts) this.#climbs.delete(alert);
     }
@@ -83,7 +87,10 @@ export class ClimbingLaw {
     }
   }
 
-  /** A person has dealt with an alert. That may end the escalation of its group, also for an alert in a dip. */
+  /**
+   * Stops checking all alerts in the group of an acknowledged or muted alert. The group's escalation may have ended,
+   * even for an alert that is in a dip.
+   */
   #forgetGroupOf(fingerprint: string): void {
     const group = this.#groups.get(fingerprint);
     for (const alert of this.#climbs.keys())

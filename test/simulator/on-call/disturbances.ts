@@ -1,4 +1,7 @@
-/** What disturbs escalations in a simulated cluster: an alert that flaps and that nobody answers, and overrides. */
+/**
+ * Disturbs the escalations of a simulated cluster with overrides of a schedule, and with a flapping alert that nobody
+ * acknowledges.
+ */
 
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
@@ -14,7 +17,10 @@ const FLAPPING = labelsFrom([
   ['group', 'flapping'],
   [RECURRING_LABEL, 'flapping'],
 ]);
-/** Each occurrence is shorter than the sum of the waits. Some dips lie between two ticks, and some include a tick. */
+/**
+ * Each occurrence is shorter than the sum of the steps' waits. Some dips between occurrences fall between two ticks,
+ * and some include a tick.
+ */
 const OCCURRENCE_MS_MAX = 12_000;
 const DIP_MS_MAX = 4_000;
 const FIRES_MS = 3_600_000;
@@ -40,7 +46,9 @@ export class Disturbances {
     this.#changeOverrides();
   }
 
-  /** The alert ends up firing. */
+  /**
+   * Fires or resolves the flapping alert, and schedules the opposite change. After `untilMs`, the alert stays firing.
+   */
   #flap(fires: boolean): void {
     if (!fires && this.#cluster.time.nowMs > this.#untilMs) return;
     this.#propose((_, now) => {
@@ -60,7 +68,9 @@ export class Disturbances {
     this.#cluster.time.after(this.#span(OVERRIDE_PAUSE_MS_MAX), () => this.#changeOverrides());
   }
 
-  /** Only the first schedule gets overrides. Half of them begin at once. */
+  /**
+   * Returns a command that creates or cancels an override of the first schedule. Half of the overrides begin at once.
+   */
   #overrideOrCancellation(state: State, now: number): Command | undefined {
     const { receivers = [], schedules = [] } = state.config?.command.config ?? {};
     const schedule = schedules[0]?.name;
@@ -76,7 +86,7 @@ export class Disturbances {
     return { kind: 'override', schedule, id, person, startsAt, endsAt, ...terms };
   }
 
-  /** Through any member, also through a member that lags. */
+  /** Proposes a command through a random member, which may be lagging. */
   #propose(commandFor: (state: State, now: number) => Command | undefined): void {
     const node = this.#pick(this.#cluster.living())?.process?.node;
     const command = node && commandFor(node.view().state, node.time().at);

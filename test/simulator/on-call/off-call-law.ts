@@ -1,8 +1,9 @@
 /**
- * The law that only people who are on call are woken.
+ * Checks that only people who are on call are notified of new alerts.
  *
- * Promise: reports an attempt that brings a person a firing alert which is new to them, unless a step names the person
- * directly or they were on call a moment ago. The law asks the schedules, and trusts no row of an escalation.
+ * The law is broken if an attempt sends a person a firing alert that is new to them, unless a step names the person
+ * directly or they were on call a moment ago. The checker evaluates the schedules itself, and trusts no row of an
+ * escalation.
  */
 
 import type { Config } from '../../../src/commands/config.ts';
@@ -18,10 +19,15 @@ import type { SimulatedCluster } from '../cluster.ts';
 
 const ON_CALL = 'nobody who is off call gets a new firing alert';
 
-/** How long after the end of a shift an attempt may still begin: the hand-over is a decision, which takes time. */
+/**
+ * How long after the end of a shift an attempt may still begin. The hand-over is a decision in the log, which takes
+ * time.
+ */
 const HAND_OVER_MS = 2_000;
 
-/** What stays of a person when a reload changes their name and the order of their integrations. */
+/**
+ * Returns a key for a person that stays the same when a reload changes their name or the order of their integrations.
+ */
 function identityOf(config: Config, person: string): string {
   const integrations = routingOf(config).receivers.get(person)?.integrations ?? [];
   return integrations
@@ -34,9 +40,9 @@ export class OffCallLaw {
   readonly #cluster: SimulatedCluster;
   readonly #localTimeIn: LocalTimeIn;
   readonly #count: (condition: string) => void;
-  /** By {@link identityOf} a person, the log time of the last entry at which they were on call. */
+  /** For each person, keyed by {@link identityOf}, the log time of the last entry at which they were on call. */
   readonly #onCallAt = new Map<string, number>();
-  /** By the settings of an integration, the alerts that it may take for firing. */
+  /** For each integration, keyed by its settings, the alerts that it may know as firing. */
   readonly #known = new Map<string, Set<string>>();
 
   constructor(
@@ -49,7 +55,7 @@ export class OffCallLaw {
     this.#count = count;
   }
 
-  /** Called when the first node folds an entry. */
+  /** Called once for each entry, when the first node folds it. */
   applied({ batch, transitions }: AppliedEntry, state: State | undefined): void {
     const config = state?.config?.command.config;
     if (state === undefined || config?.escalations === undefined) return;
@@ -86,7 +92,9 @@ export class OffCallLaw {
       throw new LawBroken(ON_CALL, `${integration} gets ${alert} (${reason}) at ${at}`);
   }
 
-  /** Who was on call `agoMs` before an entry, by log time or by any clock that a leader may believe. */
+  /**
+   * Returns the people who were on call `agoMs` before an entry, by log time or by any clock that a leader may believe.
+   */
   #onCall(state: State, at: number, agoMs: number): readonly string[] {
     const wallMs = this.#cluster.wallMs();
     const errors = new Set([0, ...this.#cluster.living().map(({ clock }) => clock.now() - wallMs)]);

@@ -1,7 +1,7 @@
 /**
- * The laws of a cluster whose membership follows a list of peers (ADR 46).
+ * Checks the laws of a cluster whose membership follows a list of peers (ADR 46).
  *
- * Promise: the first fact that breaks a law throws {@link LawBroken}. It never affects the pods.
+ * The first event that breaks a law throws {@link LawBroken}. The checker never affects the pods.
  */
 
 import { LawBroken } from '../checker.ts';
@@ -13,14 +13,16 @@ export interface ReadyPod {
   readonly clusterId: string;
 }
 
-/** An alert and a silence of this name were acknowledged. */
+/** An acknowledged write, which consists of an alert and a silence with this name. */
 export interface Write {
   readonly name: string;
   readonly clusterId: string;
   readonly index: number;
 }
 
-/** What a node reports in its log, the audit and a metric. */
+/**
+ * A recovery or merge, which may lose writes. A real node reports it in its log, in the audit trail and in a metric.
+ */
 export type Report =
   | {
       readonly kind: 'recover';
@@ -32,14 +34,19 @@ export type Report =
   | { readonly kind: 'merge'; readonly from: string; readonly to: string };
 
 export class RolloutLaws {
-  /** Those that no report covers, under the cluster that has them now. */
+  /**
+   * The acknowledged writes whose loss no report has announced, each under the id of the cluster that must have it now.
+   */
   #owed: Write[] = [];
-  /** Since when two clusters are ready. */
+  /** The time since which two clusters with the same list are ready, or null if there are not two. */
   #twoSinceMs: number | null = null;
   writes = 0;
   reports = 0;
 
-  /** `toleranceMs`: how long a pod that was cut off may take to notice it. */
+  /**
+   * Checks that pods with the same list are not ready in two clusters. `toleranceMs` is how long a pod may take to
+   * notice that it is cut off.
+   */
   ready(pods: readonly ReadyPod[], nowMs: number, toleranceMs: number): void {
     for (const pod of pods) {
       const rival = pods.find(
@@ -69,7 +76,7 @@ export class RolloutLaws {
         `${pod.name} has ${pod.list.join(', ')}`,
       );
     }
-    // A removed member that joins its own cluster again gives up nothing.
+    // A removed member that rejoins its own cluster loses no writes.
     if (report.from === report.to) return;
     this.#owed = this.#owed.flatMap((write) => {
       if (write.clusterId !== report.from) return [write];
@@ -78,12 +85,15 @@ export class RolloutLaws {
     });
   }
 
-  /** The clusters that still have a disk: nobody can report for the others. */
+  /**
+   * Forgets the writes of all clusters except `clusterIds`, which still have a disk. No node is left to report their
+   * loss.
+   */
   disksLeft(clusterIds: readonly (string | null)[]): void {
     this.#owed = this.#owed.filter(({ clusterId }) => clusterIds.includes(clusterId));
   }
 
-  /** For the end of a run: the law that a missing write breaks, or null. */
+  /** Returns the law that a missing write breaks, or null if no write is missing. Call it at the end of a run. */
   lost(isStored: (name: string) => boolean, isPaged: (name: string) => boolean): LawBroken | null {
     for (const { clusterId, index, name } of this.#owed) {
       const facts = `${name}, entry ${index} of ${clusterId}`;

@@ -1,7 +1,8 @@
 /**
- * A second installation on the same network, whose names get crossed with the names of the first.
+ * Simulates a second installation on the same network, whose DNS names are sometimes swapped with names of the first
+ * installation.
  *
- * Promise: it throws {@link LawBroken} as soon as pods of both installations have data of one cluster.
+ * It throws {@link LawBroken} as soon as pods of both installations have data of the same cluster.
  */
 
 import { epochOf } from '../../../src/log/epoch.ts';
@@ -10,7 +11,7 @@ import type { PodNetwork } from './pod-network.ts';
 import type { Pod } from './pod.ts';
 import { StatefulSet, type StatefulSetModules } from './stateful-set.ts';
 
-/** How long a name server answers with the address that a pod had before. */
+/** How long a name server keeps answering with the previous address of a pod. */
 const CROSSED_MS = 10_000;
 
 export class Neighbour {
@@ -31,7 +32,7 @@ export class Neighbour {
     this.set.apply(pods.length);
   }
 
-  /** For a while, the name of one of `pods` leads to a pod of the neighbour, and the reverse. */
+  /** Swaps the names of one of `pods` and of one of the neighbour's pods, for `CROSSED_MS`. */
   crossNames(pods: readonly Pod[]): void {
     const { log, random, time } = this.#modules;
     const [a, b] = [pods, this.set.wanted].map(
@@ -46,7 +47,7 @@ export class Neighbour {
     this.#crossedUntilMs = time.nowMs + CROSSED_MS;
   }
 
-  /** Call often, with the pods of the first installation. */
+  /** Runs the neighbour's controller and checks the law. Call it often, with the pods of the first installation. */
   reconcile(pods: readonly Pod[]): void {
     if (this.#modules.time.nowMs >= this.#crossedUntilMs) this.#network.crossed = new Map();
     this.set.reconcile();

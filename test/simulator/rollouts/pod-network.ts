@@ -1,8 +1,8 @@
 /**
- * The network between pods: frames, and the requests to a peer port.
+ * Simulates the network between pods, which carries frames and requests to peer ports.
  *
- * Promise: a partition is between pods, so it also holds for a node that starts later. A request
- * that is cut off times out, and one to a closed port fails at once.
+ * A partition separates pods, not nodes, so it also applies to a node that starts later. A request across a partition
+ * times out, and a request to a closed port fails at once.
  */
 
 import { MEMBERS_LEVEL } from '../../../src/io/node/consensus/wire.ts';
@@ -15,7 +15,7 @@ import type { VirtualClock } from '../virtual-clock.ts';
 import type { Pod } from './pod.ts';
 
 const TIMEOUT_MS = 2_000;
-/** The leader answers a join request when it has committed it. */
+/** A join request has a longer timeout, because the leader answers only after committing the change. */
 const JOIN_TIMEOUT_MS = 10_000;
 
 const NO_SURVEY: SurveyResult = { ok: false, problem: 'no answer' };
@@ -23,11 +23,11 @@ const NO_JOIN: JoinAnswer = { ok: false, code: 'retry', message: 'no answer' };
 
 export class PodNetwork {
   readonly frames: SimulatedNetwork;
-  /** The pods on one side of the partition; empty without one. */
+  /** The pods on one side of the partition. It is empty if there is no partition. */
   apart: ReadonlySet<Pod> = new Set();
-  /** Addresses that lead to another pod than the pod of their name. */
+  /** The addresses that lead to the wrong pod, each with that pod. */
   crossed: ReadonlyMap<string, Pod> = new Map();
-  /** Pods that the others take for the last release, which reads fewer frames. */
+  /** The pods that appear to their peers to run the last release, which reads fewer kinds of frames. */
   readonly earlierBuilds = new Set<Pod>();
   readonly #pods: readonly Pod[];
 

@@ -1,8 +1,10 @@
 /**
- * One pod: a container with the production node and its list of peers, on a disk that may outlast it.
+ * Simulates one pod: a container that runs the production node and its peer list, on a disk that may outlive the
+ * container.
  *
- * Promise: it takes the steps of the daemon: survey, create or join, start, and after a verdict stop
- * and start again. A merge here only sets the data aside: what it carries over is not simulated.
+ * The pod follows the daemon's procedure. It surveys its peers, creates or joins a cluster, and starts the node. If the
+ * peer list calls for a recovery or a merge, it stops and starts again. A simulated merge only discards the pod's data;
+ * carrying data over to the other cluster is not simulated.
  */
 
 import type { ApplyConfig } from '../../../src/commands/config.ts';
@@ -42,14 +44,14 @@ export interface PodModules {
   readonly onFailure: (error: Error) => void;
 }
 
-/** As `node.json`. */
+/** The data that a real node keeps in `node.json`. */
 interface Facts extends PeerListFacts {
   readonly nodeId: string;
   readonly founds: boolean;
   readonly starts: number;
-  /** The cluster that an unfinished recovery began with. */
+  /** During an unfinished recovery, the id of the cluster that is being recovered. */
   readonly recovers?: string | undefined;
-  /** The cluster for which it has set its data aside. */
+  /** The id of the cluster that this node has set its data aside to join. */
   readonly mergesInto?: string;
 }
 
@@ -63,7 +65,7 @@ interface Daemon {
 export class Pod {
   readonly name: string;
   readonly #modules: PodModules;
-  /** The arguments of its container. */
+  /** The peer addresses in the arguments of the container. */
   list: readonly string[] = [];
   label = '';
   facts: Facts;
@@ -94,7 +96,10 @@ export class Pod {
     return this.#daemon?.node ?? null;
   }
 
-  /** What answers at its peer port, which the operator disables for a single replica. */
+  /**
+   * The peer list that answers at the pod's peer port, or null if the port is closed. The Kubernetes operator disables
+   * the port for a single replica.
+   */
   get peerList(): PeerList | null {
     return this.list.length > 1 ? (this.#daemon?.peerList ?? null) : null;
   }
@@ -103,7 +108,7 @@ export class Pod {
     return this.#clock;
   }
 
-  /** The answer of `/-/ready`; null for 200. */
+  /** Returns the reason why `/-/ready` fails, or null if it answers 200. */
   unreadiness(): string | null {
     return this.node === null ? 'no node runs' : this.node.unreadiness();
   }
@@ -148,7 +153,7 @@ export class Pod {
     });
   }
 
-  /** SIGTERM. {@link isRunning} tells when it has ended. */
+  /** Simulates SIGTERM. {@link isRunning} becomes false once the process has ended. */
   terminate(): void {
     const daemon = this.#daemon;
     if (daemon === null) return;
@@ -159,7 +164,7 @@ export class Pod {
     });
   }
 
-  /** `kill -9`. */
+  /** Simulates `kill -9`. */
   kill(): void {
     this.#clock.kill();
     this.#daemon = null;
@@ -170,7 +175,7 @@ export class Pod {
     this.#database = this.#database.afterKill(this.#diskOptions());
   }
 
-  /** The next process has an empty disk, and is another node. */
+  /** Kills the process and empties the disk, so that the next process is a new node. */
   wipe(): void {
     this.#disk = createSimulatedDisk();
     this.#witnessDisk = createSimulatedDisk();

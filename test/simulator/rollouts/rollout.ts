@@ -1,9 +1,12 @@
 /**
- * One run of a sequence of the operator: pods under pushes and silences, with or without faults.
+ * Runs one sequence of Kubernetes operations on simulated pods, with or without faults, while clients push alerts and
+ * create silences. The same options give the same trace.
  *
- * Promise: the same options give the same trace. Besides the laws in laws.ts: a stop is bounded, and
- * every step ends with the listed pods as the only members. Without faults no write needs a report
- * unless the sequence says so, and a rolling update never makes another pod not ready.
+ * In addition to the laws in `laws.ts`, it checks that:
+ * - a pod stops within a bounded time;
+ * - every operation ends with the listed pods as the only members;
+ * - without faults, no recovery or merge happens unless the sequence expects it;
+ * - without faults, a rolling update never makes another pod unready.
  */
 
 import type { Command } from '../../../src/commands/command.ts';
@@ -27,14 +30,14 @@ import { StatefulSet } from './stateful-set.ts';
 export interface RolloutOptions {
   readonly seed: number;
   readonly sequence: Sequence;
-  /** Partitions, lost frames and `kill -9` during the first part of each step. */
+  /** Whether the first part of each operation has partitions, lost frames and `kill -9`. */
   readonly hasFaults: boolean;
-  /** It must notify of each alert. */
+  /** A configuration that notifies a receiver of every alert. */
   readonly config: Config;
 }
 
 export interface RolloutResult {
-  /** The law that was broken, with the facts; null if none. */
+  /** The broken law with its details, or null if no law was broken. */
   readonly problem: string | null;
   readonly trace: readonly string[];
   readonly writes: number;
@@ -72,7 +75,7 @@ export class Rollout {
   #nextWriteMs = 0;
   #nextFaultMs = 0;
   #faultyUntilMs = 0;
-  /** Whether a disk was deleted while a fault may have had the others down. */
+  /** Whether a disk was deleted at a time when a fault may have kept the other pods down. */
   #mayHaveLostMajority = false;
   /** The pods that must stay ready until they are deleted. */
   #steady: readonly Pod[] = [];
@@ -107,7 +110,7 @@ export class Rollout {
     this.#neighbour = new Neighbour({ label: sequence.neighbourLabel, pods }, this.network, shared);
   }
 
-  /** Never rejects. */
+  /** Runs the whole sequence. It never rejects; a problem is part of the result. */
   async run(): Promise<RolloutResult> {
     const { hasFaults, sequence } = this.#options;
     let problem: string | null = null;
@@ -130,7 +133,7 @@ export class Rollout {
     return { problem, trace: this.#trace, writes, reports, simulatedMs: this.time.nowMs };
   }
 
-  /** Takes a step, and lets time pass until its end. Rejects when a law is broken. */
+  /** Starts one operation, and lets time pass until it is complete. Rejects if a law is broken. */
   async step(step: Step): Promise<void> {
     const { hasFaults } = this.#options;
     this.#log(`step ${JSON.stringify(step)}`);
@@ -140,7 +143,8 @@ export class Rollout {
     const replicas = step.kind === 'roll' ? this.set.wanted.length : step.replicas;
     if (step.kind === 'roll') this.set.label = step.label ?? this.set.label;
     this.#neighbour?.crossNames(this.pods.slice(0, replicas));
-    // A pod whose peer is hidden by a crossed name is not ready while the third pod is replaced.
+    // Do not require readiness beside a neighbour. If a swapped name hides one peer while the other peer is being
+    // replaced, a pod is rightly unready.
     const isCalm = !hasFaults && this.#neighbour === null;
     this.#steady = step.kind === 'roll' && isCalm ? this.set.wanted : [];
     this.#mayHaveLostMajority = false;
@@ -149,7 +153,9 @@ export class Rollout {
     this.#steady = [];
   }
 
-  /** Lets time pass under the controller, the clients and the laws. Returns whether `isOver` ended it. */
+  /**
+   * Lets up to `ms` pass while the controller, the clients and the checks run. Returns true if `isOver` ended the wait.
+   */
   async pass(ms: number, isOver = (): boolean => false): Promise<boolean> {
     for (const untilMs = this.time.nowMs + ms; this.time.nowMs < untilMs;) {
       this.#disturb();
@@ -171,14 +177,14 @@ export class Rollout {
     throw new LawBroken('a rollout ends with the listed members', facts.join('; '));
   }
 
-  /** The faults are over by now, so one attempt must be enough. */
+  /** Recovers from the loss of a majority. The faults are over by now, so one attempt must succeed. */
   async #scaleToOneAndBack(replicas: number): Promise<boolean> {
     this.#log('the majority is lost: the operator scales to one and back');
     this.set.apply(1);
     if (!(await this.#endsAsListed())) return false;
     const single = this.set.wanted;
     this.set.apply(replicas);
-    // One new pod is no majority, and cannot see the old one: the manual says to delete that.
+    // A single new pod is not a majority, and cannot reach the old pod. The manual says to delete the old pod.
     if (replicas === 2) for (const pod of single) this.set.delete(pod);
     return this.#endsAsListed();
   }
@@ -200,7 +206,8 @@ export class Rollout {
   }
 
   async #loseDisks(): Promise<void> {
-    // A partition around the survivor would hide its data, and nothing could tell that from a new list.
+    // Use no faults here. A partition around the survivor would hide its data, and the other pods could not distinguish
+    // that from a new installation.
     this.#faultyUntilMs = 0;
     const [survivor, ...others] = this.set.wanted;
     for (const pod of others) pod.wipe();
@@ -243,7 +250,9 @@ export class Rollout {
     }
   }
 
-  /** Prometheus and users reach pods that are not ready, too. */
+  /**
+   * Sends a write to a random node when the next write is due. Prometheus and users also reach pods that are not ready.
+   */
   #write(): void {
     if (this.time.nowMs < this.#nextWriteMs) return;
     this.#nextWriteMs = this.time.nowMs + this.#random.next() * WRITE_MS_MAX;
@@ -292,7 +301,7 @@ export class Rollout {
   }
 }
 
-/** An alert, and a silence of another one. */
+/** Returns the commands of one write: an alert, and a silence that does not match that alert. */
 function commandsOf(name: string): readonly Command[] {
   const [startsAt, endsAt] = [EPOCH_MS, EPOCH_MS + DAY_MS];
   const labels = labelsFrom([['alertname', name]]);

@@ -1,25 +1,25 @@
-/** What an operator of Kubernetes does to a cluster, as lists of steps. */
+/** Lists the sequences of Kubernetes operations that the rollout tests apply to a cluster. */
 
 export type Step =
   /** Changes the number of replicas, and with it the list of every pod. */
   | { readonly kind: 'scale'; readonly replicas: number }
-  /** Replaces every pod, as a new image does. With `label`, the new pods have another label. */
+  /** Replaces every pod, as a new image does. If `label` is given, the new pods get it as their `--cluster.label`. */
   | { readonly kind: 'roll'; readonly label?: string }
-  /** `kill -9` of every pod, and then the same as `scale`. */
+  /** Kills every pod with `kill -9`, and then acts like `scale`. */
   | { readonly kind: 'outage'; readonly replicas: number }
-  /** `kill -9` of all pods but the first, which return with empty disks. */
+  /** Kills all pods except the first with `kill -9`. They return with empty disks. */
   | { readonly kind: 'loseDisks' };
 
 export interface Sequence {
   readonly replicas: number;
-  /** Otherwise a pod loses its disk when it is deleted. */
+  /** Whether pods have persistent volumes. Otherwise a pod loses its disk when it is deleted. */
   readonly hasVolumes: boolean;
   readonly steps: readonly Step[];
-  /** Whether it needs a recovery or a merge even without faults. */
+  /** Whether the sequence needs a recovery or a merge even without faults. */
   readonly reports: boolean;
   /** The `--cluster.label` with which the pods begin. */
   readonly label?: string;
-  /** The label of a second installation, with which a name is crossed at each step; absent without one. */
+  /** If set, a second installation with this label runs too, and each operation swaps a DNS name with it. */
   readonly neighbourLabel?: string;
 }
 

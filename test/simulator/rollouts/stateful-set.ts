@@ -1,8 +1,8 @@
 /**
- * The StatefulSet controller of Kubernetes with parallel pod management, and the kubelets.
+ * Simulates the StatefulSet controller of Kubernetes with parallel pod management, and the kubelets.
  *
- * Promise: it creates missing pods and deletes surplus ones at once. It replaces outdated pods from
- * the highest ordinal down, each at the first instant at which the updated ones are ready.
+ * The controller creates missing pods and deletes surplus pods at once. It replaces outdated pods from the highest
+ * ordinal down, each as soon as the already updated pods are ready.
  */
 
 import type { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
@@ -13,24 +13,24 @@ export interface StatefulSetModules {
   readonly time: VirtualTime;
   readonly random: SeededRandom;
   readonly log: (line: string) => void;
-  /** A pod has ended, so long after its SIGTERM. Its emptyDir is gone. */
+  /** Called when a deleted pod has ended, `afterMs` after its SIGTERM. Its emptyDir is gone by then. */
   readonly onDeleted: (pod: Pod, afterMs: number) => void;
 }
 
-/** The object of a pod that exists. */
+/** The Kubernetes object of an existing pod. */
 interface PodObject {
   readonly revision: number;
   readonly list: readonly string[];
   readonly label: string;
-  /** When its container starts, if it does not run. */
+  /** When the container will start, or null if no start is scheduled. */
   startsAtMs: number | null;
-  /** When its kubelet sends SIGTERM; null unless it is deleted. */
+  /** When the kubelet sends SIGTERM, or null if the pod is not being deleted. */
   termAtMs: number | null;
   isSignalled: boolean;
 }
 
 const START_MS_MAX = 2_000;
-/** Kubelets see the deletions of one moment within this time. */
+/** The longest delay between the deletion of a pod and its SIGTERM. */
 const SIGNAL_MS_MAX = 300;
 
 export class StatefulSet {
@@ -50,7 +50,7 @@ export class StatefulSet {
     this.#modules = modules;
   }
 
-  /** A new revision, with so many replicas. */
+  /** Applies a new revision with this number of replicas. */
   apply(replicas: number): void {
     this.#revision++;
     this.wanted = this.#pods.slice(0, replicas);
@@ -68,7 +68,7 @@ export class StatefulSet {
     return this.#objects.get(pod)?.termAtMs !== null;
   }
 
-  /** Call often. */
+  /** Runs one round of the controller and the kubelets. Call it often. */
   reconcile(): void {
     for (const pod of this.#pods) {
       if (!this.wanted.includes(pod)) this.delete(pod);
@@ -81,7 +81,7 @@ export class StatefulSet {
     for (const [pod, object] of this.#objects) this.#runKubelet(pod, object);
   }
 
-  /** As `kubectl delete pod`: a wanted pod is created again. */
+  /** Acts like `kubectl delete pod`. A pod that is still wanted is created again. */
   delete(pod: Pod): void {
     const { random, time } = this.#modules;
     const object = this.#objects.get(pod);
