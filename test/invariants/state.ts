@@ -52,7 +52,7 @@ export function checkState(state: State): void {
   for (const fault of faultsOfConditions(state)) hold(15, false, fault);
   checkHeartbeats(state);
   checkAlertingRules(state);
-  checkPromises(state);
+  checkDigestsAndDepartures(state);
   checkEscalations(state);
   for (const fault of faultsOfDefinitions(state)) hold(18, false, fault);
   for (const fault of faultsOfSuccessors(state)) hold(19, false, fault);
@@ -428,7 +428,13 @@ function checkAlertingRules(state: State): void {
  * 16. An alert counts exactly the groups that list it as departed. A group that is held for a digest is listed by the
  * digest's row. That row has an open window, or a notification that is not final.
  */
-function checkPromises({ alerts, digests, followed, groups, notifications }: State): void {
+function checkDigestsAndDepartures({
+  alerts,
+  digests,
+  followed,
+  groups,
+  notifications,
+}: State): void {
   for (const [id] of entries(followed)) {
     const status = get(notifications, id)?.status;
     hold(16, status === 'unconfirmed', `${id} is followed, and is ${status}`);

@@ -9,7 +9,7 @@ import { Fold } from '../../src/io/replay/recording/fold.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { NO_CHANGE } from '../../src/io/replay/what-if/change.ts';
 import { SecondFold } from '../../src/io/replay/what-if/second-fold/second-fold.ts';
-import { rootOf } from '../simulator/end-state.ts';
+import { stateChecksum } from '../simulator/end-state.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 
@@ -54,7 +54,7 @@ export function nullWhatIf(
     rootsCompared++;
     if (
       fold.state === null ||
-      rootOf(fold.state, nodeDigest) !== rootOf(second.state, nodeDigest)
+      stateChecksum(fold.state, nodeDigest) !== stateChecksum(second.state, nodeDigest)
     ) {
       if (differences.length < 5) differences.push(`the states differ after ${entry.index}`);
     }

@@ -53,8 +53,8 @@ export function founderFor(random: number): number {
   return Math.min(NEWEST_BUILD, Math.floor((random / (1 - NEWEST_SHARE)) * NEWEST_BUILD));
 }
 
-export function buildAt(place: number): SimulatedBuild {
-  return BUILDS[place] ?? FIRST;
+export function buildAt(index: number): SimulatedBuild {
+  return BUILDS[index] ?? FIRST;
 }
 
 /** For each kind of command, the lowest `reducersMax` of a build that can read it. The default is 1. */
@@ -79,8 +79,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
  * Whether a real build could read a command. All simulated builds share this code, which can read every command, so the
  * restriction has to be modelled here.
  */
-export function canRead(place: number, command: Command): boolean {
-  const { reducersMax } = buildAt(place);
+export function canRead(index: number, command: Command): boolean {
+  const { reducersMax } = buildAt(index);
   if (reducersMax < (READ_SINCE[command.kind] ?? 1)) return false;
   if (command.kind === 'observe' && (command.times ?? command.replaces) !== undefined) {
     return reducersMax >= 9;

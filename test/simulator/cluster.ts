@@ -102,13 +102,13 @@ export class SimulatedCluster {
     this.random = new SeededRandom(options.seed);
     this.#newHosts = new SeededRandom(options.seed ^ 0xb11d);
     this.network = new SimulatedNetwork({ random: this.random });
-    const people = new SeededRandom(options.seed ^ 0x9e0);
-    const ways = new SeededRandom(options.seed ^ 0x3a7);
-    const patience = new SeededRandom(options.seed ^ 0x1d7e);
+    const answerRandom = new SeededRandom(options.seed ^ 0x9e0);
+    const connectRandom = new SeededRandom(options.seed ^ 0x3a7);
+    const idleRandom = new SeededRandom(options.seed ^ 0x1d7e);
     const usual = {
-      answer: () => answerOf(people),
-      connectMs: () => connectMsOf(ways),
-      idleMs: () => idleMsOf(patience),
+      answer: () => answerOf(answerRandom),
+      connectMs: () => connectMsOf(connectRandom),
+      idleMs: () => idleMsOf(idleRandom),
     };
     this.receivers = new Receivers(options.receivers ?? usual, { time: this.time });
     const bytes = encodeBatch({ at: 0, commands: [this.#configCommand()] });
@@ -437,23 +437,23 @@ export class SimulatedCluster {
 }
 
 /** Most receivers answer at once, some are slow, and some fail. */
-function answerOf(people: SeededRandom): Answer {
-  const isSlow = people.next() < 0.2;
-  const afterMs = isSlow ? 1 + Math.floor(people.next() * 4_000) : 1;
-  return { status: people.next() < 0.1 ? 503 : 200, afterMs };
+function answerOf(answerRandom: SeededRandom): Answer {
+  const isSlow = answerRandom.next() < 0.2;
+  const afterMs = isSlow ? 1 + Math.floor(answerRandom.next() * 4_000) : 1;
+  return { status: answerRandom.next() < 0.1 ? 503 : 200, afterMs };
 }
 
 /** Most connections are fast; some take as long as an election timeout. */
-function connectMsOf(ways: SeededRandom): number {
-  return ways.next() < 0.8 ? 1 : 1 + Math.floor(ways.next() * 1_500);
+function connectMsOf(connectRandom: SeededRandom): number {
+  return connectRandom.next() < 0.8 ? 1 : 1 + Math.floor(connectRandom.next() * 1_500);
 }
 
 /**
  * Returns how long a receiver keeps an idle connection. Half of the receivers close it within about the time for which
  * Tocsin keeps it for reuse.
  */
-function idleMsOf(patience: SeededRandom): number {
-  return patience.next() < 0.5 ? Infinity : Math.floor(patience.next() * 1_100);
+function idleMsOf(idleRandom: SeededRandom): number {
+  return idleRandom.next() < 0.5 ? Infinity : Math.floor(idleRandom.next() * 1_100);
 }
 
 /** A sync takes a millisecond, and other operations take no time. */

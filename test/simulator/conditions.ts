@@ -60,13 +60,13 @@ export function countEffect(effect: Effect, count: Count): void {
 }
 
 /** Whether an error that ended a process was caused by its disk: a write failed, or a snapshot is unusable. */
-export function isOfDisk(error: Error & { readonly code?: string }): boolean {
+export function isDiskFailure(error: Error & { readonly code?: string }): boolean {
   const isWrite = error instanceof LogFailed || error.code === 'snapshot-write-failed';
   return isWrite || error.message.startsWith('snapshot ');
 }
 
 /** Adds the counters of the network and of the receivers to the coverage table. */
-export function countWorld(
+export function countTraffic(
   { network, receivers }: SimulatedCluster,
   count: (condition: string, times: number) => void,
 ): void {

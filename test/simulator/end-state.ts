@@ -21,7 +21,7 @@ const LOG_TIME_MS_MAX = 2_000;
  * Whether the cluster has recovered: every host runs, the voters are exactly these hosts, and all have applied nearly
  * every committed entry.
  */
-export function isWhole(cluster: SimulatedCluster): boolean {
+export function isRecovered(cluster: SimulatedCluster): boolean {
   const hosts = cluster.living();
   if (hosts.length < cluster.hosts.size) return false;
   const statuses = hosts.map(({ process }) => process?.node.status());
@@ -92,7 +92,7 @@ export function expectInvariants(state: State): void {
 }
 
 /** Returns a checksum over all pages of a state. */
-export function rootOf(state: State, digest: Digest): string {
+export function stateChecksum(state: State, digest: Digest): string {
   let crc = 0;
   for (const { path, page } of pagesOf(state)) {
     crc = digest.crc32(encodeCanonical([path, storedPage({ path, page })]), crc);
@@ -101,7 +101,7 @@ export function rootOf(state: State, digest: Digest): string {
 }
 
 /** Describes each host in one line, for the report about a cluster that has not recovered within `afterMs`. */
-export function pictureOf(cluster: SimulatedCluster, afterMs: number): string {
+export function describeHosts(cluster: SimulatedCluster, afterMs: number): string {
   const lines = [...cluster.hosts.values()].map(({ name, nodeId, process, starts }) => {
     if (process === null) return `${name} (${nodeId}) is down after ${starts} starts`;
     const { role, term, leader, commitIndex, appliedIndex, lastIndex, members } =

@@ -39,14 +39,18 @@ const DELIVERED_WITHIN_MS = 25_000;
 
 type TransitionOf<Kind> = Extract<Transition, { readonly kind: Kind }>;
 
-interface Page {
+interface Delivered {
   /** The log index of the decision that created the notification. */
   readonly index: number;
   readonly row: Notification;
 }
 
 /** The reasons for a notification which imply that the integration does not know one of its alerts yet. */
-const NEWS: readonly Reason[] = ['first notification', 'new alerts added', 'escalation step'];
+const NEW_ALERT_REASONS: readonly Reason[] = [
+  'first notification',
+  'new alerts added',
+  'escalation step',
+];
 
 interface Running {
   readonly startedAt: number;
@@ -57,9 +61,9 @@ interface Running {
   /** For each integration, the time of the first step that has not been delivered to it. */
   readonly undelivered: Map<string, number>;
   /** For each integration, the last notification that was delivered to it since the last step or pause. */
-  readonly paged: Map<string, Page>;
+  readonly delivered: Map<string, Delivered>;
   /** The time of the last step or pause. */
-  readonly pagedFrom: number;
+  readonly deliveredFrom: number;
 }
 
 interface World {
@@ -137,10 +141,12 @@ export class EscalationLaws {
     } else if (transition.kind === 'firing') {
       // An alert that fires again after a dip returns to its escalation. An acknowledgement of the occurrence before
       // the dip still applies to it.
-      if (!this.#dipped.delete(transition.fingerprint)) this.#fired.set(transition.fingerprint, index);
+      if (!this.#dipped.delete(transition.fingerprint))
+        this.#fired.set(transition.fingerprint, index);
       this.#opened.set(transition.fingerprint, index);
     } else if (transition.kind === 'resolved') {
-      if (!this.#acknowledged.delete(transition.fingerprint)) this.#dipped.add(transition.fingerprint);
+      if (!this.#acknowledged.delete(transition.fingerprint))
+        this.#dipped.add(transition.fingerprint);
     } else if (transition.kind === 'acknowledged') {
       if (transition.isRestored === true) this.#fired.delete(transition.fingerprint);
       if ((this.#fired.get(transition.fingerprint) ?? 0) > Number(transition.ack.comment))
@@ -152,7 +158,8 @@ export class EscalationLaws {
       this.#opened.set(transition.fingerprint, index);
     } else if (transition.kind === 'escalationEnded') {
       this.#count(`escalation ended: ${transition.cause}`);
-      if (transition.cause === 'reload') throw new LawBroken(SAME_MEANING, `${transition.group} has ended`);
+      if (transition.cause === 'reload')
+        throw new LawBroken(SAME_MEANING, `${transition.group} has ended`);
       this.#running.delete(transition.group);
     } else if (transition.kind === 'escalationPaused' || transition.kind === 'escalationResumed') {
       this.#onPause(transition, at);
@@ -173,8 +180,8 @@ export class EscalationLaws {
       throw new LawBroken(ONCE, `${group} pauses or resumes without a start`);
     const { pausedAt = at, ...rest } = {
       ...running,
-      paged: new Map<string, Page>(),
-      pagedFrom: at,
+      delivered: new Map<string, Delivered>(),
+      deliveredFrom: at,
     };
     if (kind === 'escalationPaused') {
       this.#count('escalation paused');
@@ -214,8 +221,8 @@ export class EscalationLaws {
       step,
       nextAt,
       undelivered,
-      paged: new Map(),
-      pagedFrom: at,
+      delivered: new Map(),
+      deliveredFrom: at,
     });
     this.#count('step taken');
   }
@@ -224,15 +231,15 @@ export class EscalationLaws {
     const running = this.#running.get(row.group);
     const settings = recipientOf(this.#config, row.integration)?.integration.settings ?? '';
     const decidedAt = Number.parseInt(id, 10);
-    if (decidedAt === index && NEWS.includes(row.reason) && !row.uncertain)
-      this.#expectNews(running?.paged.get(settings), row, `${id} to ${row.integration}`);
+    if (decidedAt === index && NEW_ALERT_REASONS.includes(row.reason) && !row.uncertain)
+      this.#expectNewAlert(running?.delivered.get(settings), row, `${id} to ${row.integration}`);
     if (row.status === 'delivered' || row.status === 'unconfirmed') {
       this.#count(`${row.status}: ${row.reason}`);
       if (row.decidedAt >= (running?.undelivered.get(settings) ?? Infinity))
         running?.undelivered.delete(settings);
       // A notification that was decided before the step may be delivered after it, and does not count.
-      if (row.decidedAt >= (running?.pagedFrom ?? Infinity))
-        running?.paged.set(settings, { index: decidedAt, row });
+      if (row.decidedAt >= (running?.deliveredFrom ?? Infinity))
+        running?.delivered.set(settings, { index: decidedAt, row });
     }
     const isExcused = givenUp?.cause === 'escalation paused' || givenUp?.cause === 'off call';
     const isDropped =
@@ -242,7 +249,7 @@ export class EscalationLaws {
   }
 
   /** Checks that a notification after a reload has an alert that the last notification before the reload lacked. */
-  #expectNews(last: Page | undefined, row: Notification, facts: string): void {
+  #expectNewAlert(last: Delivered | undefined, row: Notification, facts: string): void {
     const { firing } = row;
     if (last === undefined || last.index > this.#reloadedAt || firing.length === 0) return;
     // A step's notification may repeat an earlier notification that had another reason, because it had to wait for its

@@ -114,8 +114,8 @@ export class Faults {
     if (through === undefined) return;
     this.#joining.add(host.name);
     // The member that got the request may crash and never answer.
-    const patience = new Promise<void>((resolve) => void cluster.time.after(12_000, resolve));
-    await Promise.race([cluster.admit(host, through), patience]);
+    const timeout = new Promise<void>((resolve) => void cluster.time.after(12_000, resolve));
+    await Promise.race([cluster.admit(host, through), timeout]);
     this.#joining.delete(host.name);
     this.#startTogether();
   }
@@ -387,8 +387,8 @@ export class Faults {
     this.#modules.cluster.kill(host);
     const chunks = chunksOfSnapshot(host.snapshots, index);
     // One flip in four hits the manifest, and the others hit a chunk.
-    const place = ((how * 7_919) % 1) * 4 - 1;
-    const chunk = place < 0 ? undefined : chunks[Math.floor((place / 3) * chunks.length)];
+    const position = ((how * 7_919) % 1) * 4 - 1;
+    const chunk = position < 0 ? undefined : chunks[Math.floor((position / 3) * chunks.length)];
     const at = (how * 104_729) % 1;
     if (chunk === undefined) rotManifest(host.snapshots, index, at);
     else rotChunk(host.snapshots, chunk, at);
@@ -437,12 +437,12 @@ export class Faults {
     const leader = raft.find((status) => status?.role === 'leader');
     if (leader === undefined || leader.config.confState.votersOutgoing.length > 0) return false;
     const { voters } = leader.config.confState;
-    const isWhole = hosts.every(({ nodeId }, i) => {
+    const areAllCaughtUp = hosts.every(({ nodeId }, i) => {
       const status = raft[i];
       if (status === undefined || status.damaged || !voters.includes(nodeId)) return false;
       return status.durableIndex >= leader.commitIndex && status.term === leader.term;
     });
-    return isWhole && voters.length === hosts.length && leader.configCommitted;
+    return areAllCaughtUp && voters.length === hosts.length && leader.configCommitted;
   }
 
   /** Adds one or two hosts. Two hosts become voters together, through a joint configuration. */

@@ -79,7 +79,7 @@ export class Gray {
     this.#quiet = quiet;
     if (quiet === null) return;
     const { successor, leader } = quiet;
-    if (isFine(leader)) quiet.troubles = leader.troubles;
+    if (isFaultFree(leader)) quiet.troubles = leader.troubles;
     if (leader.troubles - quiet.troubles < TROUBLES_MIN) {
       quiet.troubledAtMs = null;
       return;
@@ -97,8 +97,8 @@ export class Gray {
     const hosts = [...this.#cluster.hosts.values()];
     const before = this.#processes;
     this.#processes = JSON.stringify(hosts.map(({ nodeId, starts }) => [nodeId, starts]));
-    const stands = hosts.some(({ clock, process }) => process === null || clock.isFrozen);
-    return this.#processes === before && !stands && this.#isFair();
+    const isAnyHalted = hosts.some(({ clock, process }) => process === null || clock.isFrozen);
+    return this.#processes === before && !isAnyHalted && this.#isFair();
   }
 
   #isFair(): boolean {
@@ -128,8 +128,8 @@ export class Gray {
     }
     const successor = this.#cluster
       .living()
-      .find((host) => host !== leader && isWell(host, leader));
-    if (successor === undefined || !isFine(leader)) return null;
+      .find((host) => host !== leader && isHealthyVoter(host, leader));
+    if (successor === undefined || !isFaultFree(leader)) return null;
     const { process, troubles } = leader;
     return {
       leader,
@@ -143,22 +143,22 @@ export class Gray {
 }
 
 function isSameSuccessor({ successor, successorProcess }: QuietPeriod, leader: Host): boolean {
-  return successor.process === successorProcess && isWell(successor, leader);
+  return successor.process === successorProcess && isHealthyVoter(successor, leader);
 }
 
 function isAwake({ build, clock }: Host): boolean {
   return !clock.isFrozen && buildAt(build).framesLevel >= FITNESS_LEVEL;
 }
 
-function isFine({ descriptorsFree, trouble, way }: Host): boolean {
+function isFaultFree({ descriptorsFree, trouble, way }: Host): boolean {
   return way === 'open' && descriptorsFree >= DESCRIPTORS_MIN && trouble.takesMs === undefined;
 }
 
 /** Whether a host is a voter without any fault that has applied nearly all committed entries. */
-function isWell(host: Host, leader: Host): boolean {
+function isHealthyVoter(host: Host, leader: Host): boolean {
   const raft = host.process?.node.raftStatus();
   const { commitIndex = Infinity, config } = leader.process?.node.raftStatus() ?? {};
   if (raft === undefined || raft.damaged || raft.stalled || !isAwake(host)) return false;
   const votes = config?.confState.voters.includes(host.nodeId) === true;
-  return votes && isFine(host) && commitIndex - raft.appliedIndex < 20;
+  return votes && isFaultFree(host) && commitIndex - raft.appliedIndex < 20;
 }

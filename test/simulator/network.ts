@@ -36,7 +36,7 @@ export const FAIR_WEATHER: Weather = {
 };
 
 /** Every build can read the kinds of frames up to this number. */
-const FRAMES_TAKEN_UNSAID = 12;
+const BASIC_FRAME_KIND_MAX = 12;
 
 /** Counters of frames. */
 export interface NetworkCounts {
@@ -159,7 +159,7 @@ export class SimulatedNetwork {
     const endpoint = this.#endpoints.get(to);
     if (endpoint === undefined) return;
     // A real node of that build would close the connection.
-    if (endpoint.framesLevel < FITNESS_LEVEL && Number(numberIn(frame)) > FRAMES_TAKEN_UNSAID) {
+    if (endpoint.framesLevel < FITNESS_LEVEL && Number(numberIn(frame)) > BASIC_FRAME_KIND_MAX) {
       throw new Error(`${nodeId} sends ${to} a kind of frame that its build does not read`);
     }
     const { bulkDelayMs = 0, delayMsMin, delayMsMax } = this.weather;

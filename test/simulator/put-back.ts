@@ -45,7 +45,7 @@ const CHOICES: readonly (readonly FolderPart[])[] = [
   ['snapshots'],
 ];
 /** The lowest `framesLevel` at which a build records the log positions of other members. */
-const REMEMBERS = 2;
+const POSITIONS_LEVEL = 2;
 /** The shortest time between copying and restoring. Entries are acknowledged during this time. */
 const WORK_MS_MIN = 1_500;
 /**
@@ -61,7 +61,7 @@ const RESTARTED_SHARE = 0.4;
 /** The number of the kind of frame in which a member reports its log position. */
 const HELD_FRAME = 13;
 
-interface Return {
+interface Restore {
   readonly cutOff: readonly Host[];
   readonly how: number;
   /**
@@ -103,15 +103,15 @@ export class PutBack {
     if (!isLeader && (how * 104_729) % 1 < RESTARTED_SHARE) {
       time.after(WORK_MS_MIN / 2, () => cluster.kill(host));
     }
-    time.after(WORK_MS_MIN + lastsMs, () => this.#return(host, copy, { cutOff, how, reported }));
+    time.after(WORK_MS_MIN + lastsMs, () => this.#restore(host, copy, { cutOff, how, reported }));
     return true;
   }
 
-  #return(host: Host, copy: FolderCopy, { cutOff, how, reported }: Return): void {
+  #restore(host: Host, copy: FolderCopy, { cutOff, how, reported }: Restore): void {
     const { cluster, note, coverage } = this.#modules;
     this.#makeFair();
     const isKnown = reported === null ? this.#isLedByAnother(host) : reported();
-    if (!isKnown || !this.#mayReturn(host, copy)) {
+    if (!isKnown || !this.#mayRestore(host, copy)) {
       note(`nothing is put back on ${host.name}`);
       this.#isUnderWay = false;
       return;
@@ -166,7 +166,7 @@ export class PutBack {
   /**
    * Whether the copy may be restored: all members are running and undamaged, and the host still has the copied node.
    */
-  #mayReturn(host: Host, { nodeId }: FolderCopy): boolean {
+  #mayRestore(host: Host, { nodeId }: FolderCopy): boolean {
     const hosts = [...this.#modules.cluster.hosts.values()];
     const isSound = hosts.every(({ clock, process }) => {
       const isRunning = process?.failures.length === 0 && !clock.isFrozen;
@@ -177,7 +177,7 @@ export class PutBack {
 
   #partsOf(how: number): readonly FolderPart[] {
     const hosts = [...this.#modules.cluster.hosts.values()];
-    const remember = hosts.every(({ build }) => buildAt(build).framesLevel >= REMEMBERS);
+    const remember = hosts.every(({ build }) => buildAt(build).framesLevel >= POSITIONS_LEVEL);
     const choices = remember ? CHOICES : CHOICES.filter((parts) => parts !== FOLDER_PARTS);
     return choices[Math.floor(how * choices.length)] ?? FOLDER_PARTS;
   }

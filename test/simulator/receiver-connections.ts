@@ -13,7 +13,7 @@ import type { VirtualTime } from './virtual-time.ts';
  * The delay until a close is detected. It is unrealistically long, so that even a run of a few minutes sends some
  * requests during it.
  */
-const NEWS_MS = 250;
+const CLOSE_DETECTED_MS = 250;
 
 export class ReceiverConnection implements KeptConnection {
   readonly #time: VirtualTime;
@@ -26,7 +26,7 @@ export class ReceiverConnection implements KeptConnection {
   }
 
   get isQuiet(): boolean {
-    return !this.#isClosed && this.#time.nowMs < this.#endsAtMs + NEWS_MS;
+    return !this.#isClosed && this.#time.nowMs < this.#endsAtMs + CLOSE_DETECTED_MS;
   }
 
   /** Whether the receiver still reads from the connection. */

@@ -158,7 +158,7 @@ export class Receivers {
         return isKept ? { ...result, receipt: { message: messageOf(delivery) } } : result;
       },
       poll: async ({ receipt: { atMs = '', id = '' } }, signal) => {
-        const problem = await connected(clock, way(), signal);
+        const problem = await connect(clock, way(), signal);
         if (problem !== null) return { status: 'unreadable', detail: problem };
         const isOnItsWay = this.#time.nowMs < Number(atMs) + REPORTED_AFTER_MS;
         const status = isOnItsWay ? 'pending' : this.endOf(id);
@@ -166,7 +166,7 @@ export class Receivers {
       },
       probe: async (_settings, signal) => {
         this.probes++;
-        return (await connected(clock, way(), signal)) === null;
+        return (await connect(clock, way(), signal)) === null;
       },
     };
   }
@@ -183,7 +183,7 @@ export class Receivers {
   ): Promise<DeliveryResult> {
     const { integration } = delivery.notification;
     if (signal.aborted) return { result: 'retry', status: 0, detail: 'given up before sending' };
-    const problem = await connected(clock, way(), signal);
+    const problem = await connect(clock, way(), signal);
     if (problem !== null) return { result: 'retry', status: 0, detail: problem, connected: false };
     // Like the real client: connect, get a confirmation of leadership, and write while it is fresh.
     const connectMs = this.#options.connectMs?.() ?? 0;
@@ -204,9 +204,9 @@ export class Receivers {
     if (connection?.isQuiet !== true) connection = connections.create();
     const answer = connection.isRead ? this.#answerOf(integration) : 'closed';
     if (answer === 'closed') this.unread++;
-    this.notifications.push(pageOf(delivery, answer, this.#time.nowMs));
+    this.notifications.push(receivedNotificationOf(delivery, answer, this.#time.nowMs));
     this.#count(integration, 1);
-    const result = await answered(answer, signal, clock);
+    const result = await awaitAnswer(answer, signal, clock);
     this.#count(integration, -1);
     if (result.status >= 100) connections.keep(integration, connection);
     else connections.lose(integration);
@@ -237,7 +237,7 @@ export class Receivers {
 }
 
 /** Simulates connecting. Returns the reason for a failure, or null on success. */
-async function connected(clock: Clock, way: Way, signal: Cancellation): Promise<string | null> {
+async function connect(clock: Clock, way: Way, signal: Cancellation): Promise<string | null> {
   if (way === 'open') return null;
   if (way === 'refused') return 'ECONNREFUSED';
   await new Promise<void>((resolve) => {
@@ -251,7 +251,7 @@ async function connected(clock: Clock, way: Way, signal: Cancellation): Promise<
   return `no connection within ${CONNECT_MS_MAX} ms`;
 }
 
-function answered(answer: Answer, signal: Cancellation, clock: Clock): Promise<DeliveryResult> {
+function awaitAnswer(answer: Answer, signal: Cancellation, clock: Clock): Promise<DeliveryResult> {
   return new Promise((resolve) => {
     // The call ignores even the abort signal, as a faulty integration would.
     if (answer === 'deaf') return;
@@ -286,12 +286,16 @@ function resultOf({ status, retryAfterMs }: StatusAnswer): DeliveryResult {
   return { result: mayPass ? 'retry' : 'rejected', status, detail, retryAfterMs };
 }
 
-function isTaken(answer: Answer): boolean {
+function isAccepted(answer: Answer): boolean {
   if (typeof answer === 'string') return answer === 'garbage';
   return resultOf(answer).result === 'delivered';
 }
 
-function pageOf(delivery: Delivery, answer: Answer, atMs: number): ReceivedNotification {
+function receivedNotificationOf(
+  delivery: Delivery,
+  answer: Answer,
+  atMs: number,
+): ReceivedNotification {
   const { id, idempotencyKey, notification } = delivery;
   const { integration, reason, uncertain, alerts } = notification;
   const names = (resolved: boolean): readonly string[] =>
@@ -305,7 +309,7 @@ function pageOf(delivery: Delivery, answer: Answer, atMs: number): ReceivedNotif
     id,
     try: delivery.try,
     idempotencyKey,
-    accepted: isTaken(answer),
+    accepted: isAccepted(answer),
     uncertain,
     reason,
     firing: names(false),

@@ -34,7 +34,7 @@ export const FIRST_ACTIONS = [
  */
 const LATER_ACTIONS = ['upgrade', 'downgrade', 'snapshot rot'] as const;
 /** Restores the files of a follower from an older copy. */
-const LAST_ACTIONS = ['put back'] as const;
+const FOLLOWER_ACTIONS = ['put back'] as const;
 
 /** Restores the files of a leader from an older copy. */
 const LEADER_ACTIONS = ['put back leader'] as const;
@@ -53,7 +53,7 @@ export const RECEIVER_ACTIONS = [
 export const ACTIONS = [
   ...FIRST_ACTIONS,
   ...LATER_ACTIONS,
-  ...LAST_ACTIONS,
+  ...FOLLOWER_ACTIONS,
   ...LEADER_ACTIONS,
   ...GRAY_ACTIONS,
 ] as const;
@@ -109,7 +109,7 @@ const LATER_SHARE = 0.5;
  * Restoring files is rare, because it suspends all other faults for seconds, and usually cannot apply to the state of
  * the cluster.
  */
-const LAST_SHARE = 0.15;
+const PUT_BACK_SHARE = 0.15;
 const GRAY_SHARE = 0.25;
 const RECEIVER_SHARE = 0.2;
 
@@ -124,19 +124,28 @@ export interface ScheduleOptions {
 export function scheduleOf({ seed, lengthMs, perTenSeconds }: ScheduleOptions): readonly Action[] {
   const count = Math.round((lengthMs / 10_000) * perTenSeconds);
   return [
-    ...drawn(FIRST_ACTIONS, count, { seed: seed ^ 0x5eed, lengthMs }),
-    ...drawn(LATER_ACTIONS, Math.round(count * LATER_SHARE), { seed: seed ^ 0x1a7e, lengthMs }),
-    ...drawn(LAST_ACTIONS, Math.round(count * LAST_SHARE), { seed: seed ^ 0x0bac, lengthMs }),
-    ...drawn(LEADER_ACTIONS, Math.round(count * LAST_SHARE), { seed: seed ^ 0x1ead, lengthMs }),
-    ...drawn(GRAY_ACTIONS, Math.round(count * GRAY_SHARE), { seed: seed ^ 0x62a7, lengthMs }),
-    ...drawn(RECEIVER_ACTIONS, Math.round(count * RECEIVER_SHARE), {
+    ...drawActions(FIRST_ACTIONS, count, { seed: seed ^ 0x5eed, lengthMs }),
+    ...drawActions(LATER_ACTIONS, Math.round(count * LATER_SHARE), {
+      seed: seed ^ 0x1a7e,
+      lengthMs,
+    }),
+    ...drawActions(FOLLOWER_ACTIONS, Math.round(count * PUT_BACK_SHARE), {
+      seed: seed ^ 0x0bac,
+      lengthMs,
+    }),
+    ...drawActions(LEADER_ACTIONS, Math.round(count * PUT_BACK_SHARE), {
+      seed: seed ^ 0x1ead,
+      lengthMs,
+    }),
+    ...drawActions(GRAY_ACTIONS, Math.round(count * GRAY_SHARE), { seed: seed ^ 0x62a7, lengthMs }),
+    ...drawActions(RECEIVER_ACTIONS, Math.round(count * RECEIVER_SHARE), {
       seed: seed ^ 0x4ec1,
       lengthMs,
     }),
   ];
 }
 
-function drawn(
+function drawActions(
   kinds: readonly ActionKind[],
   count: number,
   { seed, lengthMs }: Pick<ScheduleOptions, 'seed' | 'lengthMs'>,
@@ -165,7 +174,7 @@ function pick(kinds: readonly ActionKind[], share: number): ActionKind {
  * Returns the retention settings for a seed. Half of all clusters have such a low limit that they drop history all the
  * time.
  */
-export function historyOf(seed: number): { segmentBytesMax: number; retentionBytes?: number } {
+export function retentionOf(seed: number): { segmentBytesMax: number; retentionBytes?: number } {
   const isSmall = new SeededRandom(seed ^ 0x4157).next() < 0.5;
   return isSmall ? { segmentBytesMax: 4_096, retentionBytes: 50_000 } : { segmentBytesMax: 16_384 };
 }

@@ -135,13 +135,13 @@ export class Senders {
     this.#lasting.add(name);
   }
 
-  #drop(sender: Sender, isTold = false): void {
+  #drop(sender: Sender, isNotified = false): void {
     const [oldest] = sender.firing;
     if (oldest === undefined) return;
     const [name, startsAt] = oldest;
     sender.firing.delete(name);
     this.#lasting.delete(name);
-    if (isTold) sender.ended.set(name, { startsAt, endsAt: this.#modules.cluster.wallMs() });
+    if (isNotified) sender.ended.set(name, { startsAt, endsAt: this.#modules.cluster.wallMs() });
   }
 
   #reload(): void {
@@ -162,7 +162,7 @@ export class Senders {
     if (phase === 'silent') return;
     const terms = { ...TERMS, cluster, shards: name === 'retires' ? NAMES : this.#shards };
     const signal = phase === 'leaving' ? 'goodbye' : 'alive';
-    const isTaken = await this.#send(sender, (node): SenderSignal => {
+    const isAccepted = await this.#send(sender, (node): SenderSignal => {
       const row = get(node.view().state.senders, name);
       const isKnown =
         row?.state === 'up' &&
@@ -170,7 +170,7 @@ export class Senders {
         row.terms.shards.length === terms.shards.length;
       return { kind: 'sender', sender: name, signal, terms: isKnown ? null : terms };
     });
-    if (!isTaken) return;
+    if (!isAccepted) return;
     if (signal === 'goodbye') sender.phase = 'silent';
     else sender.heardRun = run;
   }
@@ -181,7 +181,7 @@ export class Senders {
     if (chance < 0.3) this.#raise(sender);
     else if (chance < 0.5 && sender.firing.size > 1) this.#drop(sender, chance < 0.4);
     const ended = [...sender.ended];
-    const isTaken = await this.#send(sender, () => {
+    const isAccepted = await this.#send(sender, () => {
       const endsAt = this.#modules.cluster.wallMs() + TERMS.refreshMs + TERMS.settleMs;
       const firing = [...sender.firing].map(
         ([name, startsAt]) => [name, { startsAt, endsAt }] as const,
@@ -194,7 +194,7 @@ export class Senders {
       }));
       return { kind: 'alerts', source: 'Tocsin', alerts };
     });
-    if (isTaken) for (const [name] of ended) sender.ended.delete(name);
+    if (isAccepted) for (const [name] of ended) sender.ended.delete(name);
   }
 
   /** Sends a command, trying each member once as the real integration does. Returns whether a member accepted it. */
@@ -205,11 +205,11 @@ export class Senders {
     for (let i = 0; i < hosts.length && sender.run === run; i++) {
       const node = hosts[(member + i) % hosts.length]?.process?.node;
       if (node === undefined) continue;
-      const isTaken = await new Promise<boolean>((settle) => {
+      const isAccepted = await new Promise<boolean>((settle) => {
         cluster.time.after(FAIL_OVER_MS, () => settle(false));
         void node.propose([commandFor(node)]).then(({ ok }) => settle(ok));
       });
-      if (!isTaken) continue;
+      if (!isAccepted) continue;
       sender.member = member + i;
       return true;
     }
@@ -244,14 +244,14 @@ export class Senders {
   /** Called once for each entry, when the first node folds it. */
   applied({ transitions }: AppliedEntry, state: State | undefined): void {
     if (this.#senders.size === 0 || state === undefined) return;
-    for (const transition of transitions) this.#judge(transition, state);
+    for (const transition of transitions) this.#checkTransition(transition, state);
     for (const [, name] of rowsOf(state.series)) {
       if (name.startsWith('servers.') && !owns(shardOf(state), name))
         throw new LawBroken('a shard has only its own series', name);
     }
   }
 
-  #judge(transition: Transition, state: State): void {
+  #checkTransition(transition: Transition, state: State): void {
     const { count } = this.#modules;
     if (transition.kind === 'held') count('alert held');
     if (transition.kind === 'sender') {
@@ -294,14 +294,14 @@ export class Senders {
     }
     if (get(state.senders, 'retires') !== undefined)
       return new LawBroken('the row of a retired sender ends', 'retires');
-    return this.#isDeathTold(state) ? null : new LawBroken('a dead sender is notified', 'dies');
+    return this.#isDeathNotified(state) ? null : new LawBroken('a dead sender is notified', 'dies');
   }
 
   /**
    * Whether the dead shard is down and was notified. A deferred alert counts too, because the simulated heaps keep
    * capacity scarce.
    */
-  #isDeathTold({ senders }: State): boolean {
+  #isDeathNotified({ senders }: State): boolean {
     const row = get(senders, 'dies');
     if (row?.state !== 'down') return false;
     const isIt = (alert: string): boolean => alert.startsWith(SHARD_DOWN) && alert.includes('dies');

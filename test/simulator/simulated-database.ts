@@ -32,14 +32,14 @@ export class SimulatedDatabase implements KeyValues {
   #garbageBytes = 0;
   #count = 0;
   #isOff = false;
-  #strike: () => void = () => {};
+  #signalPowerOff: () => void = () => {};
 
   constructor(options: SimulatedDiskOptions = {}, contents: Contents = emptyContents()) {
     this.#options = options;
     this.#durable = copyOf(contents);
     this.#now = copyOf(contents);
     this.whenOff = new Promise((resolve) => {
-      this.#strike = resolve;
+      this.#signalPowerOff = resolve;
     });
   }
 
@@ -139,7 +139,7 @@ export class SimulatedDatabase implements KeyValues {
     const fault = this.#options.fault?.(operation);
     if (fault?.kind === 'power-off') {
       this.#isOff = true;
-      this.#strike();
+      this.#signalPowerOff();
       return never();
     }
     await this.#options.pace?.(operation);

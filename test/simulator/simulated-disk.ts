@@ -113,14 +113,14 @@ class MemoryDisk implements SimulatedDisk {
   #names: Names;
   #count = 0;
   #isOff = false;
-  #strike: () => void = () => {};
+  #signalPowerOff: () => void = () => {};
 
   constructor(durable: Directory, options: SimulatedDiskOptions) {
     this.#durable = durable;
     this.#names = namesAfter(durable, durable.pending.length);
     this.#options = options;
     this.whenOff = new Promise((resolve) => {
-      this.#strike = resolve;
+      this.#signalPowerOff = resolve;
     });
   }
 
@@ -232,7 +232,7 @@ class MemoryDisk implements SimulatedDisk {
     const fault = this.#options.fault?.(operation);
     if (fault?.kind === 'power-off') {
       this.#isOff = true;
-      this.#strike();
+      this.#signalPowerOff();
       return never();
     }
     const pause = this.#options.pace?.(operation);
@@ -410,8 +410,8 @@ function applyPart(disk: Inode, each: Change, part: Uint8Array, random: () => nu
   const isTruncation = each.sizeAfter < each.sizeBefore;
   if (isTruncation && random() < 0.5) put(disk, 0, new Uint8Array(0), each.sizeAfter);
   for (let at = 0; at < part.length;) {
-    const room = SECTOR_BYTES - ((each.offset + at) % SECTOR_BYTES);
-    const sector = part.subarray(at, at + room);
+    const sectorBytesLeft = SECTOR_BYTES - ((each.offset + at) % SECTOR_BYTES);
+    const sector = part.subarray(at, at + sectorBytesLeft);
     const size = Math.max(disk.size, each.offset + at + sector.length);
     put(disk, each.offset + at, random() < 0.5 ? sector : new Uint8Array(0), size);
     at += sector.length;

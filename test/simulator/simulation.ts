@@ -25,10 +25,10 @@ import { Faults } from './faults.ts';
 import {
   expectNotified,
   expectSwitched,
-  isWhole,
-  pictureOf,
+  isRecovered,
+  describeHosts,
   expectInvariants,
-  rootOf,
+  stateChecksum,
   wrongLogTime,
 } from './end-state.ts';
 import { Editors } from './editors.ts';
@@ -43,11 +43,11 @@ import { Pushers } from './pushers.ts';
 import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
 import { PollerLaw } from './pollers.ts';
-import { ACTIONS, historyOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
+import { ACTIONS, retentionOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 import { Senders } from './senders.ts';
 import { Coverage } from './coverage.ts';
-import { countEffect, countMessage, countWorld, isOfDisk } from './conditions.ts';
+import { countEffect, countMessage, countTraffic, isDiskFailure } from './conditions.ts';
 import { expectTimely } from './timeliness.ts';
 
 export interface SimulationOptions {
@@ -100,9 +100,9 @@ export interface SimulationResult {
 }
 
 /** The time that the cluster has after the faults to elect a leader, heal and catch up. */
-const WHOLE_WITHIN_MS = 120_000;
+const RECOVERED_WITHIN_MS = 120_000;
 /** The time after recovery in which every notification must arrive, despite group waits and slow receivers. */
-const TOLD_WITHIN_MS = 20_000;
+const NOTIFIED_WITHIN_MS = 20_000;
 const TRACE_LINES = 120;
 /** How often the run checks whether the cluster has recovered; no law depends on it. */
 const LOOK_EVERY_MS = 50;
@@ -158,7 +158,7 @@ class Simulation implements Witness {
     this.#foldVersion = buildAt(founder).reducersMax;
     this.#listening = new Listening(this.#foldVersion);
     this.#cluster = new SimulatedCluster(
-      { seed, config, snapshotEntries: 60, founder, heap: heapFor(founder), ...historyOf(seed) },
+      { seed, config, snapshotEntries: 60, founder, heap: heapFor(founder), ...retentionOf(seed) },
       { ...modules, witness: this },
     );
     this.#gray = new Gray(this.#cluster);
@@ -199,7 +199,7 @@ class Simulation implements Witness {
     }
     const { count } = this.#coverage;
     count('ended with the newest reducers', Number(this.#foldVersion === REDUCERS_MAX));
-    countWorld(this.#cluster, count);
+    countTraffic(this.#cluster, count);
     return {
       seed: this.#options.seed,
       problem: this.#problem,
@@ -236,7 +236,7 @@ class Simulation implements Witness {
     await this.#pass(faultyMs);
     this.#faults.end();
     this.#note('the faults end');
-    await this.#becomeWhole();
+    await this.#expectRecovery();
   }
 
   /** Lets up to `ms` pass, checking the laws after every task. Returns true if `isOver` ended the wait. */
@@ -275,15 +275,18 @@ class Simulation implements Witness {
   // -------------------------------------------------------------------------------------------
   // After the faults
 
-  async #becomeWhole(): Promise<void> {
-    const hasRecovered = await this.#pass(WHOLE_WITHIN_MS, () => isWhole(this.#cluster));
+  async #expectRecovery(): Promise<void> {
+    const hasRecovered = await this.#pass(RECOVERED_WITHIN_MS, () => isRecovered(this.#cluster));
     if (this.#problem !== null) return;
     if (!hasRecovered)
-      throw new LawBroken('the cluster becomes whole', pictureOf(this.#cluster, WHOLE_WITHIN_MS));
+      throw new LawBroken(
+        'the cluster becomes whole',
+        describeHosts(this.#cluster, RECOVERED_WITHIN_MS),
+      );
     const from = this.#cluster.time.nowMs;
     await this.#pass(5_000);
     const until = this.#cluster.time.nowMs;
-    await this.#pass(TOLD_WITHIN_MS);
+    await this.#pass(NOTIFIED_WITHIN_MS);
     if (this.#problem !== null) return;
     expectNotified(this.#cluster, this.#answeredAtMs, { from, until });
     const lost = this.#checker.lost();
@@ -324,13 +327,16 @@ class Simulation implements Witness {
       for (const { host, view } of views) {
         if (view === undefined) continue;
         const digests = roots.get(view.index) ?? new Map<string, string>();
-        roots.set(view.index, digests.set(host.name, rootOf(view.state, this.#modules.digest)));
+        roots.set(
+          view.index,
+          digests.set(host.name, stateChecksum(view.state, this.#modules.digest)),
+        );
       }
       return true;
     });
     if (this.#problem !== null) return;
     if (roots.size === 0)
-      throw new LawBroken('members catch up', pictureOf(this.#cluster, WHOLE_WITHIN_MS));
+      throw new LawBroken('members catch up', describeHosts(this.#cluster, RECOVERED_WITHIN_MS));
     for (const [index, digests] of roots) {
       if (new Set(digests.values()).size > 1) {
         throw new LawBroken(
@@ -430,7 +436,7 @@ class Simulation implements Witness {
     countMessage(message, this.#coverage.count);
     if (message === 'old log segments deleted') this.#countLacking(host);
     if (message.includes(TOO_NEW)) this.#tooOld(host, message);
-    if (message.startsWith(ROLLED_BACK) && !host.wasPutBack) this.#falselyAccused(host, message);
+    if (message.startsWith(ROLLED_BACK) && !host.wasPutBack) this.#falseRollback(host, message);
   }
 
   /** Counts the running members that lack entries which `host` has just dropped. */
@@ -444,7 +450,7 @@ class Simulation implements Witness {
   failed(host: Host, error: Error): void {
     this.#note(`${host.name} gave up: ${error.message}`);
     if (error instanceof UnsupportedReducerVersion) this.#tooOld(host, error.message);
-    if (isOfDisk(error)) {
+    if (isDiskFailure(error)) {
       this.#coverage.count('node stopped by its disk');
     } else {
       this.#break(error);
@@ -459,7 +465,7 @@ class Simulation implements Witness {
     this.#break(new LawBroken('no build is too old for what it meets', `${name}: ${message}`));
   }
 
-  #falselyAccused({ name }: Host, message: string): void {
+  #falseRollback({ name }: Host, message: string): void {
     this.#break(new LawBroken('only what was put back is taken for old', `${name}: ${message}`));
   }
 

@@ -60,9 +60,9 @@ export class VirtualTime {
     };
   }
 
-  /** Runs `look` after the current task and all its promise callbacks. Call it from within a task. */
-  whenDone(look: () => void): void {
-    this.#whenDone = look;
+  /** Runs `callback` after the current task and all its promise callbacks. Call it from within a task. */
+  whenDone(callback: () => void): void {
+    this.#whenDone = callback;
   }
 
   /** Lets time pass up to `untilMs`, and runs the tasks that become due. */
@@ -140,14 +140,14 @@ export class VirtualTime {
     this.#tasksAtInstant++;
     this.#tasksRun++;
     if (task.setBy !== undefined) this.#trace.push(task.setBy);
-    if (this.#tasksAtInstant > TASKS_AT_ONE_INSTANT_MAX) throw this.#circle();
+    if (this.#tasksAtInstant > TASKS_AT_ONE_INSTANT_MAX) throw this.#endlessLoopError();
     task.run();
   }
 
   #endTask(): void {
-    const look = this.#whenDone;
+    const callback = this.#whenDone;
     this.#whenDone = null;
-    look?.();
+    callback?.();
   }
 
   /** Returns the time of the next task, or Infinity if there is none. */
@@ -167,7 +167,7 @@ export class VirtualTime {
     return this.#tasksAtInstant > TASKS_AT_ONE_INSTANT_MAX - TRACE_LENGTH;
   }
 
-  #circle(): Error {
+  #endlessLoopError(): Error {
     return new Error(
       `over ${TASKS_AT_ONE_INSTANT_MAX} tasks ran at ${this.#nowMs} ms. The last were\n` +
         this.#trace.join('\n'),
@@ -176,15 +176,15 @@ export class VirtualTime {
 
   #push(task: Task): void {
     const tasks = this.#tasks;
-    let place = tasks.length;
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    let index = tasks.length;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       const above = tasks[parent];
       if (above === undefined || isBefore(above, task)) break;
-      tasks[place] = above;
-      place = parent;
+      tasks[index] = above;
+      index = parent;
     }
-    tasks[place] = task;
+    tasks[index] = task;
   }
 
   #pop(): Task | undefined {
@@ -192,22 +192,22 @@ export class VirtualTime {
     const [first] = tasks;
     const last = tasks.pop();
     if (first === undefined || last === undefined || first === last) return first;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      const left = 2 * place + 1;
+      const left = 2 * index + 1;
       const right = tasks[left + 1];
       let child = tasks[left];
-      let childPlace = left;
+      let childIndex = left;
       if (child === undefined) break;
       if (right !== undefined && isBefore(right, child)) {
         child = right;
-        childPlace = left + 1;
+        childIndex = left + 1;
       }
       if (isBefore(last, child)) break;
-      tasks[place] = child;
-      place = childPlace;
+      tasks[index] = child;
+      index = childIndex;
     }
-    tasks[place] = last;
+    tasks[index] = last;
     return first;
   }
 }

@@ -20,7 +20,11 @@ import { nameOf } from '../receivers.ts';
 
 type TransitionOf<Kind> = Extract<Transition, { readonly kind: Kind }>;
 
-const OF_SOURCES: ReadonlySet<Transition['kind']> = new Set(['firing', 'resolved', 'definition']);
+const SOURCE_TRANSITIONS: ReadonlySet<Transition['kind']> = new Set([
+  'firing',
+  'resolved',
+  'definition',
+]);
 
 interface AlertLawsModules {
   readonly cluster: SimulatedCluster;
@@ -59,7 +63,7 @@ export class AlertLaws {
         this.#owed(transition);
     }
     if (!this.#knowsSources || state === undefined) return;
-    if (!entry.transitions.some(({ kind }) => OF_SOURCES.has(kind))) return;
+    if (!entry.transitions.some(({ kind }) => SOURCE_TRANSITIONS.has(kind))) return;
     try {
       checkSources(state);
     } catch (error) {

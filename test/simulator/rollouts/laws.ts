@@ -94,12 +94,15 @@ export class RolloutLaws {
   }
 
   /** Returns the law that a missing write breaks, or null if no write is missing. Call it at the end of a run. */
-  lost(isStored: (name: string) => boolean, isPaged: (name: string) => boolean): LawBroken | null {
+  lost(
+    isStored: (name: string) => boolean,
+    isNotified: (name: string) => boolean,
+  ): LawBroken | null {
     for (const { clusterId, index, name } of this.#owed) {
       const facts = `${name}, entry ${index} of ${clusterId}`;
       if (!isStored(name))
         return new LawBroken('no acknowledged write is lost without a report', facts);
-      if (!isPaged(name)) return new LawBroken('no page is lost', facts);
+      if (!isNotified(name)) return new LawBroken('no page is lost', facts);
     }
     return null;
   }

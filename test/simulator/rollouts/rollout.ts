@@ -284,11 +284,11 @@ export class Rollout {
   async #checkWrites(): Promise<void> {
     this.#nextWriteMs = Infinity;
     const lost = (): LawBroken | null => {
-      const paged = new Set(this.#receivers.notifications.flatMap(({ firing }) => firing));
+      const notified = new Set(this.#receivers.notifications.flatMap(({ firing }) => firing));
       const states = this.set.wanted.map(({ node }) => node?.view().state);
       return this.#laws.lost(
         (name) => states.every((state) => state !== undefined && get(state.silences, name)),
-        (name) => paged.has(name),
+        (name) => notified.has(name),
       );
     };
     await this.pass(30_000, () => lost() === null);
