@@ -1,9 +1,10 @@
 /**
- * What each stage of a pushed alert costs, in processor time, and how many alerts a second the cores of this
- * machine could take through three members if nothing else were done: without HTTP, sockets and the disk.
+ * Measures the processor time of each stage of a pushed alert, without HTTP, sockets and the disk. From that it
+ * estimates how many alerts a second this machine's cores could take through three members.
  *
- * Alerts come 64 in a request, evenly to all members, as in `bench push`. The fastest of some rounds counts,
- * because other work on the machine only makes one slower. Prints a table and one JSON line.
+ * As in the `push` benchmark, each request has 64 alerts, and the requests are spread evenly over the members. The
+ * fastest of several rounds counts, because other work on the machine can only slow a round down. Prints a table and
+ * one JSON line.
  */
 
 import { availableParallelism } from 'node:os';

@@ -1,9 +1,9 @@
 /**
- * What a reading costs on its way from the bytes of a carbon stream into an `observe` command,
- * beside a bare loop that splits text and looks names up in a Map. Prints one JSON line a case.
+ * Measures the cost of turning the bytes of a carbon stream into an `observe` command, for each reading. The baseline
+ * is a bare loop that splits the text and looks the names up in a `Map`. Prints one JSON line for each case.
  *
- * The senders of the first case keep their order from round to round, as real ones do; those of
- * the second come in another order than at first, which is the worst case of the series table.
+ * In the first case the series arrive in the same order in every round, as they do from real senders. In the second
+ * case their order changes, which is the worst case for the series table.
  */
 
 import { CarbonLines } from '../src/io/monitors/carbon/carbon-lines.ts';

@@ -1,11 +1,13 @@
 /**
- * Three real processes as one cluster, every commit synced on a majority, next to other
- * programs on the same work. Flags after the name of the bench: `--short` for a look in some
- * minutes, `--only=readings,idle` for some of its parts, `--secret` for members that prove by a
- * common secret who they are.
+ * Measures a cluster of three real processes, in which every commit is synced on a majority, and compares it with other
+ * programs that do the same work. Prints a table for each part, and one JSON line for each figure.
  *
- * The cores of the machine are shared by the nodes and the load generators, as on any small
- * machine. Prints a table for each part and one JSON line for each figure.
+ * Flags:
+ * - `--short` takes only a few minutes;
+ * - `--only=readings,idle` runs only these parts;
+ * - `--secret` makes the members authenticate with a shared secret.
+ *
+ * The nodes share the machine's cores with the load generators, as they would on any small machine.
  */
 
 import { CarbonSenders } from './cluster/carbon-senders.ts';

@@ -1,11 +1,14 @@
 /**
- * `npm run bench -- conditions [--series=100000] [--only=speed|pauses|reload]`: what expression checks cost in the fold.
+ * `npm run bench -- conditions [--series=100000] [--only=speed|pauses|reload]` measures the cost of expression checks
+ * in the fold.
  *
- * It measures the processor time of the fold for each reading, the heap for each series, and the longest piece of work
- * between two pauses. It fails for a piece over 100 ms. Prints a table and one JSON line a case, and the ratios with their targets.
+ * It measures processor time for each reading, heap for each series, and the longest time between two yields to the
+ * event loop. It fails if that time exceeds 100 ms. Prints a table, one JSON line for each case, and the ratios with
+ * their targets.
  *
- * The points come as from collectd behind a relay: each host sends its series together every 10 seconds, with a time in whole
- * seconds. The hosts are spread over the step, and one host in a hundred swaps each pair of its steps.
+ * The points arrive as from collectd behind a relay: each host sends all its series every 10 seconds, with timestamps
+ * in whole seconds. The hosts are spread over these 10 seconds. One host in a hundred sends each pair of its rounds in
+ * the wrong order.
  */
 
 import { parseArgs } from 'node:util';

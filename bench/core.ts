@@ -1,12 +1,11 @@
 /**
- * What the Raft core costs alone: groups of cores in one process, under hosts that only carry.
- * Messages are handed over as objects, writes are durable and entries applied as soon as they are
- * handed out, so nothing that is measured here is a disk, an encoding or a socket.
+ * Measures the Raft core alone, with several cores in one process. Messages are passed as objects, and writes are
+ * durable and entries applied at once. So the figures include no disk, encoding or socket.
  *
- * First groups of three and five, by how many entries are proposed before any message is delivered,
- * and ticks of a group to which nothing is proposed. Then three cores on logs of a thousand entries
- * to a million, which should cost the same: compacted as the daemon does it, and all held in memory.
- * Prints a table and one JSON line a case.
+ * The first part measures groups of three and five cores, by the number of entries that are proposed before any message
+ * is delivered, and the ticks of an idle group. The second part measures three cores with logs of a thousand to a
+ * million entries, which should all cost the same. These logs are either compacted as in the daemon, or held entirely
+ * in memory. Prints a table, and one JSON line for each case.
  */
 
 import { GCProfiler, getHeapStatistics } from 'node:v8';

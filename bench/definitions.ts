@@ -1,9 +1,10 @@
 /**
- * `npm run bench -- definitions [--series=1000000] [--checks=10000] [--only=file|api]`: what one PUT or DELETE of a check
- * costs on one node, among the checks and series of others and under a stream of readings.
+ * `npm run bench -- definitions [--series=1000000] [--checks=10000] [--only=file|api]` measures one PUT or DELETE of a
+ * check, on a node that has many other checks and series and receives a stream of readings.
  *
- * The other checks are first in the file, and then owned by the API, each with a route. Each case is compared with a node
- * that has a thousandth of them and of their series. It fails for an answer over 200 ms or a stall over 100 ms.
+ * In the first case the other checks are in the file. In the second case the API owns them, and each has a route. Each
+ * case is compared with a node that has a thousandth of the checks and series. The run fails if an answer takes over
+ * 200 ms, or a stall over 100 ms.
  */
 
 import { once } from 'node:events';

@@ -1,10 +1,9 @@
 /**
- * What the fold alone costs, in processor time: entries as a busy cluster writes them, folded in memory.
- * No codec, no disk and no socket is in the figures, so a change of a reducer shows in them.
+ * Measures the processor time of the fold alone, by folding the entries of a busy cluster in memory. The figures
+ * include no codec, disk or socket, so they show the effect of changing a reducer.
  *
- * Each case is made of rounds, and the fastest round counts, because other work on the machine only makes
- * one slower. Compare two builds in pairs of runs, one after the other. Prints a table and one JSON line a
- * case.
+ * The fastest of several rounds counts, because other work on the machine can only slow a round down. To compare two
+ * builds, run them in alternating pairs. Prints a table, and one JSON line for each case.
  */
 
 import type { Command } from '../src/commands/command.ts';

@@ -1,10 +1,11 @@
 /**
- * What hostile requests do to members: each of them alone, and then a hundred at once, against three
- * real members with a heap of 512 MB. For each: the answer, the longest stall of an event loop without
- * garbage collection, the CPU time of the member that got it, and how long a good push took meanwhile. At the
- * end the elections.
+ * Sends hostile requests to three real members with a heap of 512 MB each. Each kind of request is sent once, and then
+ * a hundred times at once.
  *
- * Flags: `--mb=16` for the size of the large ones, `--only=TEXT` for those whose title has the text.
+ * For each kind it prints the answer, the longest stall of an event loop without garbage collection, the processor time
+ * of the receiving member, and how long a valid push took meanwhile. At the end it prints the number of elections.
+ *
+ * `--mb=16` sets the size of the large requests. `--only=TEXT` sends only the requests whose title contains the text.
  */
 
 import { once } from 'node:events';

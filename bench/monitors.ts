@@ -1,8 +1,9 @@
 /**
- * What 10,000 heartbeats and 1,000 probes at 15 s cost each of three members: processor time, log entries, and the longest
- * stall. A third of the probes each use TCP, TLS and HTTP; pings go to the members in turn. The target is under 15 % of a core.
+ * Measures what 10,000 heartbeats and 1,000 probes at an interval of 15 s cost each of three members: processor time,
+ * log entries, and the longest stall. The target is under 15 % of a core. The probes use TCP, TLS and HTTP in equal
+ * parts, and pings go to the members in turn.
  *
- * The watcher of stalls wakes a member 100 times a second, so processor time is measured in a cluster without it.
+ * Processor time is measured in a separate cluster without the stall watcher, which wakes a member 100 times a second.
  */
 
 import { once } from 'node:events';

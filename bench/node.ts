@@ -1,11 +1,10 @@
 /**
- * One node under load: readings through the carbon socket of the real program, every entry synced,
- * one reading in a hundred beginning or ending a breach. For 10,000, 100,000 and 1,000,000 series:
- * readings applied a second, what a reading costs against the smallest case, memory of a series.
+ * Measures one real node under a load of carbon readings, with 10,000, 100,000 and 1,000,000 series. Every entry is
+ * synced, and one reading in a hundred begins or ends a breach. It prints the readings applied a second, the cost of a
+ * reading relative to the smallest case, and the memory of a series, as a table and as JSON lines.
  *
- * Beside it, in the same run, the least that the disk could do: the same bytes appended and synced
- * in a bare loop. Prints a table and one JSON line a case. The sender is a process of its own, so
- * on two cores node and sender do not share one.
+ * The baseline in the same run is a bare loop that appends and syncs the same number of bytes. The sender is not in the
+ * node's process, so on a machine with two cores each has its own core.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';

@@ -1,9 +1,9 @@
 /**
- * `npm run bench -- on-call [--groups=10000] [--wait=25]`: groups that escalate at once on three members, with 1,000 people
- * and 200 schedules.
+ * `npm run bench -- on-call [--groups=10000] [--wait=25]` makes many groups escalate at once, on three members with
+ * 1,000 people and 200 schedules.
  *
- * It measures the second step of each group: how late it is decided, and how late its message arrives. It fails for a step
- * that is lost, repeated or decided over 1 s late, for a stall over 100 ms and for an election.
+ * It measures how late the second step of each group is decided, and how late its message arrives. The run fails if a
+ * step is lost, repeated or decided over 1 s late, if a stall exceeds 100 ms, or if there is an election.
  */
 
 import { once } from 'node:events';

@@ -1,10 +1,10 @@
 /**
- * Does a receiver notice which alerter runs? Alertmanager and a node get the same configuration and the same
- * pushes at the same moments, and each has a receiver of its own; what they are notified of is compared by
- * receiver, group, alerts and time.
+ * Checks whether a receiver can tell Tocsin from Alertmanager. Both get the same configuration and the same pushes at
+ * the same times, and each notifies its own webhook. The notifications are compared by receiver, group, alerts and
+ * time.
  *
- * Prints a line for each notification that only one of them sent, or over a second apart, and exits with 1
- * if there is any. It runs for a minute and needs no speed, only a machine that is not overloaded.
+ * Prints each notification that only one program sent, or that the two sent over a second apart, and then exits with 1.
+ * The run takes a minute. The machine need not be fast, but must not be overloaded.
  */
 
 import { writeFile } from 'node:fs/promises';

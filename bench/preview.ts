@@ -1,7 +1,10 @@
 /**
- * `npm run bench -- preview [--others=2000] [--every=10] [--kind=named]`: how long the preview of a check over 100 series takes on a day of
- * log. Every series has a reading each `--every` seconds, and each second has one entry. Prints one JSON line for each
- * check: `first` reads the log, and `again` has another threshold. Times are in milliseconds.
+ * `npm run bench -- preview [--others=2000] [--every=10] [--kind=named]` measures how long it takes to preview a check
+ * of 100 series over one day of log. Every series has a reading every `--every` seconds, and the log has one entry a
+ * second.
+ *
+ * Prints one JSON line for each check, with times in milliseconds. `first` is the preview that reads the log, and
+ * `again` is a second preview with another threshold.
  */
 
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -1,7 +1,9 @@
 /**
- * `npm run bench -- readings [--hours=3]`: how long a plot of one series takes out of a log of 4,700 readings a second, as
- * one of 20 GB has over two weeks. The first time the log is read for that series; then rollups are made for all series,
- * while nobody asks; and then every plot is read from them. Prints one JSON line, with times in milliseconds.
+ * `npm run bench -- readings [--hours=3]` measures how long it takes to plot one series from a log with 4,700 readings
+ * a second. At that rate, two weeks of log take 20 GB.
+ *
+ * The first plot reads the series from the log. Then rollups of all series are built in the background, and later plots
+ * are read from the rollups. Prints one JSON line, with times in milliseconds.
  */
 
 import { mkdtemp, rm } from 'node:fs/promises';

@@ -1,9 +1,10 @@
 /**
- * `npm run bench -- record [--only=weeks,entries,storm] [--share=N] [--keep=FOLDER]`: the tools that read the record, on
- * records as large as production has them.
+ * `npm run bench -- record [--only=weeks,entries,storm] [--share=N] [--keep=FOLDER]` measures the history tools on
+ * recordings of production size.
  *
- * Each line is one run of the program itself: time, processor time, and the most memory that it held. `--share=10` makes
- * records a tenth as large. With `--keep` they stay in a folder, and the next run reads them again.
+ * Each line of output is one run of the real program, with its elapsed time, processor time and peak memory.
+ * `--share=10` makes the recordings a tenth as large. `--keep` leaves them in a folder, from which the next run reuses
+ * them.
  */
 
 import { existsSync } from 'node:fs';

@@ -1,8 +1,10 @@
 /**
- * Readings and pushed alerts a second on three members, of this build and of the last release, which is built from the git history.
- * Runs alternate, and so does the build that begins a pair; the figure is the median of the ratios of the pairs.
- * Beside it is the processor time of all members for a reading, which depends less on other work of the machine.
- * `--pairs=3` runs fewer.
+ * Compares the readings and pushed alerts a second of this build with the last release, on three members. The release
+ * is built from the git history.
+ *
+ * Each figure is the median of the ratios of seven pairs of runs, and the builds take turns at beginning a pair.
+ * `--pairs=3` runs fewer pairs. It also compares the processor time of all members for one reading, which depends less
+ * on other work on the machine.
  */
 
 import path from 'node:path';

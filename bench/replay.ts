@@ -1,9 +1,9 @@
 /**
- * How fast `tocsin replay` folds a recorded log, beside the least that anybody could do with the
- * same files: read them, check their checksums and compare each value with a threshold.
+ * Measures how fast `tocsin replay` folds a recorded log. The baseline is the minimum work on the same files: reading
+ * them, verifying their checksums, and comparing each value with a threshold.
  *
- * One data directory is made on the fly for each share of readings that change state. Prints a
- * table, and one JSON line a case.
+ * The cases differ in the share of readings that change the state, and each gets a newly generated data directory.
+ * Prints a table, and one JSON line for each case.
  */
 
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
- * The capacity of a shard: processor time for a reading and memory for a series, of three members
- * behind the real carbon-c-relay, and the processor time of the relay. The figures are those of the
- * member that needed most. `--series=N` replaces the number of series of both cases.
+ * Measures the capacity of a shard of three members behind the real carbon-c-relay: the processor time for a reading,
+ * the memory for a series, and the processor time of the relay. Each figure comes from the member that needed the most.
+ * `--series=N` sets the number of series in both cases.
  */
 
 import { once } from 'node:events';

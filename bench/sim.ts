@@ -1,11 +1,10 @@
 /**
- * How many seconds a simulated node, or a cluster, runs in one real second: the production node on
- * virtual time, over a simulated disk, with a receiver that answers. Prints a table and one JSON line
- * a case.
+ * Measures how many simulated seconds a node or a cluster runs in one real second. It runs the production node on
+ * virtual time, with a simulated disk and receiver. Prints a table, and one JSON line for each case.
  *
- * The cases of one node differ in what is asked of it in each simulated second. Ticks are those of
- * the daemon, ten a second, so a node with nothing to do shows what the driver itself costs. The
- * cases of a cluster are runs of the simulator with all its checkers, without faults and with them.
+ * The cases of one node differ in their load for each simulated second. The node ticks ten times a second, as in the
+ * daemon, so the idle case shows the cost of the simulator itself. The cases of a cluster run the simulator with all
+ * its checkers, with and without faults.
  */
 
 import type { ApplyConfig } from '../src/commands/config.ts';

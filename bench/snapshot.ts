@@ -1,12 +1,11 @@
 /**
- * What a snapshot costs when 1 % of 1,000,000 series changed, against a full one of the same state,
- * side by side in one run, and beside a bare write that is synced. Prints a table and one JSON line a case.
+ * Measures a snapshot after 1 % of 1,000,000 series have changed. The same run measures a full snapshot of that state,
+ * and a bare synced write. Prints a table, and one JSON line for each case.
  *
- * Processor time is that of the process with LevelDB's threads: on a busy machine it is the figure that counts.
+ * Processor time includes the threads of LevelDB. On a busy machine it is more reliable than elapsed time.
  *
- * A series changes by crossing into a breach: its row, its timer, and pages that hold both. The
- * changed ones stand together in the first case (a rack fails) and are spread over all pages in the
- * second, which is the worst case of pages.
+ * A series changes by entering a breach, which writes a row and a timer. In the first case the changed series are
+ * adjacent, as when a rack fails. In the second case they are spread over all pages, which is the worst case.
  */
 
 import { EMPTY_CONFIG } from '../src/raft/confchange.ts';

@@ -1,15 +1,16 @@
 /**
- * Storms: what a cluster of three real processes does when everything fires at once, beside
- * Alertmanager under the same storm in the same run. `--only=silences,reads` runs some rows,
- * `--alone` leaves Alertmanager out, `--share=10` makes all a tenth as large.
+ * Measures a cluster of three real processes when everything fires at once, and Alertmanager under the same storm in
+ * the same run. Each storm is one row of the table. `--only=silences,reads` runs only these rows, `--alone` leaves
+ * Alertmanager out, and `--share=10` makes every storm a tenth as large.
  *
- * A row fails, and the run with it, when something was not done, when it took too long, when there
- * was an election, or when an event loop stood still for over 100 ms; then it names what ran. Stalls
- * are without the time in which other work had the core, and without garbage collection, which has a
- * column of its own. CPU is what all members used from the first push on, and what Alertmanager used: on a
- * machine that does other things, it says more than the time.
+ * A row fails the run if its work is incomplete or takes too long, if there is an election, or if an event loop stalls
+ * for over 100 ms. For a stall it names the code that ran. Stalls exclude the time in which other processes had the
+ * core, and garbage collection, which has its own column.
  *
- * All rows together take less than eight minutes: one that does not end in time fails, and the next one begins.
+ * CPU is the processor time of all members, or of Alertmanager, from the first push on. On a busy machine it is more
+ * reliable than elapsed time.
+ *
+ * All rows together take less than eight minutes. A row that does not end in time fails, and the next row begins.
  */
 
 import type { ChildProcess } from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * The table of targets in docs/performance.md. It measures nothing itself: it runs `push`, `storm` and `release`, shows
- * their tables on stderr, and takes its figures from their JSON lines. The run fails if a figure is missing or misses
- * its target. Flags go to all three.
+ * Prints the table of targets for docs/performance.md. It runs the benchmarks `push`, `storm` and `release`, shows
+ * their tables on stderr, and takes the figures from their JSON lines. The run fails if a figure is missing or misses
+ * its target. Flags are passed to all three benchmarks.
  */
 
 import { once } from 'node:events';

@@ -1,8 +1,9 @@
 /**
- * What the texts of notifications cost: all fields of a default Slack message about five alerts, and the
- * parsing of 60 kB of template files, as processor time of one core. Beside them the same texts from
- * `amtool template render` of a current Alertmanager, where there is one: the time of its process for
- * many messages, less that for none. Prints one JSON line a case.
+ * Measures the processor time of templates: rendering all fields of a default Slack message about five alerts, and
+ * parsing 60 kB of template files. Prints one JSON line for each case.
+ *
+ * If a current `amtool` is installed, `amtool template render` renders the same fields for comparison. Its figure is
+ * the time of a process that renders many messages, minus the time of a process that renders none.
  */
 
 import { spawnSync } from 'node:child_process';

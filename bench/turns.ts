@@ -1,9 +1,10 @@
 /**
- * Long work of a node with 100,000 alerts in 1,000 groups: how much of a core each kind takes, and the
- * longest piece of it between two pauses in which heartbeats, votes and requests have their turn.
+ * Measures the long-running work of a node with 100,000 alerts in 1,000 groups. For each kind of work it prints the
+ * processor time, and the longest time between two yields to the event loop. Heartbeats, votes and requests must wait
+ * for a yield, so the run fails if that time exceeds 100 ms.
  *
- * Both are time on a core (`/proc/self/schedstat`), garbage collection included, so they hardly depend on
- * what else the machine does. A piece over 100 ms is a failure.
+ * Both figures are time on a core (`/proc/self/schedstat`), including garbage collection. So they hardly depend on
+ * other work on the machine.
  */
 
 import type { Command } from '../src/commands/command.ts';

@@ -1,8 +1,8 @@
 /**
- * The web interface in Chromium in front of a real node: 10,000 alerts in 2,000 groups. Beside it, in the same
- * run, a bare table of the same alerts (`ui/bare-table.ts`), because the machine does other things, too.
+ * Measures the web interface in Chromium, served by a real node with 10,000 alerts in 2,000 groups. The same run
+ * measures a bare table of the same alerts (`ui/bare-table.ts`) as a baseline, because the load of the machine varies.
  *
- * `--share=10` measures a tenth of the alerts. Prints each figure with its target, and one JSON line.
+ * `--share=10` uses a tenth of the alerts. Prints each figure with its target, and one JSON line.
  */
 
 import { mkdir } from 'node:fs/promises';

@@ -1,10 +1,10 @@
 /**
- * `npm run bench -- what-if [--seeds N] [--shadows N] [--seed S]`: whether what-ifs tell the truth.
+ * `npm run bench -- what-if [--seeds N] [--shadows N] [--seed S]` checks that what-if predicts correctly:
+ * - On the logs of N simulated clusters with faults, a what-if without a change must reproduce what happened.
+ * - N shadows with random configurations get the input of a production node, and a what-if must predict their
+ *   decisions.
  *
- * - Over the logs that N simulated clusters under faults leave, a what-if without a change must reproduce what happened.
- * - Against N shadows with random configurations on the input of a production node, it must predict what they decide.
- *
- * Prints what does not hold, and JSON lines; exits 1 when something does not.
+ * Prints each mismatch, and JSON lines. Exits with 1 if there is a mismatch.
  */
 
 import { parseArgs } from 'node:util';

@@ -1,9 +1,8 @@
 /**
- * `npm run bench [-- NAME … --FLAG …]`: runs the measurements of bench/ one after the other, each in
- * a process of its own, and prints their tables. JSON lines go to bench/results.jsonl, too. Flags go
- * to every measurement that is run.
+ * `npm run bench [-- NAME … --FLAG …]` runs the benchmarks in bench/ one after the other, each in its own process, and
+ * prints their tables. Their JSON lines are also written to bench/results.jsonl. Flags are passed to every benchmark.
  *
- * Nothing else should run on the machine meanwhile; figures are compared within one run only.
+ * Nothing else should run on the machine meanwhile. Compare figures only within one run.
  */
 
 import { spawn } from 'node:child_process';

@@ -1,12 +1,10 @@
 /**
- * Builds the program in two forms, with source maps:
- *
- * - `dist/io/bundle`, which users run: one file for many modules, with the packages in it, because Node takes
- *   longer to find and link a thousand modules than to run them. The folder is as deep as those of `src/io`,
- *   so that paths from a module to files of the package hold in both forms.
- * - one file for one file of src, which `npm test` loads, and measurements run: their profiles name modules.
- *
- * Types are the business of `npm run check`.
+ * Builds the program in two forms, both with source maps. It does not check types; `npm run check` does.
+ * - `dist/io/bundle` is the form that users run. It combines many modules and their packages in a few files, because
+ *   Node takes longer to find and link a thousand modules than to run them. The folder is as deep as the folders in
+ *   `src/io`, so that relative paths to files of the package work in both forms.
+ * - The other form has one file for each file of src. `npm test` loads it, and benchmarks run it so that their profiles
+ *   name modules.
  */
 
 import { readdirSync } from 'node:fs';

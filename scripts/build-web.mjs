@@ -1,9 +1,8 @@
 /**
- * Builds the web interface, `src/io/ui/web`, into `dist/ui`: names that change with their content, and
- * each file compressed, so that the server only hands out bytes.
+ * Builds the web interface from `src/io/ui/web` into `dist/ui`. File names change with their content, and each file is
+ * compressed in advance, so that the server only has to send bytes.
  *
- * Promise: nothing is built again that was built from the same sources, because most changes of this
- * repository are elsewhere.
+ * The build is skipped if its sources are unchanged, because most changes in this repository do not affect them.
  */
 
 import { createHash } from 'node:crypto';

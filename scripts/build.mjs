@@ -1,7 +1,7 @@
 /**
- * Builds src into dist: the program, and the web interface as one application in dist/ui.
+ * Builds src into dist: the program, and the web interface in dist/ui.
  *
- * Promise: dist holds nothing that src does not explain, and both forms of `main.js` can be executed.
+ * It first removes the output of earlier builds, and afterwards makes both forms of `main.js` executable.
  */
 
 import { chmodSync, existsSync, readdirSync, rmSync } from 'node:fs';

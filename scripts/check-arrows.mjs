@@ -1,9 +1,8 @@
 /**
- * Checks the arrows of docs/internals/architecture.md: `node scripts/check-arrows.mjs [ROOT]`.
+ * `node scripts/check-arrows.mjs [ROOT]` checks that imports follow the arrows in docs/internals/architecture.md.
  *
- * Promise: it fails on a forbidden import, and it fails when the cruise did not see every source file
- * under src/. The second matters as much: with a compiler it does not understand,
- * dependency-cruiser reports "no violations" over no modules and calls it a success.
+ * It fails on a forbidden import. It also fails if dependency-cruiser did not see every source file under src/. With a
+ * compiler that it does not support, dependency-cruiser reads no modules and still reports "no violations".
  */
 
 import { readdirSync } from 'node:fs';

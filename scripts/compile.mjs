@@ -1,4 +1,4 @@
-/** Compiles one program of test/ or bench/ into a temporary folder, for a command that runs it. */
+/** Compiles one program from test/ or bench/ into a temporary folder, so that a script can run it. */
 
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,9 +1,9 @@
 /**
- * Installs the third-party programs from Debian that black-box tests and benchmarks use.
+ * Provides the third-party programs from Debian that black-box tests and benchmarks use.
  *
- * Promise: nothing is installed, nothing is started, and root is never asked for. Packages are downloaded and unpacked into
- * node_modules/.cache, so deleting that folder undoes it. Their programs precede those of the machine,
- * which may have other versions. Tests without their program are skipped, and the reason is given.
+ * It installs nothing on the system, starts no service, and does not need root. Packages are downloaded and unpacked
+ * into node_modules/.cache, so deleting that folder removes them. These programs come first on the PATH, because the
+ * machine may have other versions. A test whose program is missing is skipped, and the reason is printed.
  */
 
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

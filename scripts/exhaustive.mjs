@@ -1,12 +1,12 @@
 /**
- * `node scripts/exhaustive.mjs [--states N]`: every state of three nodes within the bounds below,
- * each checked; prints the bounds and how many states there were. Compiles into a temporary folder.
+ * `node scripts/exhaustive.mjs [--states N]` checks every state that three Raft nodes can reach within the bounds
+ * below. It prints the bounds and the number of states.
  *
- * A search that meets `--states` (default ten million) before it is through says so: it has then
- * covered all states up to some depth, not all.
+ * A search that reaches `--states` (ten million by default) before it is complete says so. It has then covered only the
+ * states up to some depth.
  *
- * Not in any of these worlds: snapshots, reads, transfers, changes of membership, damaged disks,
- * three terms. Those are for the scenarios and the chaos test.
+ * The search does not cover snapshots, reads, leadership transfers, membership changes, damaged disks or a third term.
+ * The scenario tests and the chaos test cover these.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
- * `node scripts/mutants.mjs`: injects every known bug into a copy of the core, or of the node around
- * it, one at a time, and prints which test caught it. Fails if a mutant was not caught.
+ * `node scripts/mutants.mjs` injects each known bug, one at a time, into a copy of the Raft core or of the node. It
+ * prints which test caught the bug, and fails if no test did.
  */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

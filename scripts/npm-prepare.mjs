@@ -1,6 +1,6 @@
 /**
- * The `prepare` script: builds the program for `npm pack`, `npm ci` and an installation from git.
- * Only some of them install the build tools first.
+ * The `prepare` script of npm. It builds the program for `npm pack`, `npm ci` and an installation from git. Not all of
+ * these install the build tools first.
  */
 
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** `npm run pictures`: takes the pictures of the README anew, from the same alerts each time. */
+/** `npm run pictures` retakes the screenshots of the README, always from the same alerts. */
 
 import { withProgram } from './compile.mjs';
 import { ensureBuilt, root } from './prepare.mjs';

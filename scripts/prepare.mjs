@@ -1,9 +1,9 @@
 /**
- * Makes a fresh clone runnable: installs what is missing, builds what is stale.
+ * Makes a fresh clone runnable: it installs missing dependencies, and rebuilds what is out of date.
  *
- * Promise: when both are up to date it takes milliseconds and prints nothing; otherwise it says on
- * stderr what it does, and shows the tool's own words when that fails.
- * It uses nothing but Node, because it runs before anything is installed.
+ * If everything is up to date, it takes milliseconds and prints nothing. Otherwise it reports its work on stderr, and
+ * shows the output of any tool that fails. It uses only Node's own modules, because it runs before anything is
+ * installed.
  */
 
 import { spawn, spawnSync } from 'node:child_process';

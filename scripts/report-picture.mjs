@@ -1,6 +1,6 @@
 /**
- * `node scripts/report-picture.mjs`: writes docs/img/report.png, the picture of the README: what `tocsin report` makes
- * of an incident that is always the same. It needs chromium on PATH.
+ * `node scripts/report-picture.mjs` writes docs/img/report.png for the README. The picture shows the output of `tocsin
+ * report` for a fixed incident. Chromium must be on the PATH.
  */
 
 import { execFileSync } from 'node:child_process';

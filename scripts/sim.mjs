@@ -1,9 +1,10 @@
 /**
- * `npm run sim -- [--seeds N] [--seed S] [--length SECONDS] [--jobs J] [--storm | --rollouts]`: runs N simulated
- * clusters, from seed S on, each with so many simulated seconds of faults, on J cores (all of them when
- * left out). Prints every failed run with its seed and its trace, and the coverage; exits 1 when a run
- * failed. With `--storm` nothing is broken, and everything fires at once. With `--rollouts` an
- * operator of Kubernetes replaces pods and changes their number.
+ * `npm run sim -- [--seeds N] [--seed S] [--length SECONDS] [--jobs J] [--storm | --rollouts]` runs N simulated
+ * clusters, starting with seed S. Each gets faults for SECONDS of simulated time. The runs use J cores, or all cores by
+ * default. It prints the seed and trace of every failed run, and then the coverage. It exits with 1 if a run failed.
+ *
+ * With `--storm` there are no faults, and everything fires at once. With `--rollouts`, a simulated Kubernetes operator
+ * replaces pods and changes their number.
  */
 
 import { availableParallelism } from 'node:os';

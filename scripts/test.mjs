@@ -1,9 +1,9 @@
 /**
- * `npm test`: installs and builds what is missing, then every check and every test.
+ * `npm test` installs and builds what is missing, and then runs every check and every test. Arguments are passed to
+ * vitest: `npm test -- test/raft`.
  *
- * Promise: nothing under version control is written, the last line is `N passed, N failed` (and
- * `, N skipped` where something was), and the exit code is 0 only when nothing failed. A check counts
- * as one test. Arguments go to vitest: `npm test -- test/raft`.
+ * It writes no file that is under version control. Its last line is `N passed, N failed`, with `, N skipped` if
+ * anything was skipped; a check counts as one test. The exit code is 0 only if nothing failed.
  */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

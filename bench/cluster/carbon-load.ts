@@ -1,10 +1,9 @@
 /**
- * A program that sends carbon lines to one member, as fast as it is allowed to: the load of a
- * measurement, apart from the process that measures. All lines are made before the first is sent,
- * so that it takes as little of the cores as a sender can.
+ * A load generator that sends carbon lines to one member as fast as the member accepts them. It runs as a separate
+ * process, and prepares all lines before it sends the first, so that it uses as little processor time as possible.
  *
- * In each round one of 200 series goes over its threshold and those of the round before come back,
- * so that one reading of a hundred changes something.
+ * In each round, one series in 200 crosses its threshold, and the series that crossed it in the previous round recover.
+ * So one reading in a hundred changes the state.
  */
 
 import { once } from 'node:events';

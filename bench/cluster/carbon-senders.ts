@@ -1,4 +1,4 @@
-/** The senders of carbon lines: one process for each member, each with its own share of the series. */
+/** Starts the senders of carbon lines: one process for each member, each with its own share of the series. */
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** (d) kill -9 of the leader under load: how long no client can write. */
+/** Measures how long no client can write after the leader is killed with `kill -9` under load. */
 
 import { Pool } from 'undici';
 import { CarbonSenders } from './carbon-senders.ts';

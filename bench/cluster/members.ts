@@ -1,6 +1,4 @@
-/**
- * Three real nodes of Tocsin as one cluster: each a process with its own disk, as in production.
- */
+/** Starts real nodes of Tocsin as one cluster. Each node is a process with its own data directory, as in production. */
 
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** (g) Third-party programs from Debian, on the same machine in the same run. */
+/** Measures third-party programs from Debian for comparison, on the same machine and in the same run. */
 
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Child processes of a measurement: all end with it, whatever happens. */
+/** Starts the child processes of a benchmark, and makes sure that they end when the benchmark ends. */
 
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** (a) Readings committed and applied by all three, and what the cores did meanwhile. */
+/** Measures how many readings a second all three members commit and apply, and how much processor time they use. */
 
 import { CarbonSenders } from './carbon-senders.ts';
 import type { Cluster } from './members.ts';

@@ -1,10 +1,9 @@
 /**
- * (f) How long a node with a million entries since bootstrap needs until it is ready.
+ * Measures how long a node with a million entries in its log takes to become ready.
  *
- * The entries are written into the log of a real node while it is stopped, by src/log itself and as
- * a node writes them, because a client would need hours to have them committed one by one. Nothing
- * but the log is made this way: the node that starts has no snapshot and folds all of them. Then it
- * is killed and started again, as in production: with the snapshots that it took meanwhile.
+ * A client would need hours to commit that many entries one by one. So `src/log` writes them directly into the log of a
+ * stopped node, in the same form as a node would. The first start has no snapshot, and folds all entries. Then the node
+ * is killed and started again from the snapshots that it took meanwhile, as in production.
  */
 
 import { writeFile } from 'node:fs/promises';

@@ -1,7 +1,8 @@
 /**
- * (h) What each stage of a reading costs here, beside a bare loop that does the least which that
- * stage could be. The faster of the two of each stage, added up, say how many readings the cores of
- * this machine could take through three nodes: text is read by one; the rest is done by all three.
+ * Measures each stage of a reading, and a bare loop that does the minimum work of that stage.
+ *
+ * Adding up the faster of the two for each stage gives an upper bound for the readings a second that this machine's
+ * cores could take through three nodes. Only one node parses the text, and all three nodes run the other stages.
  */
 
 import { open } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Requests by which a sender can try to stop a member: made here once, for the test and the bench. */
+/** Builds requests with which a client could try to stall or crash a member. The test and the benchmark share them. */
 
 import { gzipSync } from 'node:zlib';
 

@@ -1,4 +1,4 @@
-/** The thread that sends hostile requests, all that it is given at once. */
+/** A worker thread that sends all the hostile requests that it is given at the same time. */
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { hostileRequests, sendHostile } from './requests.ts';

@@ -1,4 +1,4 @@
-/** A webhook that writes down what it is notified of; below `/slow` it takes two seconds to answer. */
+/** A webhook that records its notifications. Under the path `/slow` it takes two seconds to answer. */
 
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';

@@ -1,4 +1,4 @@
-/** What happens when, in seconds since the start: the same for both alerters. */
+/** The script of actions that both alerters get, each with its time in seconds since the start. */
 
 export interface Timers {
   readonly interval: string;

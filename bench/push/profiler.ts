@@ -1,6 +1,6 @@
 /**
- * Runs inside a measured node, by `node --import`: `SIGUSR2` begins a profile of its main thread, and the next one
- * writes it into the folder `TOCSIN_BENCH_PROFILES`, in a file named after the process.
+ * Profiles the main thread of a measured node, into which it is loaded with `node --import`. `SIGUSR2` starts a
+ * profile. The next `SIGUSR2` writes it into the folder `TOCSIN_BENCH_PROFILES`, in a file named after the process.
  */
 
 import { renameSync, writeFileSync } from 'node:fs';

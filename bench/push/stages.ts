@@ -1,7 +1,6 @@
 /**
- * Which stage of the path of an alert the samples of a profile belong to.
- *
- * Promise: each sample of work counts once, so the shares add up to all that the main thread did.
+ * Assigns each sample of a profile to a stage on the path of a pushed alert. Each sample of work counts once, so the
+ * shares add up to all the work of the main thread.
  */
 
 import type { Profiler } from 'node:inspector';

@@ -1,8 +1,8 @@
 /**
- * Writes the data directory of a node that never ran, as fast as this machine allows: the real log, the real fold and
- * the node's own housekeeping, which decides where snapshots are taken and which of them stay.
+ * Writes a data directory without running a node, as fast as this machine allows. It uses the real log, the real fold,
+ * and the node's housekeeping, which decides when snapshots are taken and which are kept.
  *
- * Nothing is sent, polled or synced one by one, so a record of weeks takes a minute.
+ * Nothing is sent or polled, and entries are not synced one by one, so a recording of weeks takes a minute to write.
  */
 
 import path from 'node:path';

@@ -1,7 +1,6 @@
 /**
- * The records that `npm run bench -- record` reads: weeks of a busy node, and a storm in which everything fires.
- *
- * The same seed gives the same entries.
+ * Generates the recordings that `npm run bench -- record` reads: weeks of a busy node, and a storm in which everything
+ * fires. The same seed gives the same entries.
  */
 
 import type { Command } from '../../src/commands/command.ts';

@@ -1,4 +1,4 @@
-/** Runs the program itself, as users do, and measures the process. */
+/** Runs the real program, as users do, and measures its process. */
 
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';

@@ -1,4 +1,4 @@
-/** Loaded into a tool that is measured: writes at its end what it used, to the fourth of its streams. */
+/** Loaded into a measured process. When the process exits, this writes its resource usage to file descriptor 3. */
 
 import { writeSync } from 'node:fs';
 

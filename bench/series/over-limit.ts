@@ -1,8 +1,9 @@
 /**
- * A data directory with more names than a Map holds, as a build without `max_series` could leave it: the real program
- * starts on it, refuses a new name, takes a known one, and starts again from its snapshot.
+ * Runs the real program on a data directory with more series names than a `Map` can hold. A build without `max_series`
+ * could have left such a directory. The program must start, refuse a new name, accept a known name, and restart from
+ * its snapshot.
  *
- * Its file has a `missing` check, so that the configuration is folded over all series.
+ * The configuration has a `missing` check, so that folding it visits all series.
  */
 
 import { once } from 'node:events';

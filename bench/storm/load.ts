@@ -1,4 +1,4 @@
-/** Clients of API v2 that make the storm: many alerts, many silences, as fast as they are accepted. */
+/** Generates a storm through API v2, by sending many alerts or silences as fast as they are accepted. */
 
 import { Pool } from 'undici';
 

@@ -1,6 +1,6 @@
 /**
- * How long a reading that fires takes to its webhook, while nothing else happens, behind other readings, and while
- * new names of series arrive as fast as they are learnt.
+ * Measures the time from a reading that fires to its webhook call: on an idle cluster, under a load of other readings,
+ * and while new series names arrive as fast as the cluster learns them.
  */
 
 import { once } from 'node:events';

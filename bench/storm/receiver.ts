@@ -1,4 +1,7 @@
-/** A fast webhook that notes when it heard of each group first; under {@link SLOW_PATH} a slow one that does not. */
+/**
+ * A fast webhook that records the first notification of each group. Under {@link SLOW_PATH} it is slow, and records
+ * nothing.
+ */
 
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';

@@ -1,4 +1,4 @@
-/** The storms that are measured. A new one is a new row of {@link STORMS}. */
+/** Lists the storms that are measured. To add a storm, add a row to {@link STORMS}. */
 
 import { Pool } from 'undici';
 import { metricOf } from '../cluster/members.ts';

@@ -1,4 +1,4 @@
-/** Many senders of carbon lines write at the same moment, as they do when a network works again. */
+/** A storm in which many senders write carbon lines at the same moment, as they do when a network outage ends. */
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';

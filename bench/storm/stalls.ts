@@ -1,4 +1,4 @@
-/** What `watch.ts` has written down of the nodes that it runs in. */
+/** Reads the stalls that `watch.ts` has recorded in the measured nodes. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** The system under a storm, and the figures that a storm returns. */
+/** Describes the system that a storm is run against, and the figures that a storm returns. */
 
 import type { Receiver } from './receiver.ts';
 

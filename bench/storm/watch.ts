@@ -1,10 +1,10 @@
 /**
- * Runs inside a measured node, by `node --import`: finds stalls of its event loop and what ran in them.
+ * Detects stalls of the event loop in a measured node, and records the code that ran in them. It is loaded with `node
+ * --import`.
  *
- * A timer fires every 10 ms. What it is late by, less the time for which the kernel let the thread wait
- * for a core (other work of the machine), is a stall. While the timer does not fire, a worker notes the
- * stack of the thread. Both write JSON lines to a file of the process in the folder
- * `TOCSIN_BENCH_WATCH`; `stalls.ts` reads them.
+ * A timer fires every 10 ms. A stall is the timer's delay, minus the time for which the thread waited for a core
+ * because of other processes. While the timer is late, a worker samples the stack of the main thread. Both write JSON
+ * lines to this process's file in the folder `TOCSIN_BENCH_WATCH`, which `stalls.ts` reads.
  */
 
 import { appendFileSync, openSync, readSync } from 'node:fs';

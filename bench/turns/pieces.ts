@@ -1,4 +1,7 @@
-/** The pieces of long work, in time on a core: garbage collection counts, and other processes do not. */
+/**
+ * Measures the pieces of work between two yields, as time on a core. That includes garbage collection, but not the time
+ * of other processes.
+ */
 
 import { openSync, readSync } from 'node:fs';
 

@@ -1,6 +1,6 @@
 /**
- * The least that a page can do with the same alerts: it reads the same list through the same server, and makes
- * one plain row of each, with three cells and no style. What is typed hides the rows without that text.
+ * A minimal web page that is the baseline for the web interface. It fetches the same alerts from the same server, and
+ * shows each as an unstyled row of three cells. Typing hides the rows that do not contain the typed text.
  */
 
 import { createServer, type Server } from 'node:http';

@@ -1,4 +1,7 @@
-/** A page of alerts in Chromium, measured from inside: when its rows are painted, and what its main thread does. */
+/**
+ * Opens a page of alerts in Chromium, and measures from inside the page when its rows are painted and how busy its main
+ * thread is.
+ */
 
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { pause, until } from '../cluster/process.ts';

@@ -1,6 +1,6 @@
 /**
- * Pages that are open in other browsers: each follows the event stream, and asks for the alerts that changed, at
- * most once a second and never twice at a time, as `src/io/ui/web/core/data.ts` does.
+ * Simulates the web interface being open in other browsers. Like `src/io/ui/web/core/data.ts`, each client follows the
+ * event stream and fetches the changed alerts, at most once a second and one request at a time.
  */
 
 import { setMaxListeners } from 'node:events';

@@ -1,9 +1,9 @@
 /**
- * The lint rule of the pure folders: nothing that can differ between two runs with the same log.
+ * The lint rule for the pure folders. It forbids everything that can differ between two runs with the same log: clocks,
+ * timers, randomness, locale tables, Node modules, and any other access to the machine. Each report says what to do
+ * instead.
  *
- * Promise: a clock, a timer, chance, a locale table, a Node module or any other window to the
- * machine is reported with the way out of it.
- * It does not know which folders are pure: .oxlintrc.json says where the rule applies.
+ * .oxlintrc.json lists the folders to which the rule applies.
  */
 
 import { isBuiltin } from 'node:module';

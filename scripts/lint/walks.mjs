@@ -1,9 +1,11 @@
 /**
- * The lint rule of all code that runs inside a node: a walk over a table of the state can give way.
+ * The lint rule for all code that runs inside a node: a walk over a table of the state must be able to yield to the
+ * event loop.
  *
- * Promise: a call that gives all rows of a table (`entries`, `rowsOf`, `allDue`, and the walks of a
- * transaction) is reported unless a generator calls it, and pauses for each row where it loops over them.
- * What is known to be small says so beside it. test/lib/turns.test.ts counts the rows of a turn.
+ * It reports each call that returns all rows of a table (`entries`, `rowsOf`, `allDue`, and the walks of a
+ * transaction), unless the caller is a generator that yields for each row of its loop. If a table is known to be small,
+ * disable the rule there with a comment that says so. test/lib/turns.test.ts counts the rows that are visited between
+ * two yields.
  */
 
 const WALKS = new Set(['entries', 'pagesOf', 'rowsOf', 'allDue', 'entriesOf']);

@@ -1,6 +1,6 @@
 /**
- * Trees of files in memory, and their archives. An archive depends on nothing but names, contents and
- * one time: not on the order of the disk, the umask, the user or the version of tar.
+ * Holds trees of files in memory, and writes them as archives. An archive depends only on the names, the contents and
+ * one timestamp. The order of files on disk, the umask, the user and the version of tar have no effect.
  */
 
 import {

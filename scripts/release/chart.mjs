@@ -1,4 +1,4 @@
-/** Packs the Helm chart of packaging/chart, without helm, so that one commit gives the same bytes. */
+/** Packs the Helm chart in packaging/chart. It does not use helm, so that the same commit gives the same bytes. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** The commands of the built program, from which the manual page and the shell completions are generated. */
+/** Lists the commands of the built program. The manual page and the shell completions are generated from this list. */
 
 import path from 'node:path';
 import { PassThrough } from 'node:stream';

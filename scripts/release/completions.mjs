@@ -1,6 +1,6 @@
 /**
- * Completion of commands, flags and their choices for bash, zsh and fish. Each script finds the command
- * among the words so far, and completes file names where it knows nothing better.
+ * Generates the scripts that complete commands, flags and their values in bash, zsh and fish. Each script finds the
+ * command among the words typed so far, and falls back to completing file names.
  */
 
 /** @typedef {import('./commands.mjs').Described} Described */

@@ -1,4 +1,4 @@
-/** The third-party components of a release, as a CycloneDX bill of materials and as licence texts. */
+/** Lists the third-party components of a release, as a CycloneDX bill of materials and as licence texts. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { ReleaseError } from './tools.mjs';

@@ -1,4 +1,4 @@
-/** The Debian package: the program in /usr/lib/tocsin, and the service of packaging/debian. */
+/** Builds the Debian package, which has the program in /usr/lib/tocsin and the service from packaging/debian. */
 
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

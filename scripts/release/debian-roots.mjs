@@ -1,6 +1,6 @@
 /**
- * Two small Debian systems in `node_modules/.cache`, in which `npm run test:packages` installs and checks
- * the packages without changing this machine.
+ * Creates two small Debian systems in `node_modules/.cache`. `npm run test:packages` installs and checks the packages
+ * in them, without changing this machine.
  */
 
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What the tarball, the Debian package and the image have in common; and the tarball. */
+/** Assembles the files that the tarball, the Debian package and the image have in common, and builds the tarball. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

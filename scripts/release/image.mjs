@@ -1,4 +1,6 @@
-/** The container image: one layer without a shell, with the paths and arguments of Alertmanager's image. */
+/**
+ * Builds the container image. It has one layer and no shell, and uses the paths and arguments of Alertmanager's image.
+ */
 
 import { createHash } from 'node:crypto';
 import { below, file, gzip, tar } from './archive.mjs';

@@ -1,4 +1,4 @@
-/** The manual page tocsin(1), in roff. */
+/** Generates the manual page tocsin(1), in roff. */
 
 const FILES = {
   '/etc/tocsin/tocsin.yml': 'the configuration of tocsin.service',

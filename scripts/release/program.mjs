@@ -1,4 +1,6 @@
-/** The built program with the npm packages that it loads, and the list of those inside its bundles. */
+/**
+ * Collects the built program and the npm packages that it loads, and lists the packages that are inside its bundles.
+ */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** The Node.js that a release carries, with its shared libraries; and those of the system, for the image. */
+/**
+ * Collects the Node.js runtime that a release includes, with its shared libraries. For the image, it also collects the
+ * system's libraries.
+ */
 
 import {
   existsSync,
