@@ -22,10 +22,11 @@ import {
   type Part,
   type GlobToken,
 } from './glob.ts';
+import { addAll, markedSet, type Markable, type MarkedSet } from './marked-set.ts';
 import { visitNodes } from '../store/visited.ts';
 
 /** A node of the trie over the dot-separated parts of globs. */
-interface PathNode {
+interface PathNode extends Markable {
   next: PartSet<PathNode> | null;
   /** Indexes of the globs that end here and have no tags. */
   readonly untagged: number[];
@@ -33,7 +34,7 @@ interface PathNode {
 }
 
 /** A node of the trie over the tags of globs, which are sorted by name. */
-interface TagNode {
+interface TagNode extends Markable {
   readonly next: Map<string, PartSet<TagNode>>;
   readonly ends: number[];
 }
@@ -84,7 +85,7 @@ export class GlobIndex {
     const ends: (readonly number[])[] = [];
     if (tagsAt < 0) {
       for (const { untagged } of nodes) if (untagged.length > 0) ends.push(untagged);
-    } else if (nodes.size > 0) {
+    } else if (nodes.length > 0) {
       for (const end of taggedEnds(nodes, series.slice(tagsAt + 1))) ends.push(end);
     }
     if (this.#unindexed.length > 0) ends.push(this.#unindexed);
@@ -130,7 +131,11 @@ export class GlobIndex {
       (sum, part) => sum + sizeOf(part),
       0,
     );
-    const addTo = <Node>(sets: readonly PartSet<Node>[], part: Part, make: () => Node): Node[] => {
+    const addTo = <Node extends Markable>(
+      sets: readonly PartSet<Node>[],
+      part: Part,
+      make: () => Node,
+    ): Node[] => {
       following -= sizeOf(part);
       const copies = (part.alternatives.length - 1) * following;
       const after: Node[] = [];
@@ -162,17 +167,17 @@ export class GlobIndex {
   }
 
   /** Returns the nodes that the path of a series name, without its tags, leads to. */
-  #nodesAt(series: string, pathEnd: number): ReadonlySet<PathNode> {
-    let nodes: ReadonlySet<PathNode> = new Set([this.#root]);
+  #nodesAt(series: string, pathEnd: number): readonly PathNode[] {
+    let nodes = [this.#root];
     let start = 0;
-    while (start <= pathEnd && nodes.size > 0) {
+    while (start <= pathEnd && nodes.length > 0) {
       const dot = series.indexOf('.', start);
       const end = dot < 0 || dot > pathEnd ? pathEnd : dot;
       const text = series.slice(start, end);
-      const found = new Set<PathNode>();
+      const found = markedSet<PathNode>();
       for (const node of nodes) node.next?.find(text, found);
-      visitNodes(found.size);
-      nodes = found;
+      nodes = found.items;
+      visitNodes(nodes.length);
       start = end + 1;
     }
     return nodes;
@@ -208,21 +213,22 @@ function valuesOf({ next }: TagNode, name: string): PartSet<TagNode> {
 }
 
 /** Yields the lists of the globs whose tags all match the series' tags, which are given in `text`. */
-function* taggedEnds(nodes: ReadonlySet<PathNode>, text: string): Generator<readonly number[]> {
-  const reached = new Set<TagNode>();
-  for (const { tagged } of nodes) if (tagged !== null) reached.add(tagged);
-  if (reached.size === 0) return;
+function* taggedEnds(nodes: readonly PathNode[], text: string): Generator<readonly number[]> {
+  const found = markedSet<TagNode>();
+  for (const { tagged } of nodes) if (tagged !== null) addAll(found, [tagged]);
+  const reached = found.items;
+  if (reached.length === 0) return;
   const values = [...tagValues(text)].sort(([a], [b]) => compareStrings(a, b));
   for (const [name, value] of values) {
-    visitNodes(reached.size);
+    visitNodes(reached.length);
     // This loop also visits the nodes that it adds, which is needed because a glob may have the same tag twice.
-    for (const node of reached) node.next.get(name)?.find(value, reached);
+    for (const node of reached) node.next.get(name)?.find(value, found);
   }
   for (const { ends } of reached) if (ends.length > 0) yield ends;
 }
 
 /** The parts that several globs have at the same position, each mapped to the node that follows it. */
-class PartSet<Node> {
+class PartSet<Node extends Markable> {
   readonly #byText = new Map<string, Node>();
   /** The nodes after the alternatives that have no wildcards, by their string. */
   readonly #literals = new Map<string, Node[]>();
@@ -265,10 +271,12 @@ class PartSet<Node> {
   }
 
   /** Adds to `found` the node after each part that matches `text`. */
-  find(text: string, found: Set<Node>): void {
+  find(text: string, found: MarkedSet<Node>): void {
     visitNodes(1 + this.#always.length);
-    for (const node of this.#literals.get(text) ?? []) found.add(node);
-    for (const node of this.#always) found.add(node);
+    // A lookup hashes the whole string, even in an empty map.
+    const literals = this.#literals.size > 0 ? this.#literals.get(text) : undefined;
+    if (literals !== undefined) addAll(found, literals);
+    addAll(found, this.#always);
     if (this.#wildcards !== null) this.#findByWildcards(this.#wildcards, text, found);
   }
 
@@ -287,11 +295,25 @@ class PartSet<Node> {
   }
 
   /** Matches `text` against the trie of wildcard alternatives, following all possible paths at once. */
-  #findByWildcards(first: TokenNode<Node>, text: string, found: Set<Node>): void {
+  #findByWildcards(first: TokenNode<Node>, text: string, found: MarkedSet<Node>): void {
+    // Before the first wildcard there is only one path, so a prefix such as `host` in `host*` needs no list of paths.
+    let i = 0;
+    let prefixEnd = first;
+    while (i < text.length && prefixEnd.star === null && prefixEnd.others.length === 0) {
+      visitNodes(1);
+      const child = prefixEnd.children.get(text.charAt(i++));
+      if (child === undefined) return;
+      prefixEnd = child;
+    }
+    // If only a trailing star follows the prefix, it matches the rest of the string.
+    if (i < text.length && prefixEnd.children.size === 0 && prefixEnd.star?.children.size === 0) {
+      visitNodes(2);
+      return addAll(found, prefixEnd.star.ends);
+    }
     let reached: TokenNode<Node>[] = [];
     this.#visit++;
-    this.#reach(first, reached);
-    for (let i = 0; i < text.length && reached.length > 0; i++) {
+    this.#reach(prefixEnd, reached);
+    for (; i < text.length && reached.length > 0; i++) {
       const char = text.charAt(i);
       if (reached.length === 1 && staysAt(reached[0] as TokenNode<Node>, char)) {
         visitNodes(1);
@@ -303,7 +325,7 @@ class PartSet<Node> {
         visitNodes(1 + node.others.length);
         if (node.isStar && node.children.size === 0) {
           // A trailing star matches the rest of the string, whatever it is.
-          for (const end of node.ends) found.add(end);
+          addAll(found, node.ends);
           continue;
         }
         if (node.isStar) this.#reach(node, next);
@@ -315,7 +337,7 @@ class PartSet<Node> {
       }
       reached = next;
     }
-    for (const { ends } of reached) for (const node of ends) found.add(node);
+    for (const { ends } of reached) addAll(found, ends);
   }
 
   /** Adds a node to `reached`. A star can match zero characters, so the node after a following star is added too. */
@@ -363,9 +385,9 @@ function tokenNode<Node>(isStar: boolean): TokenNode<Node> {
 }
 
 function pathNode(): PathNode {
-  return { next: null, untagged: [], tagged: null };
+  return { next: null, untagged: [], tagged: null, mark: 0 };
 }
 
 function emptyTagNode(): TagNode {
-  return { next: new Map(), ends: [] };
+  return { next: new Map(), ends: [], mark: 0 };
 }
