@@ -18,4 +18,4 @@ export const actorSchema = z
     kind: z.enum(['user', 'token', 'address', 'signal', 'node']),
     name: z.string(),
   })
-  .describe('Who asked for it, as far as that was proven.');
+  .describe('Who made the request, as far as authentication has established that.');

@@ -42,7 +42,10 @@ export const appliedEventSchema = z
     at: z.number().describe('Log time of the last entry, in milliseconds since 1970.'),
     member: z.string().describe('The name of the member that answers.'),
     clusterId: z.string(),
-    leader: z.string().nullable().describe('Null while none is known.'),
+    leader: z
+      .string()
+      .nullable()
+      .describe('The name of the leader. Null while no leader is known.'),
     down: z.array(z.string()).readonly().describe('Names of the members that are down.'),
     alerts: z
       .number()

@@ -30,10 +30,10 @@ export const readingsSchema = z
       .describe('The start of the range. All times in this object are milliseconds since 1970.'),
     to: z.number(),
     stepMs: z.number(),
-    at: numbers('When each step begins; steps without a reading are left out.'),
-    min: numbers('The minimum of each step.'),
-    max: numbers('The maximum of each step.'),
-    last: numbers('The last value of each step.'),
+    at: numbers('The start time of each interval. Intervals without a reading are left out.'),
+    min: numbers('The minimum of each interval.'),
+    max: numbers('The maximum of each interval.'),
+    last: numbers('The last value of each interval.'),
   })
   .describe('The readings of one series in columns of equal length.');
 
@@ -98,14 +98,15 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     method: 'GET',
     path: '/readings',
     scope: 'read',
-    summary: 'The readings of a series for a plot: minimum, maximum and last value of each step.',
+    summary:
+      'The readings of a series for a plot: the minimum, maximum and last value of each interval.',
     parameters: [
       required(inQuery('series', 'The name of the series.')),
       point('from', 'Start of the range (default: three hours before its end).'),
       point('to', 'End of the range (default: now).'),
       inQuery(
         'step',
-        'The length of one step, as a duration. The range may have at most 5,000 steps. Default: whole minutes that give about 400 steps.',
+        'The length of one interval, as a duration. The range may have at most 5,000 intervals. Default: whole minutes that give about 400 intervals.',
       ),
     ],
     answer: json(readingsSchema),

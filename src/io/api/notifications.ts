@@ -39,7 +39,7 @@ export const notificationSchema = z.object({
     .describe(
       'True if an attempt had an unknown outcome, so the notification may have arrived more than once.',
     ),
-  node: z.string().describe('The node of the last attempt.'),
+  node: z.string().describe('The node that made the last attempt.'),
   lastResult: z.string(),
   lastAt: optionalTime,
   nextTryAt: optionalTime,
@@ -105,16 +105,22 @@ export const integrationSchema = z.object({
   integration: z.string().describe('The key of the integration, such as team/webhook[0].'),
   receiver: z.string(),
   type: z.string(),
-  delivered: z.number().describe('Notifications of the last 24 hours that arrived.'),
-  rejected: z.number().describe('Notifications of the last 24 hours that the receiver refused.'),
+  delivered: z
+    .number()
+    .describe('The number of notifications that were delivered in the last 24 hours.'),
+  rejected: z
+    .number()
+    .describe('The number of notifications that the receiver rejected in the last 24 hours.'),
   unconfirmed: z
     .number()
     .optional()
     .describe(
-      'Notifications of the last 24 hours that a service has accepted but not confirmed. Absent if there are none.',
+      'The number of notifications of the last 24 hours that a service has accepted but not confirmed. Absent if there are none.',
     ),
-  uncertain: z.number().describe('Notifications that may have arrived more than once.'),
-  owed: z.number().describe('Notifications that are decided and not delivered.'),
+  uncertain: z
+    .number()
+    .describe('The number of notifications that may have arrived more than once.'),
+  owed: z.number().describe('The number of notifications that are waiting to be delivered.'),
   medianMs: z.number().nullable().describe('Median duration of delivered attempts.'),
   slowestMs: z.number().nullable(),
   failures: z
@@ -396,7 +402,7 @@ export const explanationSchema = z.object({
       alertsSince: optionalTime,
       notificationsSince: optionalTime,
       notKnown: z.string(),
-      ask: z.string().describe('The command that reads the rest from the log.'),
+      ask: z.string().describe('The command that reads the earlier history from the log.'),
     })
     .describe('How far back the state reaches. Anything earlier is missing from this answer.'),
 });

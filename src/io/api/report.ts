@@ -37,7 +37,7 @@ export const reportSchema = z.object({
     to: optionalTime,
     firstIndex: z.number(),
     lastIndex: z.number(),
-    entries: z.number().describe('Entries with commands.'),
+    entries: z.number().describe('The number of log entries that hold a command.'),
     readings: z.number(),
   }),
   leaders: z.array(span.extend({ node: z.string() })),
@@ -121,7 +121,7 @@ export const reportSchema = z.object({
         moreAlerts: z
           .number()
           .optional()
-          .describe('Alerts that `firing` and `resolved` leave out.'),
+          .describe('The number of further alerts that `firing` and `resolved` leave out.'),
         result: z.enum(['delivered', 'waiting', 'refused', 'given up', 'unconfirmed']),
         endedAt: optionalTime,
         detail: z.string(),
@@ -149,7 +149,10 @@ export const reportSchema = z.object({
             'The people and receivers that a step has reached with a confirmed delivery. Absent if there are none.',
           ),
         alerts: fingerprints.describe('At most 100.'),
-        moreAlerts: z.number().optional().describe('Alerts that `alerts` leaves out.'),
+        moreAlerts: z
+          .number()
+          .optional()
+          .describe('The number of further alerts that `alerts` leaves out.'),
         text: z.string(),
       }),
     )

@@ -75,7 +75,7 @@ const monitorSchema = z.object({
   shared: z
     .object({ monitor: z.string(), series: z.string() })
     .nullable()
-    .describe('Another monitor that gives a series of the same name.'),
+    .describe('Another monitor that produces a series with the same name.'),
 });
 
 const namesSchema = z.object({
@@ -97,14 +97,16 @@ export const attentionSchema = z.object({
 const deliverySchema = z.object({
   integration: z.string().describe('Key of the integration, such as team/webhook[0].'),
   failingSince: optionalTime.describe(
-    'Since when every attempt has failed; null while it delivers.',
+    'The time since which every attempt has failed. Null while deliveries succeed.',
   ),
   failures: z.number().describe('The number of attempts that have failed since then.'),
   lastResult: z.string().describe('The result of the last failed attempt.'),
   lastAt: optionalTime,
-  owed: z.number().describe('Notifications that are decided and not delivered.'),
+  owed: z.number().describe('The number of notifications that are waiting to be delivered.'),
   owedSince: optionalTime.describe('When the oldest undelivered notification was decided.'),
-  nextTryAt: optionalTime.describe('When the next attempt is due; null when none waits.'),
+  nextTryAt: optionalTime.describe(
+    'When the next attempt is due. Null if no notification is waiting.',
+  ),
 });
 
 const failedReloadSchema = z.object({
@@ -172,7 +174,11 @@ export const nodeStatusSchema = z.object({
     .describe(
       'The peers that this node has refused to join or admit in the last 15 seconds, or that have refused to admit this node. Absent if there are none.',
     ),
-  shadow: z.boolean().describe('Whether the cluster decides everything and notifies nobody.'),
+  shadow: z
+    .boolean()
+    .describe(
+      'Whether the cluster runs in shadow mode, in which it makes every decision but sends no notifications.',
+    ),
   role: roleSchema,
   term: z.number(),
   leader: z.string().nullable().describe("The leader's name; null when none is known."),
@@ -188,7 +194,7 @@ export const nodeStatusSchema = z.object({
     .object({ name: z.string(), of: z.array(z.string()).readonly() })
     .optional()
     .describe('`shard` of the configuration; absent without it.'),
-  failedReload: failedReloadSchema.nullable().describe('The first of failedReloads.'),
+  failedReload: failedReloadSchema.nullable().describe('The first item of `failedReloads`.'),
   failedReloads: z
     .array(failedReloadSchema)
     .describe(
@@ -213,7 +219,9 @@ export const nodeStatusSchema = z.object({
   disk: z
     .object({ freeBytes: z.number(), totalBytes: z.number() })
     .nullable()
-    .describe('The file system of the data directory; null where the system does not say.'),
+    .describe(
+      'The file system of the data directory. Null if the operating system does not report on it.',
+    ),
   upgrade: upgradeSchema,
   members: membersSchema,
   monitors: z.array(monitorSchema).readonly(),
@@ -235,7 +243,9 @@ export const nodeStatusSchema = z.object({
   deliveries: z
     .array(deliverySchema)
     .readonly()
-    .describe('Integrations that fail or are owed a notification, at most 100, the worst first.'),
+    .describe(
+      'The integrations that are failing or have undelivered notifications, the worst first, at most 100.',
+    ),
   tables: z
     .object({
       series: z.number(),

@@ -12,8 +12,8 @@ const numbers = z.array(z.number()).readonly();
 
 const pointsSchema = z.object({
   series: z.string(),
-  at: numbers.describe('Milliseconds since 1970; steps without a reading are left out.'),
-  values: numbers.describe('The last reading of each step.'),
+  at: numbers.describe('Milliseconds since 1970. Intervals without a reading are left out.'),
+  values: numbers.describe('The last reading of each interval.'),
 });
 
 export type Points = z.infer<typeof pointsSchema>;
@@ -35,7 +35,7 @@ export const instancesSchema = z.object({
     .describe(
       'The last hour of readings, for the most recently read series of each input of these instances.',
     ),
-  problem: z.string().nullable().describe('Why the log could not be read for readings.'),
+  problem: z.string().nullable().describe('Why the readings could not be read from the log.'),
 });
 
 export type InstancesAnswer = z.infer<typeof instancesSchema>;

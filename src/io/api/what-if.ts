@@ -97,7 +97,9 @@ export const whatIfSchema = z.object({
   }),
   outcomes: z.object({
     model: z.enum(['recorded', 'ideal', 'down']),
-    kept: z.number().describe('Notifications whose recorded outcome holds for B.'),
+    kept: z
+      .number()
+      .describe('The number of notifications whose recorded outcome also applies to B.'),
     modelled: z.number().describe('The number of attempts whose outcome came from a model.'),
     assumed: z
       .number()
