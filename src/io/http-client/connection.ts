@@ -43,7 +43,7 @@ export interface ServerCertificates {
 export interface Connection {
   readonly socket: net.Socket;
   /**
-   * What precedes the path in the request line: the origin if the request goes to a proxy without a tunnel, otherwise
+   * The prefix of the path in the request line: the origin if the request goes to a proxy without a tunnel, otherwise
    * nothing.
    */
   readonly targetPrefix: string;

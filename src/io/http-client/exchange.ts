@@ -110,8 +110,8 @@ function receiverOf({ origin }: URL, route: Route): string {
 const routeKeys = new WeakMap<Route, string>();
 
 /**
- * Runs one exchange on `reusable`, then returns the connection to the pool or closes it. Resolves to null if the connection
- * was closed before anything was written. Rejects if nothing was written for any other reason.
+ * Runs one exchange on `reusable`, then returns the connection to the pool or closes it. Resolves to null if the
+ * connection was closed before anything was written. Rejects if nothing was written for any other reason.
  */
 async function exchangeOn(
   reusable: ReusableConnection,

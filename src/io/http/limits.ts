@@ -108,7 +108,7 @@ export const HTTP_LIMITS = {
   /** How many chunks of a list are kept for other requests for the same list, 4 MiB in all. */
   sharedChunks: 64,
   /**
-   * For how long after its start a list can be shared with new requests. This bounds how outdated its time-dependent
+   * How long after its start a list can be shared with new requests. This bounds how outdated its time-dependent
    * fields can be.
    */
   sharedMs: 1_000,

@@ -41,7 +41,7 @@ export async function bodyText(c: Context<HttpEnv>): Promise<string> {
   return edges.text();
 }
 
-/** Keeps the first and the last bytes of a text that arrives in chunks. */
+/** Keeps the first and the last bytes of a body that arrives in chunks. */
 class Edges {
   readonly #toUtf8 = toUtf8Stream();
   #kept: Buffer = Buffer.alloc(0);

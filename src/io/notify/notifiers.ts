@@ -278,7 +278,7 @@ function withholding(notifier: Notifier): Notifier {
     type: notifier.type,
     render: async (delivery) => (await notifier.render?.(delivery)) ?? null,
     probe: () => Promise.resolve(true),
-    // A shadow also confirms leadership, so that a deposed leader records no delivery.
+    // A node in shadow mode also confirms leadership, so that a deposed leader records no delivery.
     send: async ({ confirm }) => ((await confirm()).isFresh() ? WITHHELD : NOT_CONFIRMED),
   };
 }

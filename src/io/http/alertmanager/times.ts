@@ -4,7 +4,7 @@
  * A string is accepted exactly if go-openapi's `strfmt.DateTime` accepts it, and it means the same millisecond.
  */
 
-/** What Go clients send, and expect, for a time that is not set. */
+/** The value that Go clients send, and expect, for a time that is not set. */
 const UNSET = '0001-01-01T00:00:00.000Z';
 const UNSET_MS = Date.parse(UNSET);
 

@@ -52,7 +52,7 @@ export function origins(
     c.req.path.startsWith(`${prefix}${ACK_PATH}/`) ||
     c.req.path.startsWith(`${prefix}${CALENDAR_PATH}/`) ||
     (c.env.incoming.socket as Partial<TLSSocket>).authorized === true;
-  // Cached, because nearly every request has the same host as the one before it.
+  // Cached, because nearly every request has the same host as the previous request.
   let last = { name: 'localhost', asked: readHost('localhost') };
   return async (c, next) => {
     const name = hostOf(c);

@@ -119,7 +119,7 @@ class ProtocolServer {
       connectionsCheckingInterval: Math.min(1_000, headersTimeoutMs / 2),
     };
     const answer = getRequestListener(fetch, {
-      // For HTTP/1.0 clients, which send no Host.
+      // This host is assumed for HTTP/1.0 clients, which send no Host header.
       hostname: 'localhost',
       // Do not replace the global classes of fetch, which the whole process uses.
       overrideGlobalObjects: false,

@@ -1,6 +1,6 @@
 /**
- * Serves Tocsin's own API under `/tocsin/v1`. It registers all routes, and implements the routes that have no file of their
- * own.
+ * Serves Tocsin's own API under `/tocsin/v1`. It registers all routes, and implements the routes that have no file of
+ * their own.
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';

@@ -103,10 +103,14 @@ function hasWeakKey({ publicKey }: X509Certificate): boolean {
   return (publicKey.asymmetricKeyDetails?.modulusLength ?? Infinity) < RSA_BITS_MIN;
 }
 
-/** Object identifiers in hexadecimal: RSA with MD2, MD4, MD5 or SHA-1 (two forms), ECDSA with SHA-1, and DSA with SHA-1. */
+/**
+ * Object identifiers in hexadecimal: RSA with MD2, MD4, MD5 or SHA-1 (two forms), ECDSA with SHA-1, and DSA with SHA-1.
+ */
 const WEAK_ALGORITHM = /^(?:2a864886f70d01010[2-5]|2b0e03021d|2a8648ce3d0401|2a8648ce380403)$/;
 
-/** In DER, a certificate is a sequence of the signed part, the signature algorithm and the signature (RFC 5280, 4.1). */
+/**
+ * In DER, a certificate is a sequence of the signed part, the signature algorithm and the signature (RFC 5280, 4.1).
+ */
 function hasWeakSignature({ raw }: X509Certificate): boolean {
   const signedPart = contentAt(raw, contentAt(raw, 0).start);
   const identifier = contentAt(raw, contentAt(raw, signedPart.end).start);

@@ -42,8 +42,8 @@ interface Status {
 /**
  * Rounds a value to six significant digits, or to a whole number if it has more digits than that before the point.
  *
- * More digits are kept if rounding would reach or cross one of `thresholds`. Otherwise 8.0000001 would give the sentence
- * "8 is above 8".
+ * More digits are kept if rounding would reach or cross one of `thresholds`. Otherwise 8.0000001 would give the
+ * sentence "8 is above 8".
  */
 export function numberText(value: number | null, thresholds: readonly number[] = []): string {
   if (value === null) return 'no value';

@@ -147,8 +147,8 @@ interface Target {
 }
 
 /**
- * Combines the item's token and URL with the values in `global`. A token takes precedence over a webhook URL, so the global
- * token is used only if the item has no token, `api_url` or authorization of its own.
+ * Combines the item's token and URL with the values in `global`. A token takes precedence over a webhook URL, so the
+ * global token is used only if the item has no token, `api_url` or authorization of its own.
  */
 function targetOf(
   given: Target & { readonly http_config: HttpConfig | undefined },

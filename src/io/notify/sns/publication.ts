@@ -81,8 +81,8 @@ function withDots(text: string): string {
 }
 
 /**
- * Truncates a text to the size of an SMS as Alertmanager does. If that would lose an alert name, it ends with a list of
- * the alerts instead.
+ * Truncates a message to the size of an SMS as Alertmanager does. If that would lose an alert name, it ends with a list
+ * of the alerts instead.
  */
 function smsOf(text: string, texts: NotificationTexts): string {
   if (fits(text, SMS)) return text;

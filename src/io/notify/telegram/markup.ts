@@ -15,7 +15,7 @@ export function parsedText(source: string, mode: string): string {
 
 /**
  * Converts a message to plain text, for sending without a `parse_mode`. Links keep their URLs. Markdown keeps its
- * special characters, because the `_` in a name cannot be told from the `_` of italics.
+ * special characters, because the `_` in a name cannot be distinguished from the `_` of italics.
  */
 export function plainText(source: string, mode: string): string {
   if (mode === 'HTML') {

@@ -1,5 +1,5 @@
 /**
- * Fits a text into an SMS. An SMS is billed by the segment, which holds 153 characters of the GSM alphabet, or 67 if
+ * Fits a message into an SMS. An SMS is billed by the segment, which holds 153 characters of the GSM alphabet, or 67 if
  * any other character is used.
  */
 
