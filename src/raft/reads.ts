@@ -3,14 +3,15 @@
  *
  * A read is answered only with the commit index of a leader that a quorum confirmed after the read was requested. Reads
  * are batched into numbered rounds. Heartbeats carry the number of the latest round, and a reply confirms that round
- * and all earlier rounds. So a lost reply costs only one heartbeat, and an old reply can never confirm a newer read.
+ * and all earlier rounds. So a lost reply costs only one heartbeat, and an old reply can never confirm a newer read. A
+ * follower's read needs no round if that follower and the leader are a quorum.
  */
 
 import { emit, reject, send } from './emit.ts';
-import { quorumIndex } from './quorum.ts';
+import { quorumHolds, quorumIndex } from './quorum.ts';
 import { broadcastHeartbeat } from './replication.ts';
 import { committedInOwnTerm, config } from './state.ts';
-import type { Read, RaftState, ReadRound } from './state.ts';
+import type { Read, RaftState } from './state.ts';
 import type { ReadIndexReply, Ref } from './types.ts';
 
 export function pendingReads(state: RaftState): number {
@@ -26,6 +27,7 @@ export function addRead(state: RaftState, read: Read): void {
     if (read.from === 'self') reject(state, read.ref, 'overloaded');
     return;
   }
+  if (isConfirmedByRequest(state, read)) return answerReads(state, state.commit, [read]);
   state.waitingReads.push(read);
   if (state.rounds.length === 0) startRound(state);
 }
@@ -54,7 +56,7 @@ export function confirmReads(state: RaftState): void {
   const ready = state.rounds.filter((round) => round.round <= confirmed);
   if (ready.length === 0) return;
   state.rounds = state.rounds.slice(ready.length);
-  for (const round of ready) answerRound(state, round);
+  for (const round of ready) answerReads(state, round.index, round.reads);
   if (state.rounds.length === 0) startRound(state);
 }
 
@@ -106,7 +108,16 @@ export function expireReadIndex(state: RaftState): void {
   }
 }
 
-function answerRound(state: RaftState, { index, reads }: ReadRound): void {
+/**
+ * A follower sends its request after the read began, and in the leader's term, so the request confirms the leader as a
+ * heartbeat reply would. If the leader and this follower are a quorum, as with three voters, the read needs no round.
+ */
+function isConfirmedByRequest(state: RaftState, read: Read): boolean {
+  if (read.from === 'self' || !committedInOwnTerm(state)) return false;
+  return quorumHolds(config(state), (voter) => voter === state.id || voter === read.node);
+}
+
+function answerReads(state: RaftState, index: number, reads: readonly Read[]): void {
   const { id, term, log } = state;
   for (const read of reads) {
     if (read.from === 'self') {

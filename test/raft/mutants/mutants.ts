@@ -237,6 +237,12 @@ export const MUTANTS: readonly Mutant[] = [
     becomes: 'return voter === "" ? 0 : state.round;',
   },
   {
+    name: "a follower's request confirms the leader without a quorum",
+    file: 'reads.ts',
+    was: '(voter) => voter === state.id || voter === read.node',
+    becomes: '() => true',
+  },
+  {
     name: 'an old reply confirms a newer read',
     file: 'reads.ts',
     was: '  state.round++;\n',
