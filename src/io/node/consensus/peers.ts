@@ -22,7 +22,11 @@ export interface PeersModules {
 /** A measurement of another node's clock is ignored once it is older than this. */
 const CLOCK_READING_MS_MAX = 5_000;
 
+/** Shorter than the interval of heartbeats, at which a leader asks again for a reply that was lost. */
+const REPEATED_REPLY_MS = 100;
+
 type Append = Extract<Message, { type: 'append' }>;
+type AppendReply = Extract<Message, { type: 'appendReply' }>;
 
 interface Reading {
   /** The other node's clock minus this node's clock, in milliseconds. It includes the network delay. */
@@ -36,6 +40,7 @@ export class Peers {
   readonly #clocks = new Map<string, Reading>();
   /** For each member, the latest append without entries that has not been sent yet. */
   readonly #emptyAppends = new Map<string, Append>();
+  #lastReply: { readonly reply: AppendReply; readonly sentAtMs: number } | null = null;
   #refused = 0;
 
   constructor(self: FrameOrigin, modules: PeersModules) {
@@ -65,6 +70,7 @@ export class Peers {
         this.#sendAppend(message);
         continue;
       }
+      if (message.type === 'appendReply' && this.#repeatsLastReply(message)) continue;
       const others = urgent.get(to);
       if (others === undefined) urgent.set(to, [message]);
       else others.push(message);
@@ -88,6 +94,24 @@ export class Peers {
     }
     if (this.#emptyAppends.size === 0) this.#modules.clock.after(0, () => this.#sendEmptyAppends());
     this.#emptyAppends.set(to, append);
+  }
+
+  /**
+   * A follower acknowledges an entry, and acknowledges the same index again when the leader announces the commit.
+   * Returns true for such a second reply, which would wake the leader for nothing.
+   */
+  #repeatsLastReply(reply: AppendReply): boolean {
+    const [last, nowMs] = [this.#lastReply, this.#modules.clock.monotonicMs()];
+    const isRepeated =
+      last !== null &&
+      nowMs - last.sentAtMs < REPEATED_REPLY_MS &&
+      reply.ok &&
+      last.reply.ok &&
+      reply.term === last.reply.term &&
+      reply.index === last.reply.index;
+    // Only one reply is dropped, so a third append, such as a probe, is answered.
+    this.#lastReply = isRepeated ? null : { reply, sentAtMs: nowMs };
+    return isRepeated;
   }
 
   #sendEmptyAppends(): void {
