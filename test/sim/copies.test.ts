@@ -118,16 +118,47 @@ test.each([0, 1])('member %i does not acknowledge a copy without a majority', as
   expect(await cluster.time.until(send(alone))).toMatchObject({ ok: false });
 });
 
-test('a busy follower sends new alerts after its open proposals, in their order', async () => {
-  const { cluster, hosts, nodeOf, now, rowAt, send } = await started();
+test('once followers know that they get copies, a push to all members takes one entry', async () => {
+  const { hosts, nodeOf, now, toAll } = await started();
+  for (let round = 0; round < 3; round++) await toAll({ endsAt: now + 240_000 + round });
+  const before = nodeOf(hosts[0]).status().lastIndex;
+
+  await toAll({ labels: ['alertname', 'B'] });
+  await toAll({ endsAt: now + 300_000 });
+  await toAll({ endsAt: now });
+
+  expect(nodeOf(hosts[0]).status().lastIndex).toBe(before + 3);
+});
+
+test('a follower that waits in vain for a copy proposes its pushes in order, and stops waiting', async () => {
+  const { cluster, hosts, now, rowAt, send, toAll } = await started();
   const [leader, follower] = hosts;
-  const before = nodeOf(leader).status().lastIndex;
-  const pushes = [{ labels: ['alertname', 'B'] }, {}, { endsAt: now }];
+  for (let round = 0; round < 3; round++) await toAll({ endsAt: now + 240_000 + round });
+  const timed = async (...pushes: Partial<PushedAlert>[]) => {
+    const startedAt = cluster.time.nowMs;
+    const answers = await cluster.time.until(
+      Promise.all(pushes.map((each) => send(follower, each))),
+    );
+    expect(answers.every(({ ok }) => ok)).toBe(true);
+    return cluster.time.nowMs - startedAt;
+  };
 
-  const answers = await cluster.time.until(Promise.all(pushes.map((each) => send(follower, each))));
+  const waitedMs = await timed({ annotations: ['value', '2'] }, { endsAt: 0 }, { endsAt: now });
 
-  expect(answers.map((each) => each.ok && each.index > before)).toEqual([true, true, true]);
-  const [first = 0, second = 0] = answers.map((each) => (each.ok ? each.index : 0));
-  expect(second).toBeGreaterThan(first);
   expect(rowAt(leader)).toMatchObject({ resolved: true, endsAt: now });
+  expect(waitedMs).toBeGreaterThanOrEqual(100);
+  expect(waitedMs).toBeLessThan(200);
+  expect(await timed({ labels: ['alertname', 'B'] })).toBeLessThan(100);
+});
+
+test('a follower that waits for copies does not take an earlier push for a later one', async () => {
+  const { cluster, hosts, now, rowAt, send, toAll } = await started();
+  const [leader, follower] = hosts;
+  for (let round = 0; round < 3; round++) await toAll({ endsAt: now + 240_000 + round });
+  await cluster.time.until(send(leader, { endsAt: now }));
+  expect(rowAt(follower)?.resolved).toBe(false);
+
+  expect(await cluster.time.until(send(follower))).toMatchObject({ ok: true });
+
+  expect(rowAt(leader)?.resolved).toBe(false);
 });

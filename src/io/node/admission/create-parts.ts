@@ -56,6 +56,7 @@ export function createAdmission(
     prioritize: (readings) => queue.prioritize(readings),
   });
   const pushes = new Pushes({
+    onApplied: (listener) => void machine.onApplied(listener),
     view: () => machine.view(),
     now: () => ({ at: shared.time().at, offsetMs: logTime.clientOffsetMs() }),
     readIndex: () => parts().readIndex.ask(clock),

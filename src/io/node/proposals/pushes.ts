@@ -1,10 +1,13 @@
 /**
- * Handles pushed alerts on the member that receives them. An unchanged alert is proposed as a refresh, and a push that
- * contains only copies is answered without a log entry (docs/adr/0051).
+ * Handles pushed alerts at the member that receives them (docs/adr/0051). An unchanged alert is proposed as a refresh. A
+ * push that only repeats what the state holds is a copy, and is answered without a log entry.
  *
- * This member's state may be stale. So before answering `ok`, it checks the push against a state that includes the
- * commit of the refresh, or everything that was committed when the push arrived. Any alert that this state lacks is
- * first pushed in full.
+ * Prometheus sends each alert to every member at once. A follower that has noticed this waits for the leader's entry
+ * and does not forward its own copy, so one entry serves all members.
+ *
+ * The state of this member may be stale. So a push is answered with `ok` only from a state that includes either the
+ * commit of its refresh, or everything that was committed when the push arrived. Alerts that are missing from that
+ * state are pushed in full first.
  */
 
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
@@ -20,96 +23,132 @@ import type { View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
 import { COPY_MS, isCopyIn, type Moment } from './copies.ts';
 
-/** The longest time that a busy follower delays a push of new alerts, in the hope that the leader's copy arrives. */
+/** If the oldest waiting push cannot be answered for this long, all waiting pushes are proposed. */
 const WAIT_MS_MAX = 100;
 
 export interface PushesModules {
   readonly clock: Pick<Clock, 'after'>;
   readonly isLeading: () => boolean;
   readonly view: () => View;
+  readonly onApplied: (listener: () => void) => void;
   readonly now: () => Moment;
-  /** Returns an index that covers every commit before the call, or null if a majority does not confirm it soon. */
+  /** Resolves to an index that includes every commit before the call, or to null if no majority confirms one soon. */
   readonly readIndex: () => Promise<number | null>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 interface Push {
+  /** The fingerprint of each alert. */
   readonly keys: readonly string[];
   result?: Promise<Proposed>;
   isAnswered: boolean;
 }
 
+/** A push that may turn out to be a copy, or that is queued behind such a push. */
+interface WaitingPush {
+  readonly command: PushAlerts;
+  readonly push: Push;
+  readonly resolve: (result: Proposed | Promise<Proposed>) => void;
+  /** The index that the state must reach. Infinity until the leader has named it; null if the push must be proposed. */
+  readIndex: number | null;
+}
+
 export class Pushes {
   readonly #modules: PushesModules;
-  /** The pushes in order of arrival, starting with the oldest unanswered push. */
+  /** The pushes in order of arrival, beginning with the oldest unanswered push. */
   readonly #recent: Push[] = [];
-  /** The number of unanswered proposals. */
+  /** The number of proposals without an answer. */
   #proposing = 0;
-  /** For each delayed push, in order of arrival, the function that starts it. */
-  readonly #waiting: (() => void)[] = [];
-  #cancelWait: () => void = () => undefined;
+  /** In order of arrival. The limits of the HTTP server bound their number. */
+  readonly #waiting: WaitingPush[] = [];
+  #cancelTimeout: () => void = () => undefined;
+  /** Set when a proposal of this follower turns out to be a copy, and cleared when a push waits in vain. */
+  #expectsCopies = false;
 
   constructor(modules: PushesModules) {
     this.#modules = modules;
+    modules.onApplied(() => this.#answerWaiting());
   }
 
   async push(command: PushAlerts): Promise<Proposed> {
     const keys = command.alerts.map(({ labels }) => fingerprint(labels));
     const push: Push = { keys, isAnswered: false };
     this.#recent.push(push);
-    push.result = this.#shouldWait(push) ? this.#later(command, push) : this.#begin(command, push);
+    // While a proposal is open, an entry is written anyway, and this push can share the next entry.
+    const mayBeCopy =
+      canBeCopy(command) &&
+      (this.#isWaitingForLeader() || (this.#proposing === 0 && this.#isCopy(command, push)));
+    const mustWait = mayBeCopy || this.#waiting.length > 0;
+    push.result = mustWait ? this.#wait(command, push, mayBeCopy) : this.#write(command, push);
     const result = await push.result;
     push.isAnswered = true;
     while (this.#recent[0]?.isAnswered === true) this.#recent.shift();
     return result;
   }
 
-  #begin(command: PushAlerts, push: Push): Promise<Proposed> {
-    // Do not treat the push as a copy while a proposal is open. That proposal may change these alerts, and under load
-    // an entry is written anyway.
-    const isCopy = this.#proposing === 0 && this.#isCopy(command, push);
-    return isCopy ? this.#confirm(command, push) : this.#write(command, push);
+  #isWaitingForLeader(): boolean {
+    return this.#expectsCopies && !this.#modules.isLeading();
   }
 
-  /**
-   * Whether a follower should delay a push of new alerts until its open proposals are answered. By then it has usually
-   * folded the leader's copy of the push, and need not forward its own.
-   */
-  #shouldWait({ keys }: Push): boolean {
-    if (this.#waiting.length > 0) return true;
-    if (this.#proposing === 0 || this.#modules.isLeading()) return false;
-    const { alerts } = this.#modules.view().state;
-    return keys.some((key) => get(alerts, key) === undefined);
+  #wait(command: PushAlerts, push: Push, mayBeCopy: boolean): Promise<Proposed> {
+    return new Promise((resolve) => {
+      const waiting: WaitingPush = {
+        command,
+        push,
+        resolve,
+        readIndex: mayBeCopy ? Infinity : null,
+      };
+      if (this.#waiting.push(waiting) === 1) this.#restartTimeout();
+      if (!mayBeCopy) return;
+      void this.#modules.readIndex().then((index) => {
+        waiting.readIndex = index;
+        this.#answerWaiting();
+      });
+    });
   }
 
-  #later(command: PushAlerts, push: Push): Promise<Proposed> {
-    if (this.#waiting.length === 0) {
-      this.#cancelWait = this.#modules.clock.after(WAIT_MS_MAX, () => this.#endWait());
+  /** Answers or proposes the waiting pushes in order, and stops at the first push that must wait longer. */
+  #answerWaiting(): void {
+    const count = this.#waiting.length;
+    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
+      const { command, push, readIndex, resolve } = first;
+      const { at, index } = this.#modules.view();
+      // An earlier push whose proposal is still open may change the same alerts.
+      if (readIndex !== null && (index < readIndex || this.#proposing > 0)) break;
+      if (readIndex !== null && this.#isCopy(command, push)) resolve({ ok: true, index, at });
+      else if (readIndex !== null && this.#isWaitingForLeader()) break;
+      else resolve(this.#write(command, push));
+      this.#waiting.shift();
     }
-    return new Promise((resolve) => this.#waiting.push(() => resolve(this.#begin(command, push))));
+    if (this.#waiting.length < count) this.#restartTimeout();
   }
 
-  #endWait(): void {
-    this.#cancelWait();
-    for (const begin of this.#waiting.splice(0)) begin();
+  #restartTimeout(): void {
+    this.#cancelTimeout();
+    if (this.#waiting.length === 0) return;
+    this.#cancelTimeout = this.#modules.clock.after(WAIT_MS_MAX, () => {
+      this.#expectsCopies = false;
+      for (const waiting of this.#waiting) waiting.readIndex = null;
+      this.#answerWaiting();
+    });
   }
 
-  #isCopy({ alerts, offsetMs }: PushAlerts, { keys }: Push): boolean {
-    if (alerts.length === 0 || offsetMs !== undefined) return false;
+  #isCopy({ alerts }: PushAlerts, { keys }: Push): boolean {
     const [{ state }, now] = [this.#modules.view(), this.#modules.now()];
     return alerts.every((alert, i) => isCopyIn(state, keys[i] as string, alert, now));
   }
 
-  async #confirm(command: PushAlerts, push: Push): Promise<Proposed> {
-    const committed = await this.#modules.readIndex();
-    const { at, index } = this.#modules.view();
-    const isCurrent = committed !== null && index >= committed;
-    if (isCurrent && this.#isCopy(command, push)) return { ok: true, index, at };
-    if (push === this.#recent.at(-1)) return this.#write(command, push);
-    return this.#writeLate(command, push, [...push.keys.keys()]);
+  /** Proposes a push. If an earlier entry already had its first alert, the sender pushes to other members too. */
+  async #write(command: PushAlerts, push: Push): Promise<Proposed> {
+    const result = await this.#writeChanges(command, push);
+    if (!result.ok || !canBeCopy(command) || this.#modules.isLeading()) return result;
+    const row = get(this.#modules.view().state.alerts, push.keys[0] as string);
+    if (row !== undefined && row.updatedAt < result.at) this.#expectsCopies = true;
+    return result;
   }
 
-  async #write(command: PushAlerts, push: Push): Promise<Proposed> {
+  /** Proposes new and changed alerts in full, and unchanged alerts as a refresh. */
+  async #writeChanges(command: PushAlerts, push: Push): Promise<Proposed> {
     const { keys } = push;
     const places = this.#unchanged(command, keys);
     if (places.length === 0) return this.#propose([command]);
@@ -165,9 +204,14 @@ export class Pushes {
   async #propose(commands: readonly Command[]): Promise<Proposed> {
     this.#proposing++;
     const result = await this.#modules.propose(commands);
-    if (--this.#proposing === 0) this.#endWait();
+    if (--this.#proposing === 0) this.#answerWaiting();
     return result;
   }
+}
+
+/** An alert without `endsAt` ends a fixed time after each push, so no push of such an alert is a copy. */
+function canBeCopy({ alerts, offsetMs }: PushAlerts): boolean {
+  return alerts.length > 0 && offsetMs === undefined && alerts.every(({ endsAt }) => endsAt !== 0);
 }
 
 /**
