@@ -1,16 +1,15 @@
 /**
- * Alerts pushed over API v2 as Prometheus sends them, each to all members and each request answered after its entry is on the disks of a
- * majority and folded: accepted a second, and processor time for one alert, new and refreshed. Beside it, in the same
- * run, one and three Alertmanagers, which keep them in memory; they are skipped where they do not start.
+ * Measures alerts that are pushed over API v2 as Prometheus pushes them: each request goes to all three members, and is
+ * answered once its entry is on the disks of a majority. Prints tables and JSON lines.
  *
- * Then once more with a profile of the main thread of each member: what each stage of the path takes of the leader and
- * of a follower. `--alone` leaves out Alertmanager, `--short` pushes a quarter of the alerts. `--targets` runs
- * only the clusters of three, without profiles. Prints tables and JSON lines.
+ * 1. The processor time of one request, over one connection and over 24, beside three Alertmanagers and a bare loop.
+ * 2. The bytes of log for one alert.
+ * 3. With `--stages`: a profile of the leader and of a follower, by stage of the path.
+ *
+ * `--alone` leaves out Alertmanager. `--short` pushes a quarter of the alerts in parts 2 and 3.
  */
 
-import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
 import type { Profiler } from 'node:inspector';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,67 +18,39 @@ import { nodeDigest } from '../src/io/disk/digest.ts';
 import { createReadOnlyDisk } from '../src/io/disk/real-disk.ts';
 import { readLog } from '../src/log/read-log.ts';
 import { Cluster, type Member } from './cluster/members.ts';
-import { startAlertmanager } from './cluster/peers.ts';
-import { cpuSeconds, inScratch, kill, mainThreadMs, pause, until } from './cluster/process.ts';
+import { cpuSeconds, inScratch, mainThreadMs, pause, until } from './cluster/process.ts';
 import { Pushes } from './cluster/pushes.ts';
+import { compareRequests } from './push/requests.ts';
+import { CONFIG, type Server } from './push/servers.ts';
 import { stageShares } from './push/stages.ts';
 
 const isShort = process.argv.includes('--short');
 const isAlone = process.argv.includes('--alone');
-const isTargets = process.argv.includes('--targets');
 const ALERTS = isShort ? 10_240 : 40_960;
 const REFRESHES = 3;
 const PROFILER_START_MS = 2_000;
 /** The frames of an entry, and of a group for it alone. */
 const FRAME_BYTES = 96;
 
-const CONFIG = `
-route: {receiver: nobody, group_by: [alertname, cluster], group_wait: 300s}
-receivers: [{name: nobody}]
-`;
+type Phase = 'new' | 'refreshed';
 
-const PHASES = ['new', 'refreshed'] as const;
-type Phase = (typeof PHASES)[number];
-
-interface Server {
-  readonly url: string;
-  readonly child: ChildProcess;
+await compareRequests(isAlone);
+await withCluster(3, [], printLogBytes);
+if (process.argv.includes('--stages')) {
+  for (const size of [1, 3] as const) await inScratch((folder) => profileStages(folder, size));
 }
 
-/** For one alert with all its copies: processor time of all servers, and bytes of one log. */
-type Costs = Record<Phase, { readonly us: number; readonly bytes: number }>;
-
-const SIZES = isTargets ? ([3] as const) : ([1, 3] as const);
-
-console.log(
-  'WHAT                       ALERTS     ALERTS/S   BYTES   CPU US AN ALERT, OF EACH PROCESS',
-);
-for (const size of SIZES) {
-  const ours = await withCluster(size, [], async (cluster, folder) => {
-    const leader = await cluster.leader();
-    const name = size === 1 ? 'tocsin, on disk' : 'tocsin, on 3 disks';
-    return measure(name, cluster.members, () => logBytesOf(path.join(folder, leader.name, 'log')));
+async function printLogBytes(cluster: Cluster, folder: string): Promise<void> {
+  const directory = path.join(folder, (await cluster.leader()).name, 'log');
+  const bytes = await eachPhase(cluster.members, async (_, push) => {
+    const before = await logBytesOf(directory);
+    const count = await push();
+    return ((await logBytesOf(directory)) - before) / count;
   });
-  const theirs = isAlone ? null : await inScratch((folder) => measureAlertmanagers(folder, size));
-  if (size === 3) printTargets(ours, theirs);
-}
-for (const size of isTargets ? [] : SIZES) await inScratch((folder) => profileStages(folder, size));
-
-function printTargets(ours: Costs, theirs: Costs | null): void {
-  const ratio = (phase: Phase): number | null => theirs && ours[phase].us / theirs[phase].us;
-  for (const phase of PHASES) {
-    const time = ratio(phase)?.toFixed(2) ?? 'unknown';
-    console.log(
-      `${phase}: ${time} of the processor time of 3 Alertmanagers, ${ours[phase].bytes.toFixed(0)} bytes of log`,
-    );
-  }
-  const targets = {
-    newRatio: ratio('new'),
-    refreshRatio: ratio('refreshed'),
-    newBytes: ours.new.bytes,
-    refreshBytes: ours.refreshed.bytes,
-  };
-  console.log(JSON.stringify({ bench: 'push', targets }));
+  console.log(
+    `\nbytes of log for an alert: ${bytes.new.toFixed(0)} new, ${bytes.refreshed.toFixed(0)} refreshed`,
+  );
+  console.log(JSON.stringify({ bench: 'push', bytes }));
 }
 
 /** The bytes of a log before compression, by its entries. */
@@ -94,29 +65,6 @@ async function logBytesOf(directory: string): Promise<number> {
     if (item.kind === 'entry') bytes += FRAME_BYTES + item.entry.data.length;
   }
   return bytes;
-}
-
-async function measure(
-  name: string,
-  servers: readonly Server[],
-  logBytes: () => Promise<number>,
-): Promise<Costs> {
-  const children = servers.map(({ child }) => child);
-  return eachPhase(servers, async (phase, push) => {
-    const bytesBefore = await logBytes();
-    const [before, startedAtMs] = [children.map(cpuSeconds), performance.now()];
-    const count = await push();
-    const perSecond = (count * 1_000) / (performance.now() - startedAtMs);
-    const us = children.map((child, i) => ((cpuSeconds(child) - (before[i] ?? 0)) * 1e6) / count);
-    const bytes = ((await logBytes()) - bytesBefore) / count;
-    const rate = Math.round(perSecond).toLocaleString('en');
-    const spent = us.map((each) => each.toFixed(1)).join(' · ');
-    console.log(
-      `${name.padEnd(26)} ${phase.padEnd(10)} ${rate.padEnd(10)} ${bytes.toFixed(0).padEnd(7)} ${spent}`,
-    );
-    console.log(JSON.stringify({ bench: 'push', name, phase, perSecond, cpuUs: us, bytes }));
-    return { us: us.reduce((sum, each) => sum + each, 0), bytes };
-  });
 }
 
 /** Calls `use` with the work of each phase, after pushes of other alerts that let V8 and Go compile and grow. */
@@ -141,24 +89,6 @@ async function eachPhase<Result>(
   };
   await client.close();
   return results;
-}
-
-async function measureAlertmanagers(folder: string, size: 1 | 3): Promise<Costs | null> {
-  const servers: Server[] = [];
-  try {
-    while (servers.length < size) {
-      const own = await mkdtemp(path.join(folder, 'one-'));
-      const server = await startAlertmanager(own, CONFIG, 'alertmanager-later');
-      if (server === null) break;
-      servers.push(server);
-    }
-    const name = size === 1 ? 'alertmanager, in memory' : '3 alertmanagers, in memory';
-    if (servers.length === size) return await measure(name, servers, () => Promise.resolve(0));
-    console.log(`${name.padEnd(26)} skipped: it is not here, or does not start`);
-    return null;
-  } finally {
-    await Promise.all(servers.map(({ child }) => kill(child)));
-  }
 }
 
 async function profileStages(folder: string, size: 1 | 3): Promise<void> {

@@ -13,9 +13,10 @@ import { launch, percentile, progress } from './cluster/process.ts';
 const GROUP_RUNS = 3;
 
 interface PushLine {
-  readonly targets?: Readonly<
-    Record<'newRatio' | 'refreshRatio' | 'newBytes' | 'refreshBytes', number>
+  readonly request?: Readonly<
+    Record<'alertsPerRequest' | 'connections' | 'ratio', number> & Record<'name' | 'phase', string>
   >;
+  readonly bytes?: Readonly<Record<'new' | 'refreshed', number>>;
 }
 
 /** JSON has null for a time that did not end. A row that failed has no times. */
@@ -32,8 +33,15 @@ interface StormLine extends StormTimes {
   readonly alertmanager?: StormTimes | null;
 }
 
-const pushes = await linesOf<PushLine>('push', '--targets');
-const push = pushes.find(({ targets }) => targets !== undefined)?.targets;
+/** The most processor time that a request may take, as a ratio to Alertmanager's, by `alerts × connections`. */
+const REQUEST_TARGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  '4 × 1': { new: 2, refreshed: 2 },
+  '64 × 1': { new: 1, refreshed: 0.8 },
+  '64 × 24': { new: 1, refreshed: 0.6 },
+};
+
+const pushes = await linesOf<PushLine>('push');
+const bytes = pushes.find((line) => line.bytes !== undefined)?.bytes;
 const [breach] = await storms('breach');
 const groups = await storms(...Array.from({ length: GROUP_RUNS }, () => 'groups-three'));
 const [release] =
@@ -41,10 +49,15 @@ const [release] =
 
 const rows: object[] = [];
 console.log(`\n${'THREE MEMBERS'.padEnd(68)} MEASURED  TARGET`);
-row("processor time for a new alert, to Alertmanager's", push?.newRatio, ['≤', 1]);
-row("processor time for a refresh, to Alertmanager's", push?.refreshRatio, ['≤', 0.5]);
-row('bytes of log for a new alert', push?.newBytes, ['≤', 750]);
-row('bytes of log for a refresh', push?.refreshBytes, ['≤', 40]);
+for (const { request } of pushes) {
+  if (request?.name !== 'tocsin') continue;
+  const { alertsPerRequest, connections, phase, ratio } = request;
+  const target = REQUEST_TARGETS[`${alertsPerRequest} × ${connections}`]?.[phase] ?? NaN;
+  const what = `${alertsPerRequest} ${phase} alerts, ${connections} in flight: CPU to Alertmanager's`;
+  row(what, ratio, ['≤', target]);
+}
+row('bytes of log for a new alert', bytes?.new, ['≤', 750]);
+row('bytes of log for a refresh', bytes?.refreshed, ['≤', 40]);
 row(
   'p99 of a new series that breaches, to that of a pushed alert',
   (breach?.ms ?? NaN) / (breach?.pushedMs ?? NaN),

@@ -4,9 +4,15 @@ import { Pool } from 'undici';
 import { pause } from './process.ts';
 
 const ALERTS = 10_240;
-/** Prometheus sends at most 256 in one request, and most requests hold fewer. */
-const ALERTS_PER_REQUEST = 64;
-const CONNECTIONS = 24;
+
+export interface Traffic {
+  readonly alertsPerRequest: number;
+  /** Connections to each server, each with one request in flight. */
+  readonly connections: number;
+}
+
+/** Enough to keep a server busy. Prometheus itself uses one connection, and sends at most 256 alerts in a request. */
+const BUSY_TRAFFIC: Traffic = { alertsPerRequest: 64, connections: 24 };
 
 const HEADERS = { 'content-type': 'application/json', 'user-agent': 'Prometheus/3.0.0' };
 
@@ -86,34 +92,38 @@ export interface PushedRange {
 
 /** Clients that push each numbered alert to all servers at once, as Prometheus does. */
 export class Pushes {
+  readonly #traffic: Traffic;
   readonly #pools: readonly Pool[];
   /** By the round and the number of the first alert, until they are sent. */
   readonly #bodies = new Map<string, Buffer>();
 
-  constructor(urls: readonly string[]) {
-    this.#pools = urls.map((url) => new Pool(url, { connections: CONNECTIONS }));
+  constructor(urls: readonly string[], traffic = BUSY_TRAFFIC) {
+    this.#traffic = traffic;
+    this.#pools = urls.map((url) => new Pool(url, { connections: traffic.connections }));
   }
 
   /** Makes the requests beforehand, which takes time of the same cores. */
   prepare({ count, from, round = 0 }: PushedRange): void {
-    for (let n = from; n < from + count; n += ALERTS_PER_REQUEST) {
-      this.#bodies.set(`${round}/${n}`, bodyOf(n, round));
+    const { alertsPerRequest } = this.#traffic;
+    for (let n = from; n < from + count; n += alertsPerRequest) {
+      this.#bodies.set(`${round}/${n}`, bodyOf(n, alertsPerRequest, round));
     }
   }
 
   /** Pushes each alert, as many requests at a time as there are connections; gives their number. */
   async push({ count, from, round = 0, untilMs = Infinity }: PushedRange): Promise<number> {
+    const { alertsPerRequest, connections } = this.#traffic;
     let next = from;
     const worker = async (): Promise<void> => {
       while (next < from + count && performance.now() <= untilMs) {
         const key = `${round}/${next}`;
-        const body = this.#bodies.get(key) ?? bodyOf(next, round);
+        const body = this.#bodies.get(key) ?? bodyOf(next, alertsPerRequest, round);
         this.#bodies.delete(key);
-        next += ALERTS_PER_REQUEST;
+        next += alertsPerRequest;
         await Promise.all(this.#pools.map((pool) => post(pool, body)));
       }
     };
-    await Promise.all(Array.from({ length: CONNECTIONS }, worker));
+    await Promise.all(Array.from({ length: connections }, worker));
     return next - from;
   }
 
@@ -122,8 +132,8 @@ export class Pushes {
   }
 }
 
-function bodyOf(first: number, round: number): Buffer {
-  const alerts = Array.from({ length: ALERTS_PER_REQUEST }, (_, i) => alertOf(first + i, round));
+function bodyOf(first: number, count: number, round: number): Buffer {
+  const alerts = Array.from({ length: count }, (_, i) => alertOf(first + i, round));
   return Buffer.from(JSON.stringify(alerts));
 }
 
