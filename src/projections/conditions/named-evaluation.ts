@@ -109,7 +109,8 @@ function* positionsOf(
     for (const input of inputsOf(formula, true)) yield* common.addAll(seriesOf(input));
     shared.positions = common;
   }
-  const positions = new Positions(now, shared.positions);
+  const wideInputs = formula.inputs.filter(({ hasWildcards }) => hasWildcards).length;
+  const positions = new Positions(now, shared.positions, wideInputs > 1);
   for (const input of inputsOf(formula, false)) yield* positions.addAll(seriesOf(input));
   return positions.holdsAny ? positions : null;
 }

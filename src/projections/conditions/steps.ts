@@ -22,12 +22,10 @@ import {
 } from '../windows/layout.ts';
 import { momentMs, stepWaitMs } from '../windows/points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
+import { SAME_STEP_FACTOR, Stragglers } from './stragglers.ts';
 
 /** The number of series to read between two yields. They take about a millisecond. */
 const SERIES_PER_YIELD = 2_048;
-
-/** A series is not awaited if its step is longer than the step of the waiting series by more than this factor. */
-const SAME_STEP_FACTOR = 1.5;
 
 const SECOND_MS = 1_000;
 
@@ -51,8 +49,12 @@ export class Positions {
   readonly #now: number;
   /** The positions of the series that all instances of the check share. */
   readonly #shared: Positions | null;
+  /** Null if there are shared series, because {@link sharedKey} does not cover these waits. */
+  readonly #stragglers: Stragglers | null;
 
-  constructor(now: number, shared: Positions | null) {
+  constructor(now: number, shared: Positions | null, awaitsNewSeries = false) {
+    const hasShared = shared !== null && shared.#stepsByNewest.size > 0;
+    this.#stragglers = hasShared ? null : new Stragglers(now, awaitsNewSeries);
     this.#now = now;
     this.#shared = shared;
   }
@@ -68,6 +70,7 @@ export class Positions {
   #add(samples: Samples): void {
     const [newest, step] = [newestTime(samples), samples[STEP] as number];
     this.#stepsByNewest.set(newest, Math.min(step, this.#stepsByNewest.get(newest) ?? step));
+    this.#stragglers?.add(samples);
     let isPrevious = true;
     forHoldableTimes(samples, this.#now, (time) => {
       this.#earlierTimes.add(time);
@@ -86,7 +89,7 @@ export class Positions {
   /** Whether the series stand at different times, so that a series may have to be held. */
   get holdsAny(): boolean {
     if (this.#shared !== null && this.#shared.#stepsByNewest.size > 0) return true;
-    return this.#stepsByNewest.size > 1;
+    return this.#stepsByNewest.size > 1 || this.#stragglers?.hasNewSeries === true;
   }
 
   /** A cache key that is equal for two instances that hold their shared series at the same points. */
@@ -107,12 +110,12 @@ export class Positions {
    */
   heldAt(samples: Samples, horizon: Horizon): number {
     if (!hasSenderTimes(samples)) return Infinity;
-    let held = Infinity;
+    let held = this.#stragglers?.heldAt(samples, horizon) ?? Infinity;
     forHoldableTimes(samples, this.#now, (time, next, endsAt, isLastChance) => {
       const step = this.#awaitedStep(time) ?? this.#awaitedStepNear(time, next);
       if (step === undefined || step > SAME_STEP_FACTOR * (next - time)) return;
       if (step === 0 && isLastChance) return;
-      held = time;
+      held = Math.min(held, time);
       horizon.changesAt = Math.min(horizon.changesAt, endsAt);
     });
     return held;

@@ -146,6 +146,11 @@ export function stepWaitMs(samples: Samples): number {
   return Math.min(paceOf(samples), MINUTE_MS);
 }
 
+/** Returns how far this series may be held back for a series that lags behind it: a minute, or three steps if longer. */
+export function lagMsMax(samples: Samples): number {
+  return Math.max(MINUTE_MS, 3 * (samples[STEP] as number));
+}
+
 /** Returns a short wait, clearly shorter than the step of the series. */
 export function momentMs(samples: Samples): number {
   return Math.min(Math.ceil((samples[STEP] as number) / 2), MOMENT_MS_MAX);
@@ -258,6 +263,11 @@ function stepOf(samples: Samples): number {
   return count === 3 ? second : shortest;
 }
 
+function earliestHeldTime(samples: Samples): number {
+  const beforeBurst = (samples[BEFORE_BURST] as number) - 2 * (samples[STEP] as number);
+  return Math.min(beforeBurst, newestTime(samples) - lagMsMax(samples));
+}
+
 /**
  * Removes the points that no evaluation needs any more. If too many points remain, moves the oldest point into the
  * summaries.
@@ -266,9 +276,7 @@ function prune(samples: number[], retention: Retention, isOldestLate: boolean): 
   const { isStepped, keepMs, windows } = retention;
   const oldest = samples[pointsAt(samples)] as number;
   // The earliest point time at which the series may still be evaluated.
-  const earliest = isStepped
-    ? Math.max(oldest, (samples[BEFORE_BURST] as number) - 2 * (samples[STEP] as number))
-    : newestTime(samples);
+  const earliest = isStepped ? Math.max(oldest, earliestHeldTime(samples)) : newestTime(samples);
   const edge = edgeBeforeHoles(samples, earliest, keepMs);
   dropHolesBefore(samples, edge);
   const first = pointsAt(samples);

@@ -335,6 +335,52 @@ describe('named inputs', () => {
     expect([checked.answer.value, checked.events]).toEqual([5, []]);
   });
 
+  it.each([
+    ['two steps late', 10, (time: number) => time + 20.3],
+    ['five steps late', 10, (time: number) => time + 50.3],
+    ['two steps of a minute late', 60, (time: number) => time + 120.3],
+    ['in batches of three steps', 10, (time: number) => Math.ceil(time / 30) * 30 + 0.3],
+    ['in batches of twenty steps', 2, (time: number) => Math.ceil(time / 40) * 40 + 0.3],
+  ])('stay in step, and find a true lag, if one input always arrives %s', (_, step, arrival) => {
+    const lines = every(step, step, 80 * step).flatMap((time) => [
+      [time, 'produced', 100 * time + (time >= 50 * step ? 500 : 5), time] as const,
+      [arrival(time), 'consumed', 100 * time, time] as const,
+    ]);
+    for (const value of ['produced - consumed', 'avg(produced, 1m) - avg(consumed, 1m)']) {
+      const checked = new Checked({ ...LAG, value, outside: [0, 100], for: '1s' });
+      for (const [at, ...point] of lines.toSorted((a, b) => a[0] - b[0])) {
+        if (at < 50 * step) expect(checked.events).toEqual([]);
+        checked.at(at).get([point]);
+      }
+      expect(checked.events).toEqual([expect.stringContaining('firing')]);
+    }
+  });
+
+  it('do not wait for ever for a series that repeats an old timestamp', () => {
+    const checked = new Checked({ ...LAG, value: 'max(produced, 1h) - consumed', above: 100 });
+    checked.queue([10, 20, 30], () => 5);
+    for (const time of every(10, 40, 200)) {
+      checked.at(time).get([
+        ['produced', 100 * time, time],
+        ['consumed', 3_000, 30],
+      ]);
+    }
+    expect(checked.events).toEqual(['1:40 firing']);
+  });
+
+  it('count the series of a new host together, although their first lines arrive apart', () => {
+    const series = { produced: 'produced.*', consumed: 'consumed.*' };
+    const checked = new Checked({ series, value: 'sum(produced) - sum(consumed)', above: 100 });
+    for (const time of times) {
+      const hosts = time < 100 ? ['a'] : ['a', 'b'];
+      const lag = time < 150 ? 0 : 500;
+      checked.at(time).get(hosts.map((host) => [`produced.${host}`, 100 * time, time]));
+      checked.at(time + 0.1).get([['consumed.a', 100 * time, time]]);
+      if (time >= 100) checked.at(time + 1.5).get([['consumed.b', 100 * time - lag, time]]);
+    }
+    expect(checked.events).toEqual(['2:32 firing']);
+  });
+
   it('do not wait for an input with a longer step', () => {
     const checked = new Checked({ ...LAG, above: 100 });
     checked.at(60).get([
