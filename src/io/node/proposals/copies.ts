@@ -26,18 +26,23 @@ import { get } from '../../../projections/store/table.ts';
 export const COPY_MS = 2_000;
 
 /** The log time of a push, and how far the clients' clock is ahead of log time. */
-export interface Moment {
+export interface PushTime {
   readonly at: number;
   readonly offsetMs: number;
 }
 
 /** Whether `state` already holds the result of this push. */
-export function isCopyIn(state: State, key: string, pushed: PushedAlert, moment: Moment): boolean {
+export function isCopyIn(
+  state: State,
+  key: string,
+  pushed: PushedAlert,
+  moment: PushTime,
+): boolean {
   const row = get(state.alerts, key);
   return row !== undefined && hasEnd(state, row, pushed.endsAt, moment) && isRefreshOf(row, pushed);
 }
 
-function hasEnd(state: State, row: Alert, endsAt: number, { at, offsetMs }: Moment): boolean {
+function hasEnd(state: State, row: Alert, endsAt: number, { at, offsetMs }: PushTime): boolean {
   const { facts } = state;
   // A push after a gap is never a copy of a push before it, because the gaps since `updatedAt` postpone the alert's
   // expiry.
@@ -65,7 +70,7 @@ export interface EntryInFlight {
 /** Tracks what one entry does to pushed alerts, and removes the copies. Pass it the entry's commands in order. */
 export class EntryPushes {
   readonly #state: State;
-  readonly #moment: Moment;
+  readonly #moment: PushTime;
   /** The earlier entries that are still in flight, newest first. */
   #earlier: readonly EntryInFlight[];
   readonly #written = new Map<string, Written>();
@@ -74,7 +79,7 @@ export class EntryPushes {
   /** Whether the fold may skip the current request, because it was already applied. */
   #mayBeRepeated = false;
 
-  constructor(state: State, moment: Moment, inFlight: readonly EntryInFlight[]) {
+  constructor(state: State, moment: PushTime, inFlight: readonly EntryInFlight[]) {
     this.#state = state;
     this.#moment = moment;
     this.#earlier = inFlight.toReversed();
@@ -199,7 +204,7 @@ function repeats(last: Written, pushed: PushedAlert | number): boolean {
  * Whether `endsAt` has the same effect at both moments. An unset `endsAt` never does, because the timeout counts from
  * each push.
  */
-function meansSame(state: State, endsAt: number, first: Moment, second: Moment): boolean {
+function meansSame(state: State, endsAt: number, first: PushTime, second: PushTime): boolean {
   if (endsAt === 0 || first.offsetMs !== second.offsetMs || second.at - first.at > COPY_MS)
     return false;
   const end = endsAt - first.offsetMs;

@@ -21,7 +21,7 @@ import { get } from '../../../projections/store/table.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { View } from '../../ports/node.ts';
 import type { Clock } from '../../ports/system.ts';
-import { COPY_MS, isCopyIn, type Moment } from './copies.ts';
+import { COPY_MS, isCopyIn, type PushTime } from './copies.ts';
 
 /** If the oldest waiting push cannot be answered for this long, all waiting pushes are proposed. */
 const WAIT_MS_MAX = 100;
@@ -31,7 +31,7 @@ export interface PushesModules {
   readonly isLeading: () => boolean;
   readonly view: () => View;
   readonly onApplied: (listener: () => void) => void;
-  readonly now: () => Moment;
+  readonly now: () => PushTime;
   /** Resolves to an index that includes every commit before the call, or to null if no majority confirms one soon. */
   readonly readIndex: () => Promise<number | null>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
@@ -150,12 +150,12 @@ export class Pushes {
   /** Proposes new and changed alerts in full, and unchanged alerts as a refresh. */
   async #writeChanges(command: PushAlerts, push: Push): Promise<Proposed> {
     const { keys } = push;
-    const places = this.#unchanged(command, keys);
-    if (places.length === 0) return this.#propose([command]);
-    const result = await this.#propose(withRefresh(command, keys, places));
+    const positions = this.#unchanged(command, keys);
+    if (positions.length === 0) return this.#propose([command]);
+    const result = await this.#propose(withRefresh(command, keys, positions));
     if (!result.ok) return result;
     const { alerts } = this.#modules.view().state;
-    const missed = places.filter(
+    const missed = positions.filter(
       (i) => !holds(get(alerts, keys[i] as string), command.alerts[i] as PushedAlert, result.at),
     );
     if (missed.length === 0) return result;
@@ -169,7 +169,7 @@ export class Pushes {
     const { state } = this.#modules.view();
     if (!hasRule(state, 'refreshes')) return [];
     const { at, offsetMs } = this.#modules.now();
-    const places: number[] = [];
+    const positions: number[] = [];
     for (const [i, alert] of alerts.entries()) {
       const row = get(state.alerts, keys[i] as string);
       if (row === undefined || !isRefreshOf(row, alert)) continue;
@@ -179,23 +179,29 @@ export class Pushes {
         alert.endsAt === 0
           ? row.endsByTimeout
           : row.resolved || !isNearEnd(state, alert.endsAt, at + offsetMs);
-      if (isRefresh) places.push(i);
+      if (isRefresh) positions.push(i);
     }
     // If the push contains one alert twice, write everything in full, which keeps their order.
-    return places.length > 0 && new Set(keys).size < keys.length ? [] : places;
+    return positions.length > 0 && new Set(keys).size < keys.length ? [] : positions;
   }
 
   /**
    * Pushes the alerts at `positions` in full. Skips any alert that a later push has written meanwhile, because writing
    * it now would undo that push.
    */
-  async #writeLate(command: PushAlerts, push: Push, places: readonly number[]): Promise<Proposed> {
-    const left = new Set(places.map((i) => push.keys[i]));
+  async #writeLate(
+    command: PushAlerts,
+    push: Push,
+    positions: readonly number[],
+  ): Promise<Proposed> {
+    const left = new Set(positions.map((i) => push.keys[i]));
     for (const later of this.#recent.slice(this.#recent.indexOf(push) + 1)) {
       if (!later.keys.some((key) => left.has(key)) || (await later.result)?.ok !== true) continue;
       for (const key of later.keys) left.delete(key);
     }
-    const alerts = places.flatMap((i) => (left.has(push.keys[i]) ? (command.alerts[i] ?? []) : []));
+    const alerts = positions.flatMap((i) =>
+      left.has(push.keys[i]) ? (command.alerts[i] ?? []) : [],
+    );
     if (alerts.length > 0) return this.#propose([{ ...command, alerts }]);
     const { at, index } = this.#modules.view();
     return { ok: true, index, at };
@@ -221,17 +227,17 @@ function canBeCopy({ alerts, offsetMs }: PushAlerts): boolean {
 function withRefresh(
   push: PushAlerts,
   keys: readonly string[],
-  places: readonly number[],
+  positions: readonly number[],
 ): readonly Command[] {
   const refresh: RefreshAlerts = {
     kind: 'refresh',
     source: push.source,
-    fingerprints: places.map((i) => keys[i] as string),
-    ends: places.map((i) => refreshEndOf(push.alerts[i] as PushedAlert)),
+    fingerprints: positions.map((i) => keys[i] as string),
+    ends: positions.map((i) => refreshEndOf(push.alerts[i] as PushedAlert)),
     offsetMs: push.offsetMs,
   };
-  if (places.length === keys.length) return [refresh];
-  const refreshed = new Set(places);
+  if (positions.length === keys.length) return [refresh];
+  const refreshed = new Set(positions);
   return [refresh, { ...push, alerts: push.alerts.filter((_, i) => !refreshed.has(i)) }];
 }
 
