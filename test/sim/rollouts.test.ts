@@ -44,7 +44,7 @@ test('a run with faults breaks no law, and follows from its seed', async () => {
 });
 
 test('two pods on emptyDir that lose their majority in a partition begin again', async () => {
-  const { problem, trace } = await rollout('rolling on emptyDir, 2', 43, true).run();
+  const { problem, trace } = await rollout('rolling on emptyDir, 2', 2, true).run();
 
   expect(problem).toBeNull();
   expect(trace.filter((line) => line.includes('scales to one and back'))).toHaveLength(1);

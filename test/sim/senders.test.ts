@@ -8,7 +8,7 @@ import { runCluster } from './runs.ts';
 
 const SEEDS = thorough(
   Array.from({ length: 20 }, (_, i) => i + 1),
-  [4],
+  [3],
 );
 
 beforeAll(() => freezeStates(false));
