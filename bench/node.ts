@@ -1,10 +1,11 @@
 /**
- * Measures one real node under a load of carbon readings, with 10,000, 100,000 and 1,000,000 series. Every entry is
- * synced, and one reading in a hundred begins or ends a breach. It prints the readings applied a second, the cost of a
- * reading relative to the smallest case, and the memory of a series, as a table and as JSON lines.
+ * Measures one node under load. Readings go through the carbon port of the real program, every entry is synced, and one
+ * reading in a hundred begins or ends the breach of a plain check. For a plain check on 10,000, 100,000 and 1,000,000 series, and for a
+ * window on 100,000 series, it prints the readings applied a second, the cost of a reading relative to the first case,
+ * and the memory of a series. `--window` measures only the window.
  *
- * The baseline in the same run is a bare loop that appends and syncs the same number of bytes. The sender is not in the
- * node's process, so on a machine with two cores each has its own core.
+ * For comparison, it also appends and syncs the same bytes in a bare loop. The sender is a separate process, so on two
+ * cores the node has one to itself.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -22,13 +23,27 @@ const READING_BYTES = 12;
 /** Readings that share a sync in the bare loop. */
 const BARE_BATCH = 4_096;
 
-const CONFIG = `
+/** Each round of readings is one step of 10 s later. The rounds begin a day ago, so no point lies in the future. */
+const FIRST_SECOND = Math.floor(Date.now() / 1_000) - 86_400;
+
+const VALUES = { plain: '', window: "value: 'avg(series, 1m)', " } as const;
+type Kind = keyof typeof VALUES;
+
+const CASES: readonly (readonly [Kind, number])[] = [
+  ['plain', 10_000],
+  ['plain', 100_000],
+  ['plain', 1_000_000],
+  ['window', 100_000],
+];
+
+const configOf = (kind: Kind): string => `
 route: {receiver: nobody, group_wait: 30s}
 receivers: [{name: nobody}]
-checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h}]
+checks: [{name: High, series: 'servers.*.cpu.*', ${VALUES[kind]}above: 90, for: 1h}]
 `;
 
 interface Case {
+  readonly kind: Kind;
   readonly series: number;
   readonly readingsPerSecond: number;
   readonly nsPerReading: number;
@@ -38,14 +53,16 @@ interface Case {
 
 const bareNs = await bareSyncNs();
 console.log(`bare append and sync of ${BARE_BATCH} readings: ${bareNs.toFixed(1)} ns a reading\n`);
-console.log('SERIES     READINGS/S   NS/READING  AGAINST 10,000  DROPPED  BYTES/SERIES');
+console.log('CHECK   SERIES     READINGS/S   NS/READING  AGAINST 10,000  DROPPED  BYTES/SERIES');
 const cases: Case[] = [];
-for (const series of [10_000, 100_000, 1_000_000]) {
-  const measured = await measure(series);
+for (const [kind, series] of CASES) {
+  if (process.argv.includes('--window') && kind !== 'window') continue;
+  const measured = await measure(kind, series);
   cases.push(measured);
   const ratio = measured.nsPerReading / (cases[0]?.nsPerReading ?? 1);
   console.log(
     [
+      kind.padEnd(7),
       series.toLocaleString('en').padEnd(10),
       Math.round(measured.readingsPerSecond).toLocaleString('en').padEnd(12),
       measured.nsPerReading.toFixed(0).padEnd(11),
@@ -57,9 +74,9 @@ for (const series of [10_000, 100_000, 1_000_000]) {
 }
 for (const each of cases) console.log(JSON.stringify({ bench: 'node', bareNs, ...each }));
 
-async function measure(series: number): Promise<Case> {
+async function measure(kind: Kind, series: number): Promise<Case> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-bench-'));
-  const daemon = await startDaemon(folder);
+  const daemon = await startDaemon(folder, configOf(kind));
   try {
     const emptyBytes = await residentBytes(daemon.child);
     const socket = connect(daemon.carbonPort, '127.0.0.1');
@@ -70,7 +87,7 @@ async function measure(series: number): Promise<Case> {
     const bytesPerSeries = ((await residentBytes(daemon.child)) - emptyBytes) / series;
     const result = await flood(socket, series, daemon);
     socket.destroy();
-    return { series, bytesPerSeries, ...result };
+    return { kind, series, bytesPerSeries, ...result };
   } finally {
     daemon.child.kill('SIGKILL');
     await once(daemon.child, 'exit');
@@ -82,7 +99,7 @@ async function flood(
   socket: Socket,
   series: number,
   daemon: Daemon,
-): Promise<Omit<Case, 'series' | 'bytesPerSeries'>> {
+): Promise<Omit<Case, 'kind' | 'series' | 'bytesPerSeries'>> {
   const counts = async (): Promise<readonly [number, number]> => [
     await daemon.metric('tocsin_observations_applied_total'),
     await daemon.metric('tocsin_observations_dropped_total'),
@@ -118,7 +135,7 @@ async function sendRound(
   let chunks = 0;
   for (let i = 0; i < series; i++) {
     const value = (i + round) % 200 === 0 ? 99 : 20 + ((i + round) % 50);
-    chunk.push(`servers.web-${i >>> 6}.cpu.core${i & 63} ${value}\n`);
+    chunk.push(`servers.web-${i >>> 6}.cpu.core${i & 63} ${value} ${FIRST_SECOND + 10 * round}\n`);
     if (chunk.length < 1_024 && i < series - 1) continue;
     if (!socket.write(chunk.join(''))) await once(socket, 'drain');
     chunk = [];
@@ -134,9 +151,9 @@ interface Daemon {
   metric(name: string): Promise<number>;
 }
 
-async function startDaemon(folder: string): Promise<Daemon> {
+async function startDaemon(folder: string, configuration: string): Promise<Daemon> {
   const config = path.join(folder, 'tocsin.yml');
-  await writeFile(config, CONFIG);
+  await writeFile(config, configuration);
   const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);
   const args = [MAIN, 'start', '--config', config, '--data-dir', path.join(folder, 'data')];
   const child = spawn(process.execPath, [...args, ...free], {
