@@ -98,8 +98,8 @@ const writtenRouteSchema: Schema<WrittenRoute> = recursive<WrittenRoute>(
 );
 
 /**
- * The parsed form of one definition. Exactly one field is present. Its name is that of the list in `Config` to which
- * the definition belongs.
+ * The parsed form of one definition. Exactly one field is present. It has the name of the list in `Config` to which the
+ * definition belongs.
  */
 const modelSchema = record(
   {},
@@ -127,9 +127,7 @@ export const LISTS_OF: Readonly<Record<DefinitionKind, readonly ListName[]>> = {
 const definitionSchema = record({
   /** The item as it was written, in JSON, with its secrets. */
   text: text(DEFINITION_TEXT_MAX),
-  /**
-   * Extra JSON that a compatibility API, such as that of Hosted Graphite, stores with the definition. Otherwise empty.
-   */
+  /** Extra JSON that a compatibility API, such as Hosted Graphite's, stores with the definition. Otherwise empty. */
   attachment: text(DEFINITION_TEXT_MAX),
   model: modelSchema,
   routes: list(writtenRouteSchema, OWN_ROUTES_MAX),

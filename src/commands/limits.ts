@@ -88,7 +88,7 @@ export const LIMITS = {
    * and one request every five minutes does no harm.
    */
   retryAfterMs: 300_000,
-  /** The maximum length of a name, such as that of a receiver, monitor, node or user. */
+  /** The maximum length of the name of a receiver, monitor, node or user. */
   name: 1_024,
   /** The maximum length of `receiver/type[n]`, which has two names and a number. */
   integrationKey: 2_064,

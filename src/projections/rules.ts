@@ -31,8 +31,8 @@ export interface RuleDefinition {
    */
   readonly wasIgnored?: true;
   /**
-   * Present, together with `wasIgnored`, if no notification depends on the setting. A reload may then add the setting
-   * before the cluster has the rule.
+   * Set if the configuration key `setting` changes only what is displayed, and no notification. A reload may then add
+   * that key even before the cluster has switched to the reducer version of this fold rule. Requires `wasIgnored`.
    */
   readonly onlyAffectsViews?: true;
 }

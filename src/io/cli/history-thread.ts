@@ -15,7 +15,8 @@ import { HistoryQueries } from '../daemon/history/queries.ts';
 import type { FromThread, HistorySettings, ToThread } from '../daemon/history/protocol.ts';
 
 /**
- * The nice value of this thread. Its priority is lower than that of the node, so that the node never waits for a query.
+ * The nice value of this thread. Its priority is lower than the node's priority, so that the node never waits for a
+ * query.
  */
 const NICE = 10;
 

@@ -1,5 +1,5 @@
 /**
- * Gives hints for keys of files that resemble Alertmanager's configuration: those of the Prometheus operator,
+ * Gives hints for keys of files that resemble Alertmanager's configuration: the files of the Prometheus operator,
  * Kubernetes, Mimir, Cortex and Grafana.
  */
 

@@ -109,8 +109,8 @@ export function alertmanagerNames(
       { acceptance, outcome: ended, row: { lastResult, status, tries }, wasAccepted },
     ) => {
       if (status === 'trying' && tries === 1) total.inc({ integration });
-      // A notification that is replaced after an attempt counts as failed. Alertmanager also gives up at the group's
-      // next tick, and then notifies again.
+      // If a newer notification replaces a notification that was already attempted, count the old notification as
+      // failed. That matches Alertmanager, which gives up at the next `group_interval` and then notifies again.
       if (status === 'rejected' || (status === 'replaced' && tries > 0)) {
         failed.inc({ integration, reason: reasonOf(integration, lastResult) });
       }

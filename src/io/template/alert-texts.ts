@@ -1,7 +1,6 @@
 /**
- * Renders the annotations of a check's alert. They are templates like those of Prometheus rules, with `{{ $labels.x
- * }}`, `{{ $value }}` and Prometheus's functions. They are rendered when an alert is shown or sent, never during the
- * fold.
+ * Renders the annotations of a check's alert. They are templates as in Prometheus rules, with `{{ $labels.x }}`, `{{
+ * $value }}` and Prometheus's functions. They are rendered when an alert is shown or sent, never during the fold.
  *
  * Rendering is pure. A template that fails never prevents a notification: the error message replaces the annotation. An
  * action that has only the value prints it in full, as `1000000`, where Prometheus prints `1e+06`. All annotations of

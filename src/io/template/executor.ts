@@ -1,6 +1,6 @@
 /**
  * Executes templates. Each node of the syntax tree is compiled to a function once, and every rendering calls these
- * functions. The semantics are those of Go's text/template with `missingkey=zero`. Pure.
+ * functions. It follows Go's text/template with `missingkey=zero`. Pure.
  *
  * Whatever the template, a rendering takes at most `TEMPLATE_LIMITS.steps` steps and produces at most
  * `TEMPLATE_LIMITS.output` characters.

@@ -353,8 +353,8 @@ function* dropOverdue(tx: Transaction, command: Flush, group: Group): Steps<void
 }
 
 /**
- * Returns how long the group tries to deliver a resolution before it drops the alert: a day, but at least two ticks and
- * two digest windows.
+ * Returns how long the group tries to deliver a resolution before it drops the alert: a day, but at least twice its
+ * `group_interval` and twice its longest digest window.
  */
 function resolutionRetryMsOf(tx: Transaction, group: Group): number {
   const heldMs = Math.max(0, ...Object.keys(group.held ?? {}).map((each) => windowMs(tx, each)));

@@ -2,9 +2,9 @@
  * Folds the table of groups. A group records which alerts are notified together, when its next tick is, and what each
  * integration was last sent.
  *
- * The timing is that of Alertmanager's dispatcher. A new group waits for `group_wait`, unless its alert is already
- * older than that. Afterwards it has a tick every `group_interval` (see `flushes.ts`). A resolved alert is removed once
- * its resolution was notified or needs no notification, or when `flushes.ts` drops it as undeliverable.
+ * The timing follows Alertmanager's dispatcher. A new group waits for `group_wait`, unless its alert is already older
+ * than that. Afterwards it has a tick every `group_interval` (see `flushes.ts`). A resolved alert is removed once its
+ * resolution was notified or needs no notification, or when `flushes.ts` drops it as undeliverable.
  */
 
 import { castDraft } from 'immer';
@@ -383,8 +383,8 @@ export function* removeDeparted(
 }
 
 /**
- * Returns the group without the alerts in `members`. The group also forgets that it has notified them, except for the
- * alerts in `awaited`, whose resolution is still owed.
+ * Returns the group without the alerts in `members`. The group also forgets that it has sent notifications about these
+ * alerts. The alerts in `awaited` are an exception, because their resolved notification is still due.
  */
 export function withoutMembers(
   group: Group,

@@ -117,7 +117,7 @@ export function nextSuccessorCheckAt(
 export function* releaseReplaced(tx: Transaction): Steps<void> {
   for (const [key, predecessors] of tx.endedSuccessors) {
     const successor = tx.get('alerts', key);
-    // The successor may have fired again later in this entry.
+    // A later command of the same log entry may have made the succeeding alert fire again.
     if (successor !== undefined && !isOver(successor)) continue;
     for (const each of predecessors) yield void tx.replacedToReview.add(each);
     if (successor === undefined) continue;

@@ -21,7 +21,7 @@ interface Piece {
 const GAP = '\n';
 
 /**
- * Longer regular expressions, and those with more than `BRANCHES_MAX` branches, are not analyzed. So an analysis takes
+ * A regular expression is not analyzed if it is longer, or has more than `BRANCHES_MAX` branches. So an analysis takes
  * well under a millisecond.
  */
 const REGEXP_MAX = 512;

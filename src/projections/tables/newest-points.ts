@@ -13,8 +13,8 @@ export interface NewestPoint {
   /** The timestamp of the point that last ended a breach of the series. */
   readonly recoveredAt?: number;
   /**
-   * Present while only points older than `time` arrive. It holds the listening time at which the first of them arrived,
-   * and their number.
+   * Set while every arriving point is older than `time`, as after a sender's clock was set back. `since` is when the
+   * first such point arrived, in listening time (log time without gaps), and `count` is the number of such points.
    */
   readonly older?: { readonly since: number; readonly count: number };
 }

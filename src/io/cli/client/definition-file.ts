@@ -20,7 +20,7 @@ export interface FileItem {
   /** The body of the PUT request for this item. */
   readonly definition: Readonly<Record<string, unknown>>;
   /**
-   * Prefixes a message about this item with `FILE:LINE:COLUMN: `. The position is that of the key which the message
+   * Prefixes a message about this item with `FILE:LINE:COLUMN: `. It gives the position of the key which the message
    * names, or of the item if it names none.
    */
   readonly located: (message: string) => string;

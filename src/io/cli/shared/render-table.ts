@@ -1,5 +1,5 @@
 /**
- * Formats lists in the output formats that all listing commands offer. Tables look like those of kubectl: titles in
+ * Formats lists in the output formats that all listing commands offer. Tables look like kubectl's tables: titles in
  * capitals, two spaces between columns, and no borders.
  */
 

@@ -28,8 +28,8 @@ export class Names {
   readonly #byKind = new Map<NameKind, ReadonlySet<string>>();
 
   /**
-   * `outside` returns the names that exist outside the text being read, such as those of the applied file when the API
-   * defines an item.
+   * `outside` returns the names that exist outside the text being read, such as the names in the applied file when the
+   * API defines an item.
    */
   constructor(reader: Reader, outside: (kind: NameKind) => readonly string[] = () => []) {
     this.#reader = reader;

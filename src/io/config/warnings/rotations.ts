@@ -2,7 +2,7 @@
  * Warns of rotations that are valid but cannot mean what their author intended, such as a rotation in which a person
  * never has a shift.
  *
- * The work for one file is limited, and rotations beyond the limit get no warning.
+ * The computation for one file has a budget. Rotations that come after it is used up are not checked.
  */
 
 import { setImmediate } from 'node:timers/promises';

@@ -109,7 +109,7 @@ export class ClusterJoiner {
    */
   async rejoin(node: Pick<Node, 'status'>, signal: AbortSignal): Promise<void> {
     while (node.status().leader === null && !signal.aborted) {
-      // The log may have newer addresses than those that were stored when this process started.
+      // The log may have newer addresses than were stored when this process started.
       const logged = node.status().members.map(({ peerAddress }) => peerAddress);
       const targets = await this.#targets(logged);
       if (targets.length > 0) await this.#askAll(targets);

@@ -63,8 +63,8 @@ export function startDefinitions(
 }
 
 /**
- * Reads all API receivers again with the current `global`, and commits those that changed. Returns false if it must be
- * retried.
+ * Reads all API receivers again with the current `global`, and commits the receivers that changed. Returns false if it
+ * must be retried.
  */
 async function follow(
   definitions: Definitions,

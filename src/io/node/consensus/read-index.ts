@@ -15,8 +15,8 @@ import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
  */
 const TIMEOUT_TICKS_MAX = 4 * ELECTION_TICKS;
 /**
- * The default timeout of `ask`, for callers that have a fallback. A timer is needed because a halted core never
- * answers.
+ * The default timeout of `ask`. It is short, because the caller can propose a write instead. A timer is needed because
+ * Raft never answers once the node has halted.
  */
 const ASK_MS = 250;
 

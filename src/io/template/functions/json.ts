@@ -5,7 +5,7 @@ import { sortedKeys } from '../format.ts';
 import { formatTime } from '../time-layout.ts';
 import { GoList, GoMap, GoNamed, GoTime, type GoRun, type GoValue } from '../values.ts';
 
-/** The characters that Go also escapes: those with a meaning in HTML, and JavaScript's line separators. */
+/** The characters that Go also escapes: characters with a meaning in HTML, and JavaScript's line separators. */
 const UNSAFE = /[<>&\u2028\u2029]/g;
 
 /** Returns the JSON for a value. Throws for values that JSON does not support, such as NaN. */

@@ -1,6 +1,6 @@
 /**
- * The template functions for the annotations of checks: Go's built-in functions, and those that Prometheus adds for its
- * rules. Source: Prometheus 3, template/template.go. Pure.
+ * The template functions for the annotations of checks: Go's built-in functions, and the functions that Prometheus adds
+ * for its rules. Source: Prometheus 3, template/template.go. Pure.
  *
  * Prometheus's query functions are omitted, because a check has only its own reading.
  */

@@ -1,7 +1,7 @@
 /**
- * The template functions for Prometheus rule files. They include the functions of checks, and add those that need a
- * rule evaluation, such as `query`. Source: Prometheus 3, template/template.go. Pure: the caller supplies the results
- * of queries.
+ * The template functions for Prometheus rule files. They include the functions of checks, and add the functions that
+ * need a rule evaluation, such as `query`. Source: Prometheus 3, template/template.go. Pure: the caller supplies the
+ * results of queries.
  */
 
 import { byCodePoint, labelPairs, type Labels } from '../../../commands/labels.ts';

@@ -177,8 +177,8 @@ export const attempt = defineEvent(
     /** True if the receiver may already have the notification, because an earlier attempt ended without a response. */
     possibleDuplicate: z.boolean(),
     /**
-     * The id from which the idempotency key is derived: that of this notification, or of the earlier notification that
-     * it repeats.
+     * The id from which the idempotency key is derived: the id of this notification, or of the earlier notification
+     * that it repeats.
      */
     key: z.string(),
   },
