@@ -9,7 +9,7 @@ import { exportCommand } from '../../src/io/cli/history/export.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
-import { ask, recorded as stored } from '../replay/incident.ts';
+import { ask, deskWith, recorded as stored } from '../replay/incident.ts';
 import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 
@@ -95,6 +95,36 @@ const action = fc.oneof(
 const RANGE = ['--from', '2026-01-05T00:04:00Z', '--to', '2026-01-05T00:20:00Z'];
 
 describe('tocsin test --record', () => {
+  test('keeps two inputs in step if one of them always arrives late', async () => {
+    const desk = deskWith(`
+route: {receiver: team, group_wait: 0s, group_interval: 10s}
+receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+checks: [{name: Lag, series: {a: a, b: b}, value: a - b, above: 50}]
+`).at('1:00');
+    for (let step = 0; step < 30; step++) {
+      desk.wait('10s').reading('a', 100 * step + (step >= 15 && step < 20 ? 500 : 0), desk.now - 1);
+      desk.reading('b', 100 * (step - 1), desk.now - 10_001);
+    }
+    const file = path.join(await temporaryFolder(), 'lag.yml');
+    const data = await stored(desk, []);
+
+    await run(
+      '--record',
+      data,
+      '--from',
+      '2026-01-05T00:01:00Z',
+      '--to',
+      '2026-01-05T00:06:00Z',
+      file,
+    );
+
+    const text = await readFile(file, 'utf8');
+    expect(text.match(/first notification|all alerts resolved/g)).toEqual([
+      'first notification',
+      'all alerts resolved',
+    ]);
+  });
+
   test('writes a late point with its own time, so that it does not resolve the alert', async () => {
     const desk = new Desk({ config: null }).append(config).at('4:00');
     for (let step = 0; step < 30; step++) {

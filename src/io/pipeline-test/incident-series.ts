@@ -6,7 +6,11 @@
  */
 
 import { labelsText } from '../../commands/labels.ts';
-import { labelsOfLevel, requiredSeries } from '../../projections/conditions/compiled-checks.ts';
+import {
+  expressionChecksOf,
+  labelsOfLevel,
+  requiredSeries,
+} from '../../projections/conditions/compiled-checks.ts';
 import { instancesOf, type InstanceView } from '../../projections/conditions/views.ts';
 import type { State } from '../../projections/state.ts';
 import { rowAt } from '../../projections/store/pages.ts';
@@ -48,4 +52,11 @@ function isRelevant(
     instance.alerts.some(({ phase }) => phase !== 'clear') ||
     levels.some((_, level) => breached.has(labelsText(labelsOfLevel(compiled, values, level))))
   );
+}
+
+/** Returns whether a check compares this series with other inputs by their timestamps. */
+export function isAlignedIn(state: State, series: string): boolean {
+  return expressionChecksOf(state)
+    .feedsOf(series)
+    .some(([{ formula }]) => formula.inputs.length > 1);
 }

@@ -28,7 +28,7 @@ import { COMMANDS, Fold } from '../replay/recording/fold.ts';
 import { entryUpTo } from '../replay/recording/range.ts';
 import type { Recording } from '../replay/recording/recording.ts';
 import { stateAt, stateBeforeLog, type StateAt } from '../replay/recording/state-at.ts';
-import { addInputs } from './incident-series.ts';
+import { addInputs, isAlignedIn } from './incident-series.ts';
 
 /** The recorded inputs and deliveries of a range of the log. All times are epoch milliseconds. */
 export interface Incident {
@@ -42,6 +42,8 @@ export interface Incident {
   readonly definitions: readonly Put[];
   /** The readings by series name. Each list begins with the last reading before the range, if there is one. */
   readonly series: ReadonlyMap<string, readonly Reading[]>;
+  /** The series that a check compares with other inputs by their timestamps. */
+  readonly aligned: ReadonlySet<string>;
   readonly alerts: readonly RecordedAlert[];
   readonly pings: readonly { readonly at: number; readonly ping: Ping }[];
   readonly silences: readonly RecordedSilence[];
@@ -144,9 +146,18 @@ export async function readIncident(
   }
   const names = idsOf(notes.names, [begin.state, fold.state]);
   const series = await readingsOf(recording, names, { from, to });
-  return series.ok
-    ? good({ from, to, config: fileCommandOf(config), series: series.value, ...notes.inputs() })
-    : series;
+  if (!series.ok) return series;
+  const isAligned = (name: string): boolean =>
+    [begin.state, fold.state].some((state) => state !== null && isAlignedIn(state, name));
+  const aligned = new Set([...series.value.keys()].filter(isAligned));
+  return good({
+    from,
+    to,
+    config: fileCommandOf(config),
+    series: series.value,
+    aligned,
+    ...notes.inputs(),
+  });
 }
 
 /** Returns the state just before `from`, with its log index and time. Returns null if that state is unknown. */

@@ -32,14 +32,25 @@ const POINTS_MAX = 10_000;
 const LATENCY_MS_MIN = SECOND_MS;
 
 export function testOfIncident(name: string, incident: Incident): PipelineTest {
-  const { alerts, from, series, to } = incident;
+  const { alerts, aligned, from, series, to } = incident;
   const startAt = wholeSeconds(from);
   const endMs = wholeSeconds(to - startAt) + SECOND_MS;
   const intervalMs = intervalOf([...series.values()]);
+  // The inputs of one check must keep their relative timestamps, so they all get the shift of the most punctual input.
+  const alignedShiftMs = Math.min(
+    ...[...aligned]
+      .map((each) => series.get(each) ?? [])
+      .filter(({ length }) => length > 0)
+      .map((readings) => usualDelayMs(readings, intervalMs)),
+  );
   const placed = [...series]
     .filter(([, readings]) => readings.length > 0)
     .sort(([a], [b]) => compareStrings(a, b))
-    .map(([each, readings]) => placeReadings(each, readings, { startAt, endMs, intervalMs }));
+    .map(([each, readings]) => {
+      const ownMs = usualDelayMs(readings, intervalMs);
+      const shiftMs = aligned.has(each) ? alignedShiftMs : ownMs;
+      return placeReadings(each, readings, { startAt, endMs, intervalMs }, { ownMs, shiftMs });
+    });
   return {
     name,
     line: 1,
@@ -82,27 +93,32 @@ function intervalOf(all: readonly (readonly Reading[])[]): number {
   return INTERVALS_MS.findLast((each) => each <= median * 1.05) ?? SECOND_MS;
 }
 
+/** Returns the median delay of a series in whole steps. The sender's clock may be wrong by that much. */
+function usualDelayMs(readings: readonly Reading[], intervalMs: number): number {
+  const delays = readings.map(({ at, time }) => at - time).sort((a, b) => a - b);
+  return Math.trunc((delays[delays.length >>> 1] ?? 0) / intervalMs) * intervalMs;
+}
+
 /**
  * Puts each reading of a series at the step of its timestamp. If two readings fall on one step, the later reading wins.
- * A reading that arrived late or out of order becomes an item of `points` instead.
+ * A reading that arrived late or out of order becomes an item of `points` instead. `ownMs` is the usual delay of the
+ * series, and `shiftMs` is added to its timestamps.
  */
 function placeReadings(
   name: string,
   readings: readonly Reading[],
   { endMs, intervalMs, startAt }: Pick<PipelineTest, 'endMs' | 'intervalMs' | 'startAt'>,
+  { ownMs, shiftMs }: { readonly ownMs: number; readonly shiftMs: number },
 ): { readonly name: string; readonly samples: Samples; readonly points: readonly TestPoint[] } {
   const steps = Math.floor(endMs / intervalMs) + 1;
   const samples = Array.from({ length: steps }, (): number | null => null);
   const points: TestPoint[] = [];
-  // The sender's clock may be wrong, so shift all its timestamps by the median delay, in whole steps.
-  const delays = readings.map(({ at, time }) => at - time).sort((a, b) => a - b);
-  const shiftMs = Math.trunc((delays[delays.length >>> 1] ?? 0) / intervalMs) * intervalMs;
   let [newestTime, newestStep] = [-Infinity, 0];
   for (const { at, replaces, time, value } of readings) {
     // A reading without a timestamp is placed at its arrival.
     const sinceStartMs = time === at ? at - startAt : time + shiftMs - startAt;
     const step = Math.min(steps - 1, Math.ceil(sinceStartMs / intervalMs));
-    const isOnTime = time > newestTime && at - time - shiftMs <= LATE_STEPS * intervalMs;
+    const isOnTime = time > newestTime && at - time - ownMs <= LATE_STEPS * intervalMs;
     if (time === at || (isOnTime && step >= 0)) {
       samples[step] = value;
       newestStep = step;
