@@ -14,9 +14,10 @@
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
 import type { Monitor } from '../../../commands/config.ts';
-import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
+import { expressionChecksOf, type Feed } from '../../../projections/conditions/compiled-checks.ts';
 import { asOnePart } from '../../../projections/match/one-part.ts';
 import { hasRule } from '../../../projections/rules.ts';
+import { lagMsMax } from '../../../projections/windows/points.ts';
 import type { State } from '../../../projections/state.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
@@ -51,7 +52,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     skipsOpenStep: settings.skip_open_step,
     bucketMs: longestBucketMs(settings.targets),
     conditionsOf,
-    pastMsOf: (series) => longestWindowMs(context.node.view().state, series),
+    pastMsOf: (series) => neededHistoryMs(context.node.view().state, series),
     logsTimes: () => hasRule(context.node.view().state, 'pointTimes'),
   });
   const attempt = (): Observable<PollResult> =>
@@ -86,11 +87,14 @@ function windowMsOf(from: string): number {
   return spanMsOf(/^(?:now)?-(.*)$/.exec(from)?.[1] ?? '');
 }
 
-/** Returns the longest window that any check has over this series, or 0 if none has one. */
-function longestWindowMs(state: State, series: string): number {
-  return expressionChecksOf(state)
-    .feedsOf(series)
-    .reduce((longestMs, [{ formula }]) => Math.max(longestMs, formula.windowMs), 0);
+/**
+ * Returns how much of a series' history the checks need: their longest window. A check with several inputs needs a
+ * little more, so that it can go back to the step of an input that lags.
+ */
+export function neededHistoryMs(state: State, series: string): number {
+  const needsMs = ([{ formula }]: Feed): number =>
+    formula.windowMs + (formula.inputs.length > 1 ? lagMsMax(0) : 0);
+  return Math.max(0, ...expressionChecksOf(state).feedsOf(series).map(needsMs));
 }
 
 /** The maximum size of an answer, about 10,000 series. Parsing a larger answer would block the process for too long. */
