@@ -30,7 +30,7 @@ import {
 } from '../windows/values.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Aggregate, Formula, Term } from './formula.ts';
-import { DOUBTS, type FormulaResult } from './formula-result.ts';
+import { DOUBTS, leftOpen, type FormulaResult } from './formula-result.ts';
 import { addPairs } from './held-times.ts';
 import {
   applyOperator,
@@ -72,7 +72,7 @@ export class Evaluation implements Horizon {
   hasMissed = false;
   /** The samples of each input, or undefined for an input without a series. */
   readonly samples: (Samples | undefined)[];
-  /** Tells which series are held back at an earlier step. Null if no series waits for another. */
+  /** Tells which series are held back at an earlier step. Null if no series can wait for another. */
   positions: Positions | null = null;
   step: Step | null = null;
   /** Whether totals over series count as incomplete in a new instance, which may not know all its series yet. */
@@ -223,7 +223,7 @@ export class Evaluation implements Horizon {
     const rangeOfValue = this.#range;
     this.#doubts = 0;
     const when = formula.when === null ? 1 : this.valueOf(formula.when);
-    return {
+    const result = {
       value,
       when,
       doubts: when === 0 ? this.#doubts : ofValue,
@@ -231,6 +231,7 @@ export class Evaluation implements Horizon {
       rangeOfValue,
       rangeOfWhen: formula.when === null ? null : this.#range,
     };
+    return this.positions?.mixesSteps(this) === true ? leftOpen(result) : result;
   }
 
   valueOf(term: Term): number {
@@ -291,7 +292,7 @@ export class Evaluation implements Horizon {
 
   #readingOf(samples: Samples | undefined): number {
     if (!this.#isRead(samples)) return NaN;
-    if (this.#isOver((samples[READ_AT] as number) + 1, this.#staleAfterMs)) return NaN;
+    if (this.#isOver(this.#lastArrivalOf(samples) + 1, this.#staleAfterMs)) return NaN;
     if (!hasPointTimes(samples)) return samples[READING] as number;
     const end = this.#endOf(samples);
     return end === pointsAt(samples) ? NaN : (samples[end - 1] as number);
@@ -313,7 +314,11 @@ export class Evaluation implements Horizon {
 
   #isEmpty(samples: Samples, window: Window): boolean {
     const waitMs = emptyAfterMs(samples, window, this.#staleAfterMs);
-    return this.#isOver(samples[READ_AT] as number, waitMs);
+    return this.#isOver(this.#lastArrivalOf(samples), waitMs);
+  }
+
+  #lastArrivalOf(samples: Samples): number {
+    return this.positions?.lastArrivalOf(samples) ?? (samples[READ_AT] as number);
   }
 
   /**

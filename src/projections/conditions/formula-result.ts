@@ -24,3 +24,8 @@ export interface FormulaResult {
   readonly rangeOfValue: Range;
   readonly rangeOfWhen: Range;
 }
+
+/** Returns the result with the widest ranges, so that it neither fires nor resolves an alert. */
+export function leftOpen(result: FormulaResult): FormulaResult {
+  return { ...result, rangeOfValue: [-Number.MAX_VALUE, Number.MAX_VALUE], rangeOfWhen: [0, 1] };
+}

@@ -97,7 +97,7 @@ function inputsOf({ captures, inputs }: Formula, areShared: boolean): readonly n
   return [...inputs.keys()].filter((input) => isShared(input) === areShared);
 }
 
-/** Returns the positions of the instance's series, or null if no series waits for another. */
+/** Returns the positions of the instance's series, or null if no series has timestamps from its sender. */
 function* positionsOf(
   formula: Formula,
   seriesOf: SeriesOfInput,
@@ -109,10 +109,9 @@ function* positionsOf(
     for (const input of inputsOf(formula, true)) yield* common.addAll(seriesOf(input));
     shared.positions = common;
   }
-  const wideInputs = formula.inputs.filter(({ hasWildcards }) => hasWildcards).length;
-  const positions = new Positions(now, shared.positions, wideInputs > 1);
+  const positions = new Positions(now, shared.positions, formula.inputs);
   for (const input of inputsOf(formula, false)) yield* positions.addAll(seriesOf(input));
-  return positions.holdsAny ? positions : null;
+  return positions.hasSeries ? positions : null;
 }
 
 /**

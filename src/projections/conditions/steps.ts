@@ -22,12 +22,11 @@ import {
 } from '../windows/layout.ts';
 import { momentMs, stepWaitMs } from '../windows/points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
-import { SAME_STEP_FACTOR, Stragglers } from './stragglers.ts';
+import type { InputPattern } from './input-patterns.ts';
+import { SAME_STEP_FACTOR, SECOND_MS, Stragglers } from './stragglers.ts';
 
 /** The number of series to read between two yields. They take about a millisecond. */
 const SERIES_PER_YIELD = 2_048;
-
-const SECOND_MS = 1_000;
 
 /**
  * Records at which point times the series of an instance stand. Only series with timestamps from their sender take
@@ -52,9 +51,9 @@ export class Positions {
   /** Null if there are shared series, because {@link sharedKey} does not cover these waits. */
   readonly #stragglers: Stragglers | null;
 
-  constructor(now: number, shared: Positions | null, awaitsNewSeries = false) {
+  constructor(now: number, shared: Positions | null, inputs: readonly InputPattern[] = []) {
     const hasShared = shared !== null && shared.#stepsByNewest.size > 0;
-    this.#stragglers = hasShared ? null : new Stragglers(now, awaitsNewSeries);
+    this.#stragglers = hasShared ? null : new Stragglers(now, inputs);
     this.#now = now;
     this.#shared = shared;
   }
@@ -70,12 +69,12 @@ export class Positions {
   #add(samples: Samples): void {
     const [newest, step] = [newestTime(samples), samples[STEP] as number];
     this.#stepsByNewest.set(newest, Math.min(step, this.#stepsByNewest.get(newest) ?? step));
-    this.#stragglers?.add(samples);
-    let isPrevious = true;
+    let waitsFrom = newest;
     forHoldableTimes(samples, this.#now, (time) => {
       this.#earlierTimes.add(time);
+      const isPrevious = waitsFrom === newest;
+      waitsFrom = time;
       if (!isPrevious) return;
-      isPrevious = false;
       const known = this.#byPrevious.get(time);
       if (known === undefined) {
         this.#byPrevious.set(time, { dueTime: newest + step, latest: newest });
@@ -84,12 +83,23 @@ export class Positions {
         known.latest = Math.max(known.latest, newest);
       }
     });
+    this.#stragglers?.add(samples, waitsFrom);
   }
 
-  /** Whether the series stand at different times, so that a series may have to be held. */
-  get holdsAny(): boolean {
-    if (this.#shared !== null && this.#shared.#stepsByNewest.size > 0) return true;
-    return this.#stepsByNewest.size > 1 || this.#stragglers?.hasNewSeries === true;
+  /** Whether any series takes part. */
+  get hasSeries(): boolean {
+    return this.#stepsByNewest.size > 0 || this.#stragglers === null;
+  }
+
+  /** Whether the evaluation may have combined different steps. Call it after the evaluation. */
+  mixesSteps(horizon: Horizon): boolean {
+    return this.#stragglers?.mixesSteps(horizon) ?? false;
+  }
+
+  /** Returns the listening time from which a series ages, for `stale_after` and for empty windows. */
+  lastArrivalOf(samples: Samples): number {
+    const shared = hasSenderTimes(samples) ? this.#stragglers?.lastArrivalOf(samples) : undefined;
+    return shared ?? (samples[READ_AT] as number);
   }
 
   /** A cache key that is equal for two instances that hold their shared series at the same points. */
@@ -111,10 +121,12 @@ export class Positions {
   heldAt(samples: Samples, horizon: Horizon): number {
     if (!hasSenderTimes(samples)) return Infinity;
     let held = this.#stragglers?.heldAt(samples, horizon) ?? Infinity;
+    if (this.#stragglers !== null && this.#stepsByNewest.size === 1) return held;
     forHoldableTimes(samples, this.#now, (time, next, endsAt, isLastChance) => {
       const step = this.#awaitedStep(time) ?? this.#awaitedStepNear(time, next);
       if (step === undefined || step > SAME_STEP_FACTOR * (next - time)) return;
       if (step === 0 && isLastChance) return;
+      if (this.#stragglers?.isGivenUp(samples, time) === true) return;
       held = Math.min(held, time);
       horizon.changesAt = Math.min(horizon.changesAt, endsAt);
     });

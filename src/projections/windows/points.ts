@@ -146,9 +146,9 @@ export function stepWaitMs(samples: Samples): number {
   return Math.min(paceOf(samples), MINUTE_MS);
 }
 
-/** Returns how far this series may be held back for a series that lags behind it: a minute, or three steps if longer. */
-export function lagMsMax(samples: Samples): number {
-  return Math.max(MINUTE_MS, 3 * (samples[STEP] as number));
+/** Returns how far a series with this step may be held back for a lagging series: a minute, or three steps. */
+export function lagMsMax(step: number): number {
+  return Math.max(MINUTE_MS, 3 * step);
 }
 
 /** Returns a short wait, clearly shorter than the step of the series. */
@@ -264,8 +264,11 @@ function stepOf(samples: Samples): number {
 }
 
 function earliestHeldTime(samples: Samples): number {
-  const beforeBurst = (samples[BEFORE_BURST] as number) - 2 * (samples[STEP] as number);
-  return Math.min(beforeBurst, newestTime(samples) - lagMsMax(samples));
+  const step = samples[STEP] as number;
+  return Math.min(
+    (samples[BEFORE_BURST] as number) - 2 * step,
+    edgeBeforeHoles(samples, newestTime(samples), lagMsMax(step)),
+  );
 }
 
 /**

@@ -309,7 +309,7 @@ describe('named inputs', () => {
     checked.live([40], (time) => 100 * time, 'produced');
     expect(checked.answer.text).toContain('the newest point of produced waits');
     checked.live([50, 60], (time) => 100 * time, 'produced');
-    expect(checked.events).toEqual(['0:55 firing']);
+    expect(checked.events).toEqual(['0:55.150 firing']);
   });
 
   it('stay in step when the second turns over between two lines', () => {
