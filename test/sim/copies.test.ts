@@ -125,9 +125,8 @@ test('once followers know that they get copies, a push to all members takes one 
 
   await toAll({ labels: ['alertname', 'B'] });
   await toAll({ endsAt: now + 300_000 });
-  await toAll({ endsAt: now });
 
-  expect(nodeOf(hosts[0]).status().lastIndex).toBe(before + 3);
+  expect(nodeOf(hosts[0]).status().lastIndex).toBe(before + 2);
 });
 
 test('a follower that waits in vain for a copy proposes its pushes in order, and stops waiting', async () => {
@@ -159,6 +158,18 @@ test('a follower that waits for copies does not take an earlier push for a later
   expect(rowAt(follower)?.resolved).toBe(false);
 
   expect(await cluster.time.until(send(follower))).toMatchObject({ ok: true });
+
+  expect(rowAt(leader)?.resolved).toBe(false);
+});
+
+test('a follower does not delay a resolution, which could then undo a later firing', async () => {
+  const { cluster, hosts, now, rowAt, send, toAll } = await started();
+  const [leader, follower] = hosts;
+  for (let round = 0; round < 3; round++) await toAll({ endsAt: now + 240_000 + round });
+
+  const resolving = send(follower, { endsAt: now });
+  await cluster.time.run(60);
+  await cluster.time.until(Promise.all([resolving, send(leader, { startsAt: now + 60 })]));
 
   expect(rowAt(leader)?.resolved).toBe(false);
 });

@@ -77,6 +77,7 @@ export class Pushes {
     // While a proposal is open, an entry is written anyway, and this push can share the next entry.
     const mayBeCopy =
       canBeCopy(command) &&
+      !this.#resolvesAlert(command, push) &&
       (this.#isWaitingForLeader() || (this.#proposing === 0 && this.#isCopy(command, push)));
     const mustWait = mayBeCopy || this.#waiting.length > 0;
     push.result = mustWait ? this.#wait(command, push, mayBeCopy) : this.#write(command, push);
@@ -84,6 +85,16 @@ export class Pushes {
     push.isAnswered = true;
     while (this.#recent[0]?.isAnswered === true) this.#recent.shift();
     return result;
+  }
+
+  /** Such a push never waits. If it were committed late, it could resolve an alert that has fired again meanwhile. */
+  #resolvesAlert({ alerts }: PushAlerts, { keys }: Push): boolean {
+    const [{ state }, { at, offsetMs }] = [this.#modules.view(), this.#modules.now()];
+    return alerts.some(
+      ({ endsAt }, i) =>
+        isNearEnd(state, endsAt, at + offsetMs) &&
+        get(state.alerts, keys[i] as string)?.resolved === false,
+    );
   }
 
   #isWaitingForLeader(): boolean {
