@@ -109,7 +109,10 @@ export async function askTool(
 }
 
 /** Parses `--url` and `--web-client-config`. Throws an InvalidArgumentError that names the invalid flag. */
-function readNode(own: ReadonlyMap<string, string>): AskedNode {
+function readNode(flags: ReadonlyMap<string, string>): AskedNode {
+  const variable = process.env['TOCSIN_WEB_CLIENT_CONFIG'];
+  const own =
+    variable === undefined ? flags : new Map([['--web-client-config', variable], ...flags]);
   const read = <T>(flag: (typeof OWN_FLAGS)[number], parse: (text: string) => T): T => {
     const text = own.get(flag) ?? '';
     try {

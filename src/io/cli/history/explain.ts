@@ -46,7 +46,7 @@ export function explainCommand(io: CommandIo): Command {
       'the alert to explain: its name, its fingerprint, or matchers such as alertname=HighCpu,host=~"web-.*"',
     )
     .option('--receiver <name>', 'show only the notifications to this receiver')
-    .option('--why-not <receiver>', 'explain why this receiver was not notified')
+    .option('--why-not <receiver>', 'explain why this receiver or person was not notified')
     .option('--full', 'do not shorten the output, and explain every matching alert in full')
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(EXPLAIN_FORMATS).default('text'),
