@@ -201,30 +201,12 @@ module.exports = {
       to: { path: '^src/io/lib/' },
     },
     {
-      name: 'sim-brings-its-own-world',
-      comment:
-        'The simulator runs the production node and snapshot store on its own disks, network and clock.',
-      from: { path: '^test/simulator/' },
-      to: {
-        path: '^src/io/',
-        pathNot:
-          `^src/io/(sim/|node/|${ports}|http-client/kept-connections\\.ts$` +
-          '|snapshots/(format|key-value|store)\\.ts$)',
-      },
-    },
-    {
-      name: 'daemon-knows-neither-sim-nor-cli',
-      comment: 'The daemon builds a node from ports and adapters.',
-      from: { path: '^src/io/daemon/' },
-      to: { path: '^src/io/(sim|cli)/' },
-    },
-    {
-      name: 'cli-opens-the-daemon-the-sim-or-a-store',
-      comment: 'A subcommand starts a daemon, runs the simulator, or reads a file or a store.',
+      name: 'cli-opens-the-daemon-or-a-store',
+      comment: 'A subcommand starts a daemon, or reads a file or a store.',
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|sim|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/(schedules\\.ts$|wording/)|^src/io/${ports}`,
+        pathNot: `^src/io/(api|cli|daemon|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/(schedules\\.ts$|wording/)|^src/io/${ports}`,
       },
     },
     {
@@ -251,7 +233,7 @@ module.exports = {
       comment: 'A new folder under src/io needs its place in .dependency-cruiser.cjs first.',
       from: {
         path: '^src/io/',
-        pathNot: `^src/io/(${adapters}|http-client|${libraries}|pipeline-test|schema|template|node|sim|daemon|cli)/|^src/io/${ports}`,
+        pathNot: `^src/io/(${adapters}|http-client|${libraries}|pipeline-test|schema|template|node|daemon|cli)/|^src/io/${ports}`,
       },
       to: {},
     },
