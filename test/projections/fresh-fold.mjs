@@ -6,7 +6,7 @@ const built = (file) => import(new URL(`../../dist/${file}.js`, import.meta.url)
 const { decodeBatch, encodeCanonical } = await built('log/codec');
 const { INITIAL_STATE } = await built('projections/initial');
 const { Projection } = await built('projections/projection');
-const { pagesOf, storedPage } = await built('projections/store/snapshot-pages');
+const { pagesOf, storedPage } = await built('projections/tables/snapshot-pages');
 
 const projection = new Projection(INITIAL_STATE);
 for (const [i, bytes] of workerData.entries()) projection.apply(i + 1, decodeBatch(bytes));
