@@ -35,6 +35,12 @@ export const SECOND_MS = 1_000;
 /** How long a new instance waits for second points. It is enough for a step of one minute. */
 const UNKNOWN_STEP_MS = 90_000;
 
+/**
+ * The most recent positions that are searched. The search is quadratic. Series with more different timestamps, such as
+ * timestamps in milliseconds, share no grid, so they do not wait for each other.
+ */
+const RECENT_POSITIONS_MAX = 512;
+
 /** The series whose newest points have the same time. */
 interface Position {
   /** The shortest step among these series, or 0 if no step is known. */
@@ -45,7 +51,7 @@ interface Position {
   paceMs: number;
   /** Their last arrivals brought the points after this point time. */
   beforeBurst: number;
-  /** One of these series no longer waits at any point time before this one. */
+  /** At least one of these series has given up waiting at all point times before `waitsFrom`. */
   waitsFrom: number;
   /** The earliest point time at which they may be held for a lagging series. Time lost in a restart is not lag. */
   lagLimit: number;
@@ -74,6 +80,7 @@ export class Stragglers {
   /** How long a new series waits for the other lines of its first step. It is 0 until some series has shown its step. */
   #firstWaitMs = 0;
   /** Caches, so that a fleet costs one search of the positions for each of its phases, and not for each series. */
+  #recent: readonly (readonly [time: number, position: Position])[] | undefined;
   readonly #peers: Cache<readonly Position[]> = new Map();
   readonly #lagHolds: Cache<Hold | null> = new Map();
   readonly #newSeriesWaits: Cache<number> = new Map();
@@ -133,11 +140,22 @@ export class Stragglers {
     return this.#peersOf(samples).some(({ waitsFrom }) => time < waitsFrom);
   }
 
+  /** Returns the positions at which a series has reported recently enough to be waited for. */
+  #recentPositions(): readonly (readonly [time: number, position: Position])[] {
+    if (this.#recent === undefined) {
+      const recent = [...this.#positions].filter(
+        ([, { readAt, step }]) => readAt + lagMsMax(step) > this.#now,
+      );
+      this.#recent = recent.length > RECENT_POSITIONS_MAX ? [] : recent;
+    }
+    return this.#recent;
+  }
+
   /** Returns the positions with the same grid and step as a series, unless they are further away than a lag can be. */
   #peersOf(samples: Samples): readonly Position[] {
     const [newest, step] = [newestTime(samples), samples[STEP] as number];
     return cached(this.#peers, newest, step, () =>
-      [...this.#positions]
+      this.#recentPositions()
         .filter(
           ([time, other]) =>
             Math.abs(time - newest) <= lagMsMax(step) &&
@@ -191,7 +209,7 @@ export class Stragglers {
     if (hasDroppedPoints || first === this.#oldestTime) return null;
     const endsAt = cached(this.#newSeriesWaits, first, 0, () => {
       let readAt = -Infinity;
-      for (const [newest, other] of this.#positions) {
+      for (const [newest, other] of this.#recentPositions()) {
         const hasBrought = other.beforeBurst < first && first <= newest;
         if (hasBrought && (newest === first || isOnGrid(newest - first, 0, other)))
           readAt = Math.max(readAt, other.readAt);
@@ -210,7 +228,7 @@ export class Stragglers {
       // Use the limit of the series that is furthest ahead, so that all series reach the limit at the same moment.
       const limits = this.#peersOf(samples).map(({ lagLimit }) => lagLimit);
       const limit = Math.max(this.#positions.get(newest)?.lagLimit ?? newest, ...limits);
-      for (const [time, other] of this.#positions) {
+      for (const [time, other] of this.#recentPositions()) {
         const step = ownStep || other.step;
         if (time >= (hold?.time ?? newest) || !isOnGrid(newest - time, step, other)) continue;
         if (time < limit) continue;

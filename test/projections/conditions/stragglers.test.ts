@@ -2,6 +2,10 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { Stragglers } from '../../../src/projections/conditions/stragglers.ts';
+import { emptyPoints } from '../../../src/projections/windows/layout.ts';
+import { pointWithoutTime, withPoint } from '../../../src/projections/windows/points.ts';
+import type { Samples } from '../../../src/projections/windows/samples.ts';
 import { config, expressionCheck, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -122,4 +126,24 @@ it('a new check does not page for an input that already lags', () => {
     }),
     runs,
   );
+});
+
+it('does not search the positions of a fleet whose timestamps are all different', () => {
+  const heldAtWith = (hosts: number) => {
+    const retention = { windows: [], keepMs: 0, isStepped: true };
+    const seriesOf = (times: readonly number[]) =>
+      times.reduce<Samples>(
+        (samples, time) =>
+          withPoint(samples, retention, { ...pointWithoutTime(time, time, 1), hasOwnTime: true }),
+        emptyPoints([]),
+      );
+    const stragglers = new Stragglers(31_000, []);
+    const ahead = seriesOf([10_000, 20_000, 30_000]);
+    stragglers.add(ahead, 0);
+    for (let host = 0; host < hosts; host++)
+      stragglers.add(seriesOf([10_000 + host, 20_000 + host]), 0);
+    return stragglers.heldAt(ahead, { changesAt: Infinity });
+  };
+
+  expect([heldAtWith(500), heldAtWith(600)]).toEqual([20_000, Infinity]);
 });
