@@ -24,7 +24,14 @@ import type { Mutant } from './mutants.ts';
 import type { Detection } from './trial.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const CHAOS_FILES = ['chaos.ts', 'checker.ts', 'cluster.ts', 'scenario.ts', 'mutants/trial.ts'];
+const CHAOS_FILES = [
+  'chaos.ts',
+  'checker.ts',
+  'cluster.ts',
+  'describe.ts',
+  'scenario.ts',
+  'mutants/trial.ts',
+];
 const TEST_FILES = ['paper.test.ts', 'laws.test.ts', 'cluster.ts'];
 /** Ten times what the whole trial of the unchanged core takes. */
 const TRIAL_MS_MAX = 120_000;
