@@ -59,7 +59,7 @@ export const AT: Parameter = {
   in: 'query',
   description:
     'Shows the state at an earlier point of the log: an index, a time such as 2026-01-05T03:00:00Z, or -2h. The answer ' +
-    'has the headers Tocsin-Index and Tocsin-At. If the point is no longer kept, a 410 names the earliest one that is.',
+    'has the headers Tocsin-Index and Tocsin-At. If the point is no longer kept, a 410 names the earliest kept point.',
   schema: z.string(),
 };
 

@@ -15,7 +15,9 @@ const item = z.record(z.string(), z.unknown());
 const lacking = z
   .array(item)
   .optional()
-  .describe('Definitions to assume, if the routes of the check name one that does not exist yet.');
+  .describe(
+    'Definitions to assume, if the routes of the check name a definition that does not exist yet.',
+  );
 
 export const previewRequestSchema = z.strictObject({
   check: item.describe('One item of the section `checks`. It replaces a check of the same name.'),

@@ -343,7 +343,7 @@ export class AttemptQueue {
   }
 
   /**
-   * Picks the single notification to attempt for a receiver that is down, preferring one that was never attempted. The
+   * Picks the single notification to attempt for a receiver that is down, preferring an unattempted notification. The
    * result is empty if none is due.
    */
   #probe(integration: string, heap: DueHeap, now: number): readonly Waiting[] {

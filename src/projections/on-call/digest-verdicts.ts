@@ -72,7 +72,7 @@ export class DigestCounts {
     const { integration, reason } = verdict;
     const { count, endsAt, openedAt } = get(this.#state.digests, integration) ?? NO_WINDOW;
     const replaced = get(this.#state.notifications, group.owed[integration] ?? '');
-    // This notification replaces an undelivered one that was already counted in this window, so do not count it again.
+    // This notification replaces an undelivered notification. Both together count once in this window.
     if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
     const added = this.#added.get(integration) ?? 0;
     const isStep = reason === 'escalation step' || reason === 'hand-over';

@@ -168,7 +168,7 @@ export async function checkTemplateFiles(
       problems.push({ ...error.position, path: '', message: error.reason, hint: '' });
     }
   }
-  // Do not look for undefined templates, because a broken file may be the one that defines them.
+  // Do not look for undefined templates, because a broken file may define them.
   if (problems.length > 0) return { problems, warnings: [] };
   const warnings = undefinedTemplates(surveys, texts, file);
   return warnings.length > 0

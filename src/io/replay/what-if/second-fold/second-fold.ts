@@ -434,7 +434,7 @@ export class SecondFold {
 const NO_OUTCOMES: ReadonlyMap<Flush, DecisionOutcome> = new Map();
 
 /**
- * Returns whether the command is the next one that the notification's row expects: the next attempt, or the outcome of
+ * Returns whether the notification's row expects this command next: the next attempt, or the outcome of
  * the current attempt.
  */
 function isNext(command: Attempt | Outcome, row: Notification | undefined): boolean {
