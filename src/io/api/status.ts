@@ -95,6 +95,18 @@ export const attentionSchema = z.object({
     })
     .optional()
     .describe('Integrations whose last attempt to deliver failed. Absent if there are none.'),
+  unstaffedPolicies: z
+    .array(
+      z.object({
+        policy: z.string(),
+        alerts: namesSchema.describe('The distinct names of the alerts that do not escalate.'),
+      }),
+    )
+    .readonly()
+    .optional()
+    .describe(
+      'The first 10 escalation policies that cannot escalate a firing alert, because nobody is on call in any step. Absent if there are none.',
+    ),
   downConnections: z
     .array(
       z.object({

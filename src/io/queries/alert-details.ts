@@ -1,5 +1,6 @@
 /** Finds the value, the failing deliveries and the running escalation of firing alerts. */
 
+import { labelValue } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { configOf } from '../../projections/match/routing.ts';
@@ -38,6 +39,32 @@ export function* alertDetailRows(
     const isListed = alert && isFiring(alert, now) && matchesAll(matchers, alert.labels);
     yield isListed ? yield* finder.of(fingerprint, alert) : undefined;
   }
+}
+
+/** For each policy in which nobody is on call, finds the names of the alerts that the policy should escalate. */
+export function* unstaffedAlertNames(
+  at: StateAtTime,
+): Steps<ReadonlyMap<string, ReadonlySet<string>>> {
+  const { now, state } = at;
+  const names = new Map<string, Set<string>>();
+  // Every open web page polls this, so the walks are skipped in the usual cases.
+  if ((state.config?.command.config.escalations ?? []).length === 0) return names;
+  const unstaffedGroups = new Set<string>();
+  for (const [key, group] of entries(state.groups)) {
+    yield;
+    if (unstaffedPolicyOf(group) !== null) unstaffedGroups.add(key);
+  }
+  if (unstaffedGroups.size === 0) return names;
+  const finder = new DetailsFinder(at, yield* Suppressions.at(at));
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    yield;
+    if (!isFiring(alert, now) || !alert.groups.some((key) => unstaffedGroups.has(key))) continue;
+    const { unstaffed } = yield* finder.of(fingerprint, alert);
+    if (unstaffed === null) continue;
+    const name = labelValue(alert.labels, 'alertname') || '(no name)';
+    names.set(unstaffed, (names.get(unstaffed) ?? new Set<string>()).add(name));
+  }
+  return names;
 }
 
 export function failingIntegration(

@@ -5,9 +5,11 @@ import type { Config } from '../../../src/commands/config.ts';
 import type { Outcome } from '../../../src/commands/delivery.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import type { AlertDetails } from '../../../src/io/api/alert-details.ts';
+import { status } from '../../../src/io/cli/client/status.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { failureReason } from '../../../src/io/lib/text/failure-text.ts';
 import { entries } from '../../../src/projections/store/table.ts';
+import { Captured } from '../../cli/recording.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 
@@ -129,15 +131,14 @@ it.each([
   expect(failureReason(result)).toBe(reason);
 });
 
-it('says that nobody is on call, until an override starts the escalation at once', async () => {
-  const desk = await openDesk(
-    {},
-    configOf(`route: {receiver: team, group_wait: 0s, escalation: ops}
+const UNSTAFFED = `route: {receiver: team, group_by: ['...'], group_wait: 0s, escalation: ops}
 receivers: [{name: team}]
 people: [{name: ana, ${HOOK}}]
 schedules: [{name: later, rotations: [{people: [ana], start: '2090-01-02T09:00', shift: 1w}]}]
-escalations: [{name: ops, steps: [{notify: [later]}]}]`),
-  );
+escalations: [{name: ops, steps: [{notify: [later]}]}]`;
+
+it('says that nobody is on call, until an override starts the escalation at once', async () => {
+  const desk = await openDesk({}, configOf(UNSTAFFED));
   await fire(desk, 'A');
   expect(await detailsOf(desk, 'A')).toMatchObject({ unstaffed: 'ops', escalation: null });
   desk.clock.advance(1_000);
@@ -145,4 +146,30 @@ escalations: [{name: ops, steps: [{notify: [later]}]}]`),
   desk.node.fold([cover]);
   desk.node.decide();
   expect(await detailsOf(desk, 'A')).toMatchObject({ unstaffed: null, escalation: { step: 1 } });
+});
+
+it('tocsin status begins with the alerts for which nobody is on call, unless they are acknowledged', async () => {
+  const desk = await openDesk({}, configOf(UNSTAFFED));
+  const printed = async (format: 'table' | 'json' = 'table'): Promise<string> => {
+    const io = { stdout: new Captured(), stderr: new Captured() };
+    await status({ url: desk.url, timeoutMs: 60_000, format }, io);
+    return io.stdout.text;
+  };
+  const acknowledge = (alertname: string) =>
+    desk.post('/tocsin/v1/acks', {
+      alerts: [fingerprint(['alertname', alertname])],
+      author: 'ana',
+    });
+  await fire(desk, 'B');
+  await fire(desk, 'A');
+  expect(await printed()).toMatch(
+    /^nobody is on call in the policy ops, so these alerts do not escalate: A, B\n.*override/,
+  );
+
+  await acknowledge('A');
+  expect(JSON.parse(await printed('json'))).toMatchObject({
+    attention: { unstaffedPolicies: [{ policy: 'ops', alerts: { count: 1, names: ['B'] } }] },
+  });
+  await acknowledge('B');
+  expect(await printed()).not.toContain('nobody is on call');
 });

@@ -20,7 +20,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
 import { Output } from '../shared/render-output.ts';
-import { bytesText, tableLines, type Column } from '../shared/render-table.ts';
+import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
 
 const STATUS_FORMATS = ['table', 'json'] as const;
 
@@ -63,10 +63,11 @@ export function statusCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The output begins with what needs attention: integrations whose notifications fail or whose answers
-cannot arrive, members whose last reload failed, and the most urgent alerts that fire and are not
-muted. Warnings follow on stderr: members that are down, refused peers, checks that match no series,
-failing monitors, and failing Prometheus rules. An upgrade that is not yet finalized is shown last.
+The output begins with what needs attention: alerts for which nobody is on call, integrations whose
+notifications fail or whose answers cannot arrive, members whose last reload failed, and the most
+urgent alerts that fire and are not muted. Warnings follow on stderr: members that are down, refused
+peers, checks that match no series, failing monitors, and failing Prometheus rules. An upgrade that
+is not yet finalized is shown last.
 
 The table has one row for each member. Some of its columns:
   ROLE      the member's Raft role; "shadow" means that it decides on notifications but sends none
@@ -150,10 +151,14 @@ export async function status(
   return node.leader === null ? EXIT.unavailable : EXIT.ok;
 }
 
-/** Returns the paragraphs about failing integrations and failed reloads. Each paragraph ends with an empty line. */
+/**
+ * Returns the paragraphs about policies in which nobody is on call, failing integrations and failed reloads. Each
+ * paragraph ends with an empty line.
+ */
 function troubleLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): readonly string[] {
   const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
   return [
+    ...unstaffedLines(seen),
     ...(failing.length === 0 ? [] : [...tableLines(FAILING_COLUMNS, failing), '']),
     ...connectionLines(seen),
     ...announcementLines(seen),
@@ -237,6 +242,19 @@ function memberOf({ node, nodeId, seen }: Row): NodeAnswer['members'][number] | 
   return seen.members.find((member) => member.nodeId === (node?.nodeId ?? nodeId));
 }
 
+/** Joins the names that a node has listed, and ends with `…` if there are more. */
+function namesText({ count, names }: { count: number; names: readonly string[] }): string {
+  return cellText([...names, ...(count > names.length ? ['…'] : [])].join(', '));
+}
+
+function unstaffedLines({ attention }: NodeAnswer): readonly string[] {
+  return (attention?.unstaffedPolicies ?? []).flatMap(({ alerts, policy }) => [
+    `nobody is on call in the policy ${cellText(policy)}, so these alerts do not escalate: ${namesText(alerts)}`,
+    '  to put somebody on call, run: tocsin oncall override SCHEDULE PERSON --end +8h',
+    '',
+  ]);
+}
+
 function connectionLines({ attention }: NodeAnswer): readonly string[] {
   return (attention?.downConnections ?? []).flatMap((down) => {
     const { integration, integrations, problem, since } = down;
@@ -289,11 +307,9 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
     [attention.failingRules, 'rule fails', 'rules fail', null],
   ] as const;
   return kinds.flatMap(([found, singular, plural, kind]) => {
-    const { count = 0, names = [] } = found ?? {};
-    if (count === 0) return [];
-    const shown = [...names, ...(count > names.length ? ['…'] : [])].join(', ');
+    if (found === undefined || found.count === 0) return [];
     const where = kind === null ? 'GET /tocsin/v1/rules' : `tocsin definition ls ${kind}`;
-    return `warning: ${counted(count, singular, plural)}: ${shown} (see ${where})`;
+    return `warning: ${counted(found.count, singular, plural)}: ${namesText(found)} (see ${where})`;
   });
 }
 

@@ -1,16 +1,18 @@
-/** Reports the status of each monitor, and which integrations, checks, monitors and Prometheus rules need attention. */
+/** Reports the status of each monitor, and which integrations, policies, checks, monitors and rules need attention. */
 
 import { unmatchedChecks } from '../../../projections/census/checks.ts';
 import { failingRuleNames } from '../../../projections/census/rules.ts';
 import { unknownChecks } from '../../../projections/census/unknown.ts';
 import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { DefinitionItem } from '../../api/definitions.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
-import { failingIntegration } from '../../queries/alert-details.ts';
+import { failingIntegration, unstaffedAlertNames } from '../../queries/alert-details.ts';
 import { monitorStatus } from '../../queries/monitors.ts';
+import { stateAtTime } from '../alertmanager/routes.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { downConnections } from '../../../projections/answers/connections.ts';
 
@@ -60,7 +62,12 @@ export function* attention(
     .slice(0, NAMES_MAX)
     .map((each) => failingIntegration(each.integration, each.failingSince, each.lastResult));
   const down = downConnections(state).map((each) => ({ ...each, since: timeOrNull(each.since) }));
+  const unstaffed = [...(yield* unstaffedAlertNames({ ...stateAtTime(modules), state }))]
+    .sort(([a], [b]) => compareStrings(a, b))
+    .slice(0, NAMES_MAX)
+    .map(([policy, names]) => ({ policy, alerts: first([...names].sort(compareStrings)) }));
   return {
+    ...(unstaffed.length > 0 && { unstaffedPolicies: unstaffed }),
     ...(longest.length > 0 && {
       failingIntegrations: { count: undelivered.length, first: longest },
     }),
