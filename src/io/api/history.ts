@@ -162,6 +162,10 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
           z.array(z.string()),
         ),
       ),
+      inQuery(
+        'catch_up',
+        'If `true`, the member first waits up to 10 seconds to catch up with the leader. If that fails, the output begins with a warning.',
+      ),
     ],
     answer: { 'application/x-ndjson': toolLineSchema },
   },

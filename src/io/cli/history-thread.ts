@@ -47,6 +47,7 @@ async function responseTo({ preview, url }: Ask['query'], asked: QueryContext): 
     return runTool(target.searchParams.getAll('arg'), {
       directory: settings.dataDirectory,
       lastIndex: asked.present.appliedIndex,
+      whyBehind: target.searchParams.get('behind') || undefined,
     });
   }
   const answered = await queries.answer(target.pathname, target.searchParams, asked);

@@ -78,6 +78,8 @@ export interface ToolNode {
   readonly directory: string;
   /** The node's last applied index. Later entries of the log are hidden, because they may never be committed. */
   readonly lastIndex: number;
+  /** Why the node has failed to catch up with the leader. Undefined if it has caught up, or was not asked to. */
+  readonly whyBehind?: string | undefined;
 }
 
 /**
@@ -109,12 +111,16 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       decodeStrings: false,
       write: (chunk: unknown, _, done) => say(line(String(chunk)), done),
     });
-  const { directory, lastIndex } = node;
+  const { directory, lastIndex, whyBehind } = node;
   const io = {
     lastIndex,
     stdout: stream((out) => ({ out })),
     stderr: stream((err) => ({ err })),
   };
+  if (whyBehind !== undefined) {
+    const hint = 'tocsin status lists the members; ask another member with --url';
+    io.stderr.write(`warning: the newest events may be missing: ${whyBehind} (hint: ${hint})\n`);
+  }
   void exitOf(name, tool, tool.onData(args, directory), io).then((exit) => {
     lines.end(`${JSON.stringify({ exit } satisfies ToolLine)}\n`);
   });

@@ -44,7 +44,11 @@ export function historyRoutes(
 ): void {
   app.get('/history/timeline', (c) => fromHistory(c, prefix, history));
   app.get('/history/explain', (c) => fromHistory(c, prefix, history));
-  app.get('/history/output', (c) => fromHistory(c, prefix, history));
+  app.get('/history/output', async (c) => {
+    // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
+    const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
+    return fromHistory(c, prefix, history, { behind: refusal?.message ?? '' });
+  });
   app.get('/readings', (c) => {
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)

@@ -1,6 +1,10 @@
-/** A real member that is behind answers a change as the leader would; without a leader it answers 503. */
+/**
+ * A real member that is behind answers a change as the leader would; without a leader it answers 503. A history tool
+ * waits until the member has caught up, or warns.
+ */
 
 import { expect, it } from 'vitest';
+import { inProcess } from '../in-process.ts';
 import { until, type Daemon } from '../program.ts';
 import { site, statusOf, three } from './peer-port.ts';
 
@@ -48,4 +52,30 @@ it('a follower takes what another member has just committed, and answers 503 onc
   for (const { headers, status, url } of refusals) {
     expect([url, status, headers.get('Retry-After')]).toEqual([url, 503, '1']);
   }
+}, 180_000);
+
+it('a history tool shows what another member has just committed, and warns once its member is alone', async () => {
+  const daemons = await three(await site());
+  const roles = await Promise.all(daemons.map(async (each) => (await statusOf(each)).role));
+  const leader = daemons[roles.indexOf('leader')] as Daemon;
+  const [follower, third] = daemons.filter((each) => each !== leader) as [Daemon, Daemon];
+  const replay = () => inProcess('replay', '--what', 'silence', '--url', follower.url(''));
+
+  for (let round = 0; round < 5; round++) {
+    follower.process.kill('SIGSTOP');
+    const id = await silence(leader);
+    const asked = replay();
+    follower.process.kill('SIGCONT');
+    const { stderr, stdout } = await asked;
+    expect(stdout).toContain(id);
+    expect(stderr).not.toContain('warning');
+  }
+
+  await Promise.all([leader.kill('SIGKILL'), third.kill('SIGKILL')]);
+  await until(async () => !(await fetch(follower.url('/-/leader'))).ok);
+  expect(await replay()).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('maintenance'),
+    stderr: expect.stringMatching(/^warning: the newest events may be missing.*has no leader/),
+  });
 }, 180_000);

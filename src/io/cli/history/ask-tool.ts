@@ -64,7 +64,7 @@ export async function askTool(
   const [name = '', ...flags] = rest;
   // The format that the file name implies goes first. The last `--output` wins, so the user's flag overrides it.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
-  const query = new URLSearchParams();
+  const query = new URLSearchParams({ catch_up: 'true' });
   for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
   const url = `${node.url}${HISTORY_PATHS.output}`;
   const dispatcher = new Agent({
