@@ -86,6 +86,31 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await page.getByText('Three steps').waitFor({ state: 'detached' });
   });
 
+  it('keep the chosen channel when a draft is saved over another version', async () => {
+    const { button, channel, open, page, put } = await start();
+    const hooks = (...names: string[]) => ({
+      webhook_configs: names.map((name) => ({ url: `${channel.url}/${name}` })),
+    });
+    await put('receivers/chat', hooks('a', 'b', 'c'));
+    await open('edit=receivers&name=chat');
+    await page
+      .getByRole('button', { name: /^Remove Webhook/ })
+      .last()
+      .click();
+    await put('receivers/chat', hooks('b', 'c'));
+    await button('Save mine over theirs').click();
+    await page.getByText('not stored any more').first().waitFor();
+    await page
+      .getByRole('button', { name: /^Remove Webhook/ })
+      .first()
+      .click();
+    await button('Save mine over theirs').click();
+    await expectMessage(page, 'The receiver chat is saved.');
+    await button('Send a test').click();
+    await page.getByText('test delivered').waitFor();
+    expect(new Set(channel.ledger.map((line) => line.split(' ')[0]))).toEqual(new Set(['/b']));
+  });
+
   it('keep stored secrets and folded keys, and show each edit in the YAML', async () => {
     const { button, channel, field, link, open, page, put, save, stored, yaml } = await start();
     const hook = (name: string, more = {}) => ({ url: `${channel.url}/${name}`, ...more });

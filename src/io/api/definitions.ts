@@ -152,6 +152,11 @@ export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.inf
 >;
 
 const NAME = inPath('name', 'The name of the definition, percent-encoded.');
+const TAGGED = inQuery(
+  'tagged',
+  'If true, each mask in a definition of the API has a tag that names its secret, as in `<secret 3f9a1c07>`.',
+  z.boolean(),
+);
 const IF_MATCH = inHeader(
   'If-Match',
   'The version that the definition must have, as given by its `ETag`. Otherwise the response is 412.',
@@ -180,7 +185,7 @@ const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] 
       kind === 'checks'
         ? 'One definition by name. If several checks have the name, the first.'
         : 'One definition by name.',
-    parameters: [NAME],
+    parameters: [NAME, TAGGED],
     answer: json(ITEM_SCHEMAS[kind]),
   },
   {
@@ -232,7 +237,8 @@ export const DEFINITION_OPERATIONS: readonly Operation[] = [
     path: '/definitions',
     scope: 'read',
     summary:
-      'All definitions that the API owns, as sections of the configuration file. Secrets are shown as `<secret>`.',
+      'All definitions that the API owns, as sections of the configuration file. Secrets are masked.',
+    parameters: [TAGGED],
     answer: { 'application/yaml': null },
   },
 ];

@@ -90,8 +90,8 @@ export interface HttpModules {
   readonly alertmanagerConfig: (source: string) => string | Promise<string>;
   /** Returns the definitions in a configuration file as they were written, without secrets. */
   readonly writtenDefinitions: (source: string) => WrittenDefinitions | Promise<WrittenDefinitions>;
-  /** Returns the stored JSON of a definition that the API owns, with its secrets redacted. */
-  readonly shownDefinition: (kind: DefinitionKind, text: string) => string;
+  /** Returns the stored JSON of a definition that the API owns, with its secrets masked. With `tagKey`, the masks have tags. */
+  readonly shownDefinition: (kind: DefinitionKind, text: string, tagKey?: string) => string;
   /** Converts the JSON of a definition to a YAML list item for its section of the file. */
   readonly definitionYaml: (json: string) => string;
   /** Returns the fields of the form for a kind of definition. */

@@ -26,7 +26,7 @@ export type WrittenDefinitions = Readonly<Record<DefinitionKind, readonly Writte
 export interface WantedChange {
   readonly kind: DefinitionKind;
   readonly name: string;
-  /** The new definition as a JSON value, or null to delete it. The placeholder `<secret>` keeps a stored secret. */
+  /** The new definition as a JSON value, or null to delete it. A mask such as `<secret>` keeps a stored secret. */
   readonly value: unknown;
   /** Optional JSON to store with the definition. */
   readonly attachment?: string;

@@ -10,6 +10,7 @@ import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/acks
 import { labelsText } from '../../commands/labels.ts';
 import { interactiveIntegrations } from '../answers/interactive.ts';
 import { audit } from '../cluster/audit.ts';
+import { definedRecipients } from '../definitions/lists.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
@@ -140,12 +141,16 @@ export function linkKeyOf(state: State): string | undefined {
   return get(state.secrets, LINK_KEY)?.value;
 }
 
-/** Whether notifications need acknowledgement links or buttons, but the cluster has no key to sign them yet. */
+/**
+ * Whether the cluster needs its key and has none yet. The key signs acknowledgement links and buttons, and tags the
+ * masked secrets of the receivers that the API owns.
+ */
 export function lacksLinkKey(state: State): boolean {
   if (state.config === null || linkKeyOf(state) !== undefined) return false;
   const { config } = state.config.command;
   if (interactiveIntegrations(config).size > 0) return true;
   if (hasRule(state, 'pages') && canEscalate(state)) return true;
+  if (hasRule(state, 'onCallDefinitions') && definedRecipients(config).length > 0) return true;
   return directoryOf(config).hasEscalationsOrFallbacks && hasRule(state, 'ackLinks');
 }
 

@@ -35,6 +35,10 @@ const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
   wechat: ['corp_id', 'to_user', 'to_party', 'to_tag'],
 };
 
+export function destinationKeysOfType(type: string): readonly string[] {
+  return (Object.hasOwn(DESTINATION_KEYS, type) ? DESTINATION_KEYS[type] : undefined) ?? [];
+}
+
 /**
  * Returns the type and the destination of an integration as one string, which may contain secrets. For a type that is
  * not listed above, all settings count.

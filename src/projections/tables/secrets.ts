@@ -7,8 +7,8 @@ export interface Secret {
 }
 
 /**
- * The name of the row that holds the key for signing acknowledgement links. That key never changes during the life of
- * the cluster.
+ * The name of the row that holds the key for signing acknowledgement links and for tagging masked secrets. That key
+ * never changes during the life of the cluster.
  */
 export const LINK_KEY = 'links';
 

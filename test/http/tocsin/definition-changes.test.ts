@@ -178,26 +178,6 @@ describe('secrets', () => {
     expect(stored('receivers')).toMatch(/first.*#a/);
   });
 
-  test('of items that look alike are chosen by number, and a guess gets a warning', async () => {
-    const { put, stored } = await open();
-    const save = (...urls: string[]) =>
-      put('receivers/chat', { webhook_configs: urls.map((url) => ({ url })) });
-    const urls = () => stored('receivers').match(/old|kept|new/g);
-    await save('http://h/old', 'http://h/kept');
-    expect((await save('<secret>')).text).toContain('<secret 2>');
-    expect((await save('<secret 3>')).text).toContain('no secret is stored');
-    expect((await save('<secret 2>', 'http://h/new')).json()).not.toHaveProperty('warnings');
-    expect(urls()).toEqual(['kept', 'new']);
-    await save('<secret>', '<secret 1>');
-    expect(urls()).toEqual(['new', 'kept']);
-    expect((await save('<secret>', 'http://h/old')).json()).toMatchObject({
-      warnings: [
-        expect.stringMatching(/^webhook_configs\[0\]: .*stored item 1.*item 2 are dropped/),
-      ],
-    });
-    expect(urls()).toEqual(['new', 'old']);
-  });
-
   test('inside a URL they stay, and cannot be moved into view', async () => {
     const { put, stored } = await open();
     const monitor = (url: string) => put('monitors/m', { http: { url } });

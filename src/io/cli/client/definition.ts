@@ -37,6 +37,10 @@ interface ListFlags extends NodeFlags {
   readonly output: Format;
 }
 
+interface ExportFlags extends NodeFlags {
+  readonly tagged?: true;
+}
+
 export function definitionCommand(io: CommandIo): Command {
   const command = new Command('definition').addHelpText('after', HELP);
   sub('ls', 'list definitions with their owner, version and status')
@@ -66,10 +70,9 @@ export function definitionCommand(io: CommandIo): Command {
     .action(async (kind: DefinitionKind, from: string, to: string, flags: NodeFlags) =>
       io.finish(await renameDefinition(kind, [from, to], flags, io)),
     );
-  sub(
-    'export',
-    'print all definitions that were created through the API as YAML, without secrets',
-  ).action(async (flags: NodeFlags) => io.finish(await exportDefinitions(flags, io)));
+  sub('export', 'print all definitions that were created through the API as YAML, without secrets')
+    .option('--tagged', 'give each mask a tag, so that an edited export keeps the right secrets')
+    .action(async (flags: ExportFlags) => io.finish(await exportDefinitions(flags, io)));
   const preview = sub(
     'preview',
     'show which alerts the checks in a file would have fired, without applying them',
@@ -129,8 +132,14 @@ export function listChecksCommand(io: CommandIo): Command {
   );
 }
 
-async function exportDefinitions(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
-  const request = { method: 'GET', path: `${TOCSIN_API}/definitions`, textType: /yaml/ } as const;
+async function exportDefinitions(flags: ExportFlags, io: Terminals): Promise<ExitCode> {
+  const query = new URLSearchParams(flags.tagged === true ? { tagged: 'true' } : {});
+  const request = {
+    method: 'GET',
+    path: `${TOCSIN_API}/definitions`,
+    query,
+    textType: /yaml/,
+  } as const;
   const asked = await askNode(request, z.string(), flags);
   if (!asked.ok) return printFailure(asked, io);
   await new Output(io.stdout).text(asked.value);

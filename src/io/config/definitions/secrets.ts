@@ -1,31 +1,24 @@
 /**
- * Restores the secrets in a definition that a client has read, edited and sent back. The client saw `<secret>` for each
+ * Restores the secrets in a definition that a client has read, edited and sent back. The client saw a mask for each
  * secret, and this code puts the stored values back in place of these masks.
  *
- * A secret is only restored at its original key, and in the list item that it came from. It is never restored to a
- * place where the API would show it.
- *
- * Items that differ only in their secrets look alike. So a client can write `<secret 2>`, which says that the list item
- * with this mask is the second stored item.
+ * A secret is only restored at its original key, and never to a place where the API would show it. A tagged mask names
+ * its secret. A plain `<secret>` takes the secret of the list item that it probably came from.
  */
 
 import type { DefinitionKind } from '../../../commands/definitions.ts';
 import { asObject } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
-import { hiddenValue, isMasked, numberOfMask } from './written.ts';
+import { hiddenValue, isMasked } from './written.ts';
 import { jsonOf } from '../files/json.ts';
 import { pathText } from '../problems.ts';
 import { SECRET } from '../redact.ts';
+import { originsOf, type Origin, type Stored } from './origins.ts';
 import type { DefinitionProblem } from './read.ts';
+import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
 import { isObject } from './tree.ts';
 
-/** A stored value, and the same value as the API shows it, with its secrets masked. */
-interface Stored {
-  readonly value: unknown;
-  readonly shown: unknown;
-}
-
-const NOTHING: Stored = { value: undefined, shown: undefined };
+const NOTHING: Stored = { value: undefined, shown: undefined, tagged: undefined };
 
 interface Restored {
   readonly value: unknown;
@@ -35,59 +28,49 @@ interface Restored {
 
 /**
  * Returns `given` with its masks replaced by the stored secrets. `storedText` is the JSON of the definition that
- * `given` replaces, or undefined for a new definition.
+ * `given` replaces, or undefined for a new definition. `tagKey` is undefined while the cluster has no key for tags.
  */
 export function withStoredSecrets(
   kind: DefinitionKind,
   given: unknown,
   storedText: string | undefined,
+  tagKey: string | undefined,
 ): Restored {
   const [problems, warnings]: [DefinitionProblem[], DefinitionProblem[]] = [[], []];
   if (!hasMask(given)) return { value: given, problems, warnings };
   const refuse = (path: Path, message: string): void => {
-    problems.push({ path: pathText(path), message, hint: `write the value in place of ${SECRET}` });
+    problems.push({ path: pathText(path), message, hint: 'enter the secret in place of its mask' });
   };
+  const whole = storedOf(kind, JSON.parse(storedText ?? '{}'), tagKey);
+  const byTag = new Map(taggedValues(whole, []));
   const filled: (readonly [Path, string])[] = [];
+  const fillList = (list: readonly unknown[], stored: Stored, path: Path): unknown => {
+    const items = Array.isArray(stored.value) ? stored.value.map((_, i) => within(stored, i)) : [];
+    return originsOf(list, items, String(path.at(-1))).map((origin, i) => {
+      const doubt = doubtOf(origin, items, list.length < items.length);
+      if (doubt !== undefined) {
+        const { hint, isRefused, message } = doubt;
+        (isRefused ? problems : warnings).push({ path: pathText([...path, i]), message, hint });
+      }
+      return fill(list[i], items[origin.index ?? -1] ?? NOTHING, [...path, i]);
+    });
+  };
   const fill = (value: unknown, stored: Stored, path: Path): unknown => {
     if (!hasMask(value)) return value;
-    if (Array.isArray(value)) {
-      // The number of a mask counts the items of the outermost list.
-      const isOutermost = path.every((step) => typeof step === 'string');
-      const origins = originsOf(value, stored, isOutermost ? value.map(numberIn) : []);
-      return value.map((item, i) => {
-        const { index, rival } = origins[i] ?? {};
-        const filledItem = (): unknown =>
-          fill(item, index === undefined ? NOTHING : within(stored, index), [...path, i]);
-        if (index === undefined || rival === undefined) return filledItem();
-        const hint = isOutermost
-          ? `write <secret ${index + 1}> or <secret ${rival + 1}> to choose the stored item`
-          : `write the value in place of ${SECRET}`;
-        const place = { path: pathText([...path, i]), hint };
-        if (value.length < (stored.value as readonly unknown[]).length) {
-          problems.push({ ...place, message: 'fits several stored items with different secrets' });
-          return item;
-        }
-        const message = `keeps the secrets of the stored item ${index + 1}, and the secrets of item ${rival + 1} are dropped`;
-        warnings.push({
-          ...place,
-          message,
-          hint: 'if you meant to keep the other item, enter its secrets again',
-        });
-        return filledItem();
-      });
-    }
+    if (Array.isArray(value)) return fillList(value, stored, path);
     if (isObject(value)) {
       const pairs = Object.entries(value);
       return asObject(pairs.map(([k, v]) => [k, fill(v, within(stored, k), [...path, k])]));
     }
-    const text = numberOfMask(value as string) === undefined ? (value as string) : SECRET;
-    const kept = keptValue(text, stored);
+    const [text, tag] = [withoutTags(value as string), taggedMaskIn(value as string)];
+    const source = tag === undefined ? stored : byTag.get(placeOfTag(path, tag));
+    const kept = keptValue(text, source ?? NOTHING);
     if (kept !== undefined) filled.push([path, text]);
-    else if (isMasked(kind, path, text)) refuse(path, 'no secret is stored here');
+    else if (isMasked(kind, path, text))
+      refuse(path, source === undefined ? SECRET_IS_GONE : 'no secret is stored here');
     return kept ?? value;
   };
-  const stored: unknown = JSON.parse(storedText ?? '{}');
-  const value = fill(given, { value: stored, shown: hiddenValue(kind, stored) }, []);
+  const value = fill(given, whole, []);
   const shown = hiddenValue(kind, value);
   for (const [path, text] of filled) {
     const after = path.reduce(at, shown);
@@ -96,18 +79,58 @@ export function withStoredSecrets(
   return { value, problems, warnings };
 }
 
-function hasMask(value: unknown): boolean {
-  if (typeof value === 'string') return value.includes(SECRET) || numberOfMask(value) !== undefined;
-  return typeof value === 'object' && value !== null && Object.values(value).some(hasMask);
+const SECRET_IS_GONE =
+  'this secret is not stored any more, or belongs to another key, definition or cluster';
+
+function storedOf(kind: DefinitionKind, value: unknown, tagKey: string | undefined): Stored {
+  const shown = hiddenValue(kind, value);
+  return { value, shown, tagged: tagKey === undefined ? shown : withTags(shown, value, tagKey) };
 }
 
-/** Returns the number of the first numbered mask in `value`, if it has one. */
-function numberIn(value: unknown): number | undefined {
-  if (typeof value === 'string') return numberOfMask(value);
-  if (typeof value !== 'object' || value === null) return undefined;
-  return Object.values(value)
-    .map(numberIn)
-    .find((each) => each !== undefined);
+/** Yields each stored value that has a tagged mask, keyed by {@link placeOfTag}. */
+function* taggedValues(stored: Stored, path: Path): Generator<readonly [string, Stored]> {
+  const { tagged } = stored;
+  const tag = typeof tagged === 'string' ? taggedMaskIn(tagged) : undefined;
+  if (tag !== undefined) yield [placeOfTag(path, tag), stored];
+  if (typeof tagged !== 'object' || tagged === null) return;
+  for (const step of Array.isArray(tagged) ? tagged.keys() : Object.keys(tagged))
+    yield* taggedValues(within(stored, step), [...path, step]);
+}
+
+/** A tagged mask is valid under the keys where it was shown, in any list position. */
+function placeOfTag(path: Path, tag: string): string {
+  return jsonOf([...path.filter((step) => typeof step === 'string'), tag]);
+}
+
+/** Returns what to tell the client if the origin of a list item is only a guess. */
+function doubtOf(
+  { index, rival }: Origin,
+  items: readonly Stored[],
+  isListShorter: boolean,
+): (Omit<DefinitionProblem, 'path'> & { readonly isRefused: boolean }) | undefined {
+  if (index === undefined || rival === undefined) return undefined;
+  if (rival.isDropped && rival.isTie && isListShorter) {
+    const hint = `enter the secret, or edit the output of "tocsin definition export --tagged", whose masks name their secrets`;
+    return { isRefused: true, message: 'fits several stored items with different secrets', hint };
+  }
+  const keeps = `keeps the secrets of the stored item ${index + 1} of ${items.length}`;
+  const other = `item ${rival.index + 1}`;
+  return rival.isDropped
+    ? {
+        isRefused: false,
+        message: `${keeps}, and the secrets of ${other} are dropped`,
+        hint: `if you meant to keep ${other}, enter its secrets again`,
+      }
+    : {
+        isRefused: false,
+        message: `${keeps}, because it has the settings of that item`,
+        hint: `to give these settings to ${other}, edit the output of "tocsin definition export --tagged"`,
+      };
+}
+
+function hasMask(value: unknown): boolean {
+  if (typeof value === 'string') return withoutTags(value).includes(SECRET);
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasMask);
 }
 
 function at(value: unknown, step: string | number): unknown {
@@ -115,8 +138,8 @@ function at(value: unknown, step: string | number): unknown {
   return has ? Reflect.get(value, step) : undefined;
 }
 
-function within({ shown, value }: Stored, step: string | number): Stored {
-  return { value: at(value, step), shown: at(shown, step) };
+function within({ shown, tagged, value }: Stored, step: string | number): Stored {
+  return { value: at(value, step), shown: at(shown, step), tagged: at(tagged, step) };
 }
 
 /**
@@ -151,63 +174,4 @@ function partsBetween(parts: readonly string[], text: string): readonly string[]
     start = end + part.length;
     return secret;
   });
-}
-
-/** The maximum number of pairs of list items that are compared. In longer lists, items are paired by index only. */
-const PAIRS_MAX = 10_000;
-
-interface Origin {
-  /** The index of the stored item from which the secrets come. Undefined if the item needs or has no origin. */
-  readonly index: number | undefined;
-  /** The index of a dropped item that fits equally well, and has other secrets. */
-  readonly rival: number | undefined;
-}
-
-/**
- * Returns the origin of each given list item. That is the stored item that its entry in `numbers` names, counting from
- * 1. Otherwise it is the most similar stored item; among equally similar items, the nearest by index wins.
- */
-function originsOf(
-  given: readonly unknown[],
-  stored: Stored,
-  numbers: readonly (number | undefined)[],
-): readonly Origin[] {
-  const count = Array.isArray(stored.value) ? stored.value.length : 0;
-  const items = Array.from({ length: count }, (_, i) => within(stored, i));
-  const leavesOfItems = items.map(({ shown }) => new Set(leavesOf(shown, '')));
-  const pairs = given.flatMap((item, i) => {
-    const leaves = leavesOf(item, '');
-    const isSmall = count * given.length <= PAIRS_MAX;
-    return (isSmall ? [...items.keys()] : [i].filter(() => i < count)).map((j) => {
-      const theirs = leavesOfItems[j] ?? new Set();
-      const shared = leaves.filter((leaf) => theirs.has(leaf)).length;
-      const score = shared / Math.max(1, leaves.length + theirs.size - shared);
-      return { i, j, score, isMasked: hasMask(item) };
-    });
-  });
-  pairs.sort((a, b) => b.score - a.score || Math.abs(a.i - a.j) - Math.abs(b.i - b.j));
-  const origins = new Map(
-    numbers.flatMap((each, i) => (each === undefined ? [] : [[i, each - 1]])),
-  );
-  const taken = new Set(origins.values());
-  const chosen = pairs.filter(({ i, isMasked: needsOrigin, j }) => {
-    if (!needsOrigin || origins.has(i) || taken.has(j)) return false;
-    origins.set(i, j);
-    taken.add(j);
-    return true;
-  });
-  const texts = items.map(({ value }) => jsonOf(value));
-  const scores = new Map(chosen.map(({ i, score }) => [i, score]));
-  const rivals = new Map(
-    pairs
-      .filter(({ i, j, score }) => !taken.has(j) && score === scores.get(i))
-      .filter(({ i, j }) => texts[j] !== texts[origins.get(i) ?? j])
-      .map(({ i, j }) => [i, j]),
-  );
-  return given.map((_, i) => ({ index: origins.get(i), rival: rivals.get(i) }));
-}
-
-function leavesOf(value: unknown, path: string): readonly string[] {
-  if (typeof value !== 'object' || value === null) return [`${path}=${String(value)}`];
-  return Object.entries(value).flatMap(([key, each]) => leavesOf(each, `${path}/${key}`));
 }

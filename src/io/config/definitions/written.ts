@@ -19,6 +19,7 @@ import {
   type Path,
   type Value,
 } from '../../schema/tree.ts';
+import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
 import { formsBelow, formsOf, isObject, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';
 import { SecretMasker } from '../secret-masker.ts';
@@ -53,9 +54,12 @@ export function writtenDefinitions(source: string): WrittenDefinitions {
   };
 }
 
-/** Returns the JSON of a definition of the API with its secrets masked. */
-export function shownDefinition(kind: DefinitionKind, text: string): string {
-  return hasSecrets(kind) ? JSON.stringify(hiddenValue(kind, JSON.parse(text))) : text;
+/** Returns the JSON of a definition of the API with its secrets masked. With `tagKey`, the masks have tags. */
+export function shownDefinition(kind: DefinitionKind, text: string, tagKey?: string): string {
+  if (!hasSecrets(kind)) return text;
+  const stored: unknown = JSON.parse(text);
+  const shown = hiddenValue(kind, stored);
+  return JSON.stringify(tagKey === undefined ? shown : withTags(shown, stored, tagKey));
 }
 
 /**
@@ -96,18 +100,12 @@ export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
  * is ordinary text.
  */
 export function isMasked(section: string, path: Path, text: string): boolean {
-  if (numberOfMask(text) !== undefined) return isMasked(section, path, SECRET);
+  if (taggedMaskIn(text) !== undefined) return isMasked(section, path, withoutTags(text));
   if (!text.includes(SECRET) || section === 'checks') return false;
   const keys = [section, ...path.filter((step) => typeof step === 'string')];
   if (PUBLIC_KEYS.includes(keys[1])) return false;
   if (keys.some((_, i) => isSecret(keys.slice(0, i + 1)))) return true;
   return withoutUrlSecrets(text, '').split(SECRET).length < text.split(SECRET).length;
-}
-
-/** Returns 2 for the mask `<secret 2>`, and undefined for a text that is not a numbered mask. */
-export function numberOfMask(text: string): number | undefined {
-  const digits = /^<secret ([1-9]\d{0,5})>$/.exec(text)?.[1];
-  return digits === undefined ? undefined : Number(digits);
 }
 
 function secretsIn(value: Value, keys: readonly string[], isHidden: boolean): readonly string[] {

@@ -19,6 +19,7 @@ import {
 import { wasDefined } from '../../../projections/definitions/define.ts';
 import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
 import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
+import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
@@ -251,7 +252,7 @@ function* readChanges(
       changes.push({ kind, name, expected, definition: null });
       continue;
     }
-    const read = readValue(each, row?.text, context);
+    const read = readValue(each, row?.text, linkKeyOf(state), context);
     if (!read.ok) {
       const which = wanted.length === 1 ? '' : `${singular(kind)} ${JSON.stringify(name)}: `;
       return { ok: false, code: 'invalid', message: which + read.message };
@@ -286,13 +287,14 @@ function isApplied({ config }: State, receiver: Receiver | undefined): boolean {
 function readValue(
   { kind, name, value }: WantedChange,
   storedText: string | undefined,
+  tagKey: string | undefined,
   context: DefinitionContext,
 ): ReadDefinition {
   const fault = faultOfJson(value);
   if (fault !== null) {
     return refusedDefinition(kind, [{ ...fault, path: pathText(fault.path), hint: '' }]);
   }
-  const kept = withStoredSecrets(kind, value, storedText);
+  const kept = withStoredSecrets(kind, value, storedText, tagKey);
   if (kept.problems.length > 0) return refusedDefinition(kind, kept.problems);
   const read = readDefinition(kind, name, JSON.stringify(kept.value), context);
   return read.ok ? { ...read, warnings: [...kept.warnings, ...read.warnings] } : read;

@@ -14,8 +14,10 @@ import {
   type Model,
 } from '../../../commands/definitions.ts';
 import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
+import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import { RENAMED_KINDS, renameSchema } from '../../api/definitions.ts';
 import type { DefinitionsChanged, WantedChange } from '../../ports/definitions.ts';
 import { definitionWarnings } from '../../queries/shard-writes.ts';
@@ -44,20 +46,32 @@ export function definitionChangeRoutes(app: Hono<HttpEnv>, modules: HttpModules)
   for (const kind of RENAMED_KINDS)
     app.post(`/definitions/${kind}/:name/rename`, (c) => rename(c, modules, kind));
   app.get('/definitions', (c) => {
-    const text = exportText(modules.node.view().state, modules);
+    const text = exportText(modules.node.view().state, modules, c.req.query('tagged') === 'true');
     c.header('Content-Type', 'application/yaml; charset=utf-8');
     return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
   });
 }
 
-function* exportText(state: State, modules: HttpModules): Generator<string> {
+function* exportText(state: State, modules: HttpModules, isTagged: boolean): Generator<string> {
   for (const kind of DEFINITION_KINDS) {
     let heading = `${kind}:\n`;
     for (const row of definedRows(state, kind)) {
-      yield heading + modules.definitionYaml(definedItem(row, modules).json);
+      const tagKey = isTagged || hasSimilarChannels(row) ? linkKeyOf(state) : undefined;
+      yield heading + modules.definitionYaml(definedItem(row, modules, tagKey).json);
       heading = '';
     }
   }
+}
+
+/**
+ * Whether the row is a person with several channels of one type. Such channels often differ only in their secrets and
+ * their delays, so their masks always get tags. The masks of a receiver stay plain, because programs look for `<secret>`.
+ */
+function hasSimilarChannels({ kind, text }: DefinitionRow): boolean {
+  if (kind !== 'people') return false;
+  return Object.entries(JSON.parse(text) as object).some(
+    ([key, list]) => key.endsWith('_configs') && Array.isArray(list) && list.length > 1,
+  );
 }
 
 async function put(

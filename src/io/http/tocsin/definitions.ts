@@ -15,6 +15,7 @@ import {
 import { checksByName, checksNamed, type AnyCheck } from '../../../projections/census/checks.ts';
 import { definedOfKind } from '../../../projections/definitions/lists.ts';
 import { checkKey } from '../../../projections/match/checks.ts';
+import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -92,7 +93,8 @@ export function definitionRoutes(
     app.get(`${path}/:name`, async (c) => {
       const { state } = modules.node.view();
       const name = c.req.param('name');
-      const [item] = await itemsNamed(state, kind, name, modules, definitionsOf);
+      const tagKey = c.req.query('tagged') === 'true' ? linkKeyOf(state) : undefined;
+      const [item] = await itemsNamed(state, kind, name, modules, definitionsOf, tagKey);
       if (item === undefined) return problem(c, 404, notFoundText(kind, name));
       const text = await c.get('work').steps(oneItemText(state, kind, item, modules, Infinity));
       c.header('ETag', entityTag(item.version));
@@ -118,9 +120,10 @@ export async function itemsNamed(
   name: string,
   modules: HttpModules,
   definitionsOf: DefinitionsOf,
+  tagKey?: string,
 ): Promise<readonly Item[]> {
   const row = get(state.definitions, definitionKey(kind, name));
-  if (row !== undefined) return [definedItem(row, modules)];
+  if (row !== undefined) return [definedItem(row, modules, tagKey)];
   const all = (await definitionsOf(state))[kind];
   let index = indexes.get(all);
   if (index === undefined) {
@@ -137,8 +140,9 @@ function fileItem({ config }: State, written: WrittenDefinition): Item {
 export function definedItem(
   { kind, name, text, version }: Pick<DefinitionRow, 'kind' | 'name' | 'text' | 'version'>,
   { shownDefinition }: HttpModules,
+  tagKey?: string,
 ): Item {
-  return { name, json: shownDefinition(kind, text), plainKey: null, owner: 'api', version };
+  return { name, json: shownDefinition(kind, text, tagKey), plainKey: null, owner: 'api', version };
 }
 
 /** Returns the definitions of this kind that the API owns, sorted by name so that two exports can be compared. */

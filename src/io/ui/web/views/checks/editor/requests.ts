@@ -3,7 +3,6 @@
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
 import { fetchResponse, RequestError } from '../../../core/request.ts';
 import type { Definition } from '../words.ts';
-import { withNumberedMasks } from './masks.ts';
 
 const TIMEOUT_MS = 30_000;
 
@@ -49,16 +48,12 @@ export async function readItem(
     );
     return all.filter((each) => each.name === name)[position] ?? null;
   }
-  return request<DefinitionItem>('GET', pathOf(kind, name), {}).then(
-    (item) =>
-      item.owner === 'api' && kind !== 'checks'
-        ? { ...item, definition: withNumberedMasks(item.definition) }
-        : item,
-    (error: unknown) => {
-      if (hasStatus(error, 404)) return null;
-      throw error;
-    },
-  );
+  // Tags keep each secret with its channel, whichever channels the user or another editor removes.
+  const query = kind === 'people' || kind === 'receivers' ? '?tagged=true' : '';
+  return request<DefinitionItem>('GET', pathOf(kind, name) + query, {}).catch((error: unknown) => {
+    if (hasStatus(error, 404)) return null;
+    throw error;
+  });
 }
 
 /**
