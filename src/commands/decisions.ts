@@ -110,8 +110,8 @@ const escalationChangeSchema = record(
         {
           name,
           round: ordinal,
-          /** The last step that the escalation has taken. */
-          step: ordinal,
+          /** The last step that the escalation has taken. It is 0 if an edit has removed all the steps taken. */
+          step: whole(0, Number.MAX_SAFE_INTEGER),
           nextAt: time,
           reached: list(reachSchema, REACHED_MAX),
         },

@@ -34,7 +34,11 @@ export const alertDetailsSchema = z.object({
     .object({
       name: z.string().describe('The name of the escalation policy.'),
       round: z.number(),
-      step: z.number().describe('The last step that was taken. The first step is 1.'),
+      step: z
+        .number()
+        .describe(
+          'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
+        ),
       nextAt: time.describe('When the next step is due.'),
       next: z
         .array(z.string())

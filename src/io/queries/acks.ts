@@ -109,7 +109,7 @@ export function* escalationRows(
     const { escalation } = group;
     if (escalation === undefined || escalation.pause !== undefined) continue;
     // A person has asked for step 1, and the leader has not taken the step yet.
-    if (escalation.step === 0) continue;
+    if (escalation.step === 0 && escalation.isStepRequested === true) continue;
     if (group.text !== (key ?? group.text)) continue;
     suppressions ??= yield* Suppressions.at(at);
     const countMax = key === undefined ? 1 : Infinity;

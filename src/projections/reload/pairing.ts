@@ -21,6 +21,7 @@ import {
 import { fileConfigOf } from '../definitions/lists.ts';
 import type { Steps } from '../store/steps.ts';
 import { destinationOf } from './destinations.ts';
+import { stepPositions, type StepNames, type StepPositions } from './step-positions.ts';
 
 /** Maps old names to new names. Names that did not change are absent. */
 export type Renames = ReadonlyMap<string, string>;
@@ -35,6 +36,8 @@ export interface Pairing {
   readonly receivers: Renames;
   readonly schedules: Renames;
   readonly policies: Renames;
+  /** The policies whose steps have moved, by old name. */
+  readonly steps: ReadonlyMap<string, StepPositions>;
   /**
    * The integrations whose key or destination has changed, by old key. The value is null if the integration was
    * removed.
@@ -46,6 +49,7 @@ export const NOTHING_CHANGED: Pairing = {
   receivers: new Map(),
   schedules: new Map(),
   policies: new Map(),
+  steps: new Map(),
   integrations: new Map(),
 };
 
@@ -66,14 +70,20 @@ export function* pairingOf(before: Config, after: Config): Steps<Pairing> {
   const receivers = renamesOf(paired);
   const schedules = renamesOf(yield* pairSchedules(before, after, receivers, uses));
   const names = new Map([...receivers, ...schedules]);
-  const policies = renamesOf(yield* pairPolicies(before, after, names));
+  const pairedPolicies = yield* pairPolicies(before, after, names);
+  const steps = new Map<string, StepPositions>();
+  for (const [former, policy] of pairedPolicies) {
+    yield;
+    const positions = stepPositions(stepNames(former, names), stepNames(policy));
+    if (positions !== undefined) steps.set(former.name, positions);
+  }
   const integrations = new Map<string, PairedIntegration | null>();
   for (const receiver of before.receivers) {
     yield;
     const successor = paired.get(receiver);
     if (successor !== receiver) yield* pairIntegrations(receiver, successor, integrations);
   }
-  return { receivers, schedules, policies, integrations };
+  return { receivers, schedules, policies: renamesOf(pairedPolicies), steps, integrations };
 }
 
 type Side = 'before' | 'after';
@@ -280,16 +290,18 @@ function* pairSchedules(
   return pairs.found;
 }
 
+function stepNames({ steps }: EscalationPolicy, renames: Renames = new Map()): StepNames {
+  return steps.map(({ notify }) => notify.map((name) => newName(renames, name)).sort());
+}
+
 function* pairPolicies(
   { escalations: before = [] }: Config,
   { escalations: after = [] }: Config,
   names: Renames,
 ): Steps<ReadonlyMap<EscalationPolicy, EscalationPolicy>> {
   const pairs = new Pairs(before, after);
-  const notified = ({ steps }: EscalationPolicy, side: Side): readonly (readonly string[])[] =>
-    steps.map(({ notify }) =>
-      notify.map((name) => (side === 'before' ? newName(names, name) : name)).sort(),
-    );
+  const notified = (policy: EscalationPolicy, side: Side): StepNames =>
+    stepNames(policy, side === 'before' ? names : undefined);
   const content = (policy: EscalationPolicy, side: Side): string =>
     JSON.stringify([notified(policy, side), policy.steps.map(({ waitMs }) => waitMs)]);
   yield* pairs.by((each, side) => [content(each, side) + each.name]);

@@ -33,6 +33,7 @@ import {
 } from './notified.ts';
 import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pairing.ts';
 import { renamePages } from './renamed-pages.ts';
+import { renumberSteps } from './renumbered-steps.ts';
 
 const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
 
@@ -56,6 +57,7 @@ export function* pairingSince(
  */
 export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
   const pairing = yield* pairingSince(tx, before);
+  yield* renumberSteps(tx, pairing);
   yield* applyRenames(tx, pairing);
   if (before !== undefined) yield* renamePages(tx, before, pairing);
   return pairing;

@@ -126,8 +126,8 @@ export interface Escalation extends NonNullable<EscalationChange['next']> {
    */
   readonly pause?: Pause;
   /**
-   * Present from the entry in which a person asks for the next step until the decision that takes the step. Only during
-   * that time can `step` be 0, which means that no step was taken yet.
+   * Present from the entry in which a person asks for the next step until the decision that takes the step. During
+   * that time `step` can be 0, which means that no step was taken yet.
    */
   readonly isStepRequested?: true;
 }
