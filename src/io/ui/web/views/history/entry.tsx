@@ -28,6 +28,7 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   escalated: ['warn', 'up'],
   created: ['calm', 'plus'],
   changed: ['calm', 'edit'],
+  renamed: ['calm', 'edit'],
   deleted: ['calm', 'cross'],
   silenced: ['calm', 'silences'],
 };
@@ -53,6 +54,11 @@ export function Entry({ isOver, repeats }: EntryProps) {
         <p>
           <Word event={event} /> {event.what === 'silence' && 'by '}
           {event.what === 'definition' && `${nounOf(event.kind ?? '')} `}
+          {event.otherName !== undefined && (
+            <>
+              <bdi>{event.otherName}</bdi> to{' '}
+            </>
+          )}
           <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>{' '}
           <bdi class="soft">{headlineOf(event, isOver)}</bdi>
         </p>

@@ -30,6 +30,8 @@ export interface HistoryEvent {
   readonly kind?: string;
   readonly name?: string;
   readonly change?: string;
+  /** In a rename: the former name if `change` is `created`, and the new name if it is `deleted`. */
+  readonly otherName?: string;
   readonly firing?: readonly string[];
   readonly resolved?: readonly string[];
   readonly alerts?: readonly string[];
@@ -46,6 +48,8 @@ export function groupRepeats(events: readonly HistoryEvent[]): ReadonlyMap<strin
   for (const event of events) {
     // A newer notification takes over, so nothing is lost, and the attempts of that notification are listed.
     if (event.what === 'replaced' && typeof event.replacedBy === 'string') continue;
+    // A rename is a `deleted` and a `created` event. The `created` event stands for both.
+    if (event.change === 'deleted' && event.otherName !== undefined) continue;
     const key = JSON.stringify(keyOf(event));
     const repeats = groups.get(key);
     if (repeats === undefined) groups.set(key, [event]);
@@ -94,9 +98,9 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the word that labels an event, such as `fired`. A kind that `WORDS` lacks is labelled with its own name. */
-export function wordOf({ cause, change, problem, result, what }: HistoryEvent): string {
+export function wordOf({ cause, change, otherName, problem, result, what }: HistoryEvent): string {
   if (what === 'resolved' && cause === 'replaced') return 'replaced';
-  if (what === 'definition') return change ?? what;
+  if (what === 'definition') return otherName === undefined ? (change ?? what) : 'renamed';
   if (what === 'connection') return problem === null ? 'reconnected' : 'disconnected';
   const kind = what === 'outcome' ? (result ?? what) : what;
   return WORDS[kind] ?? kind;

@@ -15,11 +15,11 @@ export function nameOf({ integration, labels, name, subject, what }: HistoryEven
 
 /** Returns the text that follows the name, for one event. */
 export function textOf(event: HistoryEvent): string {
-  const { cause, change = '', group, id, result, text, what } = event;
-  // Drop the first word of the text, because the entry's label already says it.
+  const { cause, change = '', group, id, otherName, result, text, what } = event;
+  // Drop the beginning of the text, because the entry already says what happened, and both names of a rename.
   if (what === 'definition')
     return text
-      .slice(change.length)
+      .slice((otherName === undefined ? change : `${change} by renaming ${otherName}`).length)
       .replace(/^[:,]? /, '')
       .replace(/^actor: /, 'by ');
   if (what === 'accepted')
