@@ -270,8 +270,8 @@ function MakeItFire({ link, setup, source: { kind, name } }: MakeItFireProps) {
       )}
       {setup.hasAlerts && setup.deliveredTo === null && (
         <p class="soft" role="status">
-          A notification waits a moment for more alerts, by default 30 seconds. If none arrives,
-          open the alert below to see why.
+          A notification waits for more alerts until the <code>group_wait</code> of its route has
+          passed. If no notification arrives, open the alert below to see why.
         </p>
       )}
     </>
