@@ -28,6 +28,8 @@ export function NotifyField({
   const { problem, refresh, value } = useData<RoutingAnswer>('tocsin/v1/routing', ['config']);
   usePolling(refresh, pastPoint === null);
   const root = value?.routes[0];
+  const isRootSilent =
+    value?.recipients.find(({ name }) => name === root?.receiver)?.integrations.length === 0;
   const routes = routesOf(form.check).map((route) => (isMap(route) ? route : {}));
   const receiverOf = (route: Definition): string => fieldText(route['receiver'] ?? root?.receiver);
   const policyOf = (route: Definition): string =>
@@ -44,19 +46,26 @@ export function NotifyField({
         <ul class="own-routes" aria-label="Own routes">
           {routes.map((route, i) => {
             const keys = Object.keys(route).filter((key) => !SHOWN_KEYS.includes(key));
-            const [name, policy] = [receiverOf(route) || 'the default receiver', policyOf(route)];
+            const [name, policy] = [receiverOf(route), policyOf(route)];
+            const isDefault = route['receiver'] === undefined;
+            // Next to a policy, a default receiver without integrations is neither chosen nor notified.
+            const isNamed = !(isDefault && policy !== '' && isRootSilent);
+            const targets = [
+              ...(isNamed ? [name || 'the default receiver'] : []),
+              ...(policy === '' ? [] : [`the policy ${policy}`]),
+            ];
             return (
               <li key={i}>
                 <span>
-                  <strong>
-                    <bdi>{name}</bdi>
-                  </strong>{' '}
+                  {isNamed && (
+                    <>
+                      {isDefault && 'The default receiver '}
+                      <Name name={name} />
+                    </>
+                  )}
                   {policy !== '' && (
                     <>
-                      and the policy{' '}
-                      <strong>
-                        <bdi>{policy}</bdi>
-                      </strong>{' '}
+                      {isNamed ? 'and the' : 'The'} policy <Name name={policy} />
                     </>
                   )}
                   {keys.length > 0 && <span class="soft small">with {keys.join(', ')}</span>}
@@ -64,7 +73,7 @@ export function NotifyField({
                 <Button
                   kind="quiet"
                   icon="cross"
-                  name={`Remove the route to ${name}${policy && ` and the policy ${policy}`}`}
+                  name={`Remove the route to ${targets.join(' and ')}`}
                   onClick={() => {
                     form.change((check) => withoutRoute(check, i));
                     document.getElementById(id)?.focus();
@@ -142,5 +151,15 @@ export function NotifyField({
         )}
       </div>
     </div>
+  );
+}
+
+function Name({ name }: { readonly name: string }) {
+  return (
+    <>
+      <strong>
+        <bdi>{name}</bdi>
+      </strong>{' '}
+    </>
   );
 }
