@@ -4,7 +4,7 @@ import { it, onTestFinished } from 'vitest';
 import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
 import { started } from '../chat/adapter.ts';
 import { SlackMock } from '../chat/slack-mock.ts';
-import { CHROMIUM, openBrowser, openPage } from './browser.ts';
+import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
 import { expectUsableOnScreens, textOf } from './expectations.ts';
 import { controlsOf } from './team.ts';
 
@@ -32,6 +32,15 @@ it.skipIf(CHROMIUM === '')('the page warns for as long as Slack refuses the sock
   await textOf(page.locator('.test-panel')).toMatch(
     /delivered slack.*Answers by slack cannot arrive: .*invalid_auth/,
   );
+
+  const mark = page.getByText('answers cannot arrive', { exact: true });
+  await visit(page, node.url('/#/checks?show=receivers'));
+  await page.locator('.watched > li', { has: mark, hasText: 'team' }).waitFor();
+  await link('Notifications').click();
+  await page.locator('.integration', { has: mark, hasText: 'team' }).waitFor();
+  await expectUsableOnScreens(page);
+  await link('Alerts').click();
+  await warning.waitFor();
 
   slack.intercept = () => undefined;
   await warning.waitFor({ state: 'detached' });

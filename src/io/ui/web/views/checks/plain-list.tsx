@@ -5,6 +5,7 @@ import { useMemo } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { IntegrationAnswer } from '../../../../api/notifications.ts';
 import { answerText } from '../../../../lib/text/failure-text.ts';
+import { AnswersMark } from '../../components/answers-mark.tsx';
 import { ButtonLink } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { LastTestMark, TestPanel } from '../../components/test-panel.tsx';
@@ -110,6 +111,7 @@ function PlainList({ kind, query }: TabProps & { readonly kind: keyof typeof WOR
             </span>
             <span class="counts">
               {failing && <DeliveryMark {...failing} />}
+              <AnswersMark keys={own.map(({ integration }) => integration)} />
               {hasChannels && <LastTestMark name={name} version={version} />}
             </span>
           </>

@@ -7,6 +7,7 @@ import { useState } from 'preact/hooks';
 import type { IntegrationAnswer } from '../../../../api/notifications.ts';
 import type { ReceiverTestAnswer } from '../../../../api/receivers.ts';
 import { answerText } from '../../../../lib/text/failure-text.ts';
+import { AnswersMark } from '../../components/answers-mark.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
@@ -81,6 +82,7 @@ function Card({ isChosen, onTest, ...each }: CardProps) {
             : 'not used today'}
         </Mark>
       )}
+      <AnswersMark keys={[integration]} />
       <p class="soft small">
         {delivered.toLocaleString('en')} delivered
         {medianMs !== null && `, half of them within ${durationText(medianMs)}`}
