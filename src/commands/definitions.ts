@@ -28,16 +28,16 @@ import {
   type TypeOf,
 } from './schema.ts';
 
-export const DEFINITION_KINDS = [
-  'checks',
-  'heartbeats',
-  'monitors',
+/** The kinds of definitions that the preview of a check may bring along, because the check may need them. */
+export const ASSUMED_KINDS = [
   'receivers',
   'time_intervals',
   'people',
   'schedules',
   'escalations',
 ] as const;
+
+export const DEFINITION_KINDS = ['checks', 'heartbeats', 'monitors', ...ASSUMED_KINDS] as const;
 
 export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
 
@@ -193,12 +193,3 @@ export function definitionKey(kind: DefinitionKind, ownName: string): string {
 export function singular(kind: DefinitionKind): string {
   return kind === 'people' ? 'person' : kind.slice(0, -1).replace('_', ' ');
 }
-
-/** The kinds of definitions that the preview of a check may bring along, because the check may need them. */
-export const ASSUMED_KINDS = [
-  'receivers',
-  'time_intervals',
-  'people',
-  'schedules',
-  'escalations',
-] as const;
