@@ -2,6 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
+import { RENAMED_KINDS } from '../../api/definitions.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../api/forms.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftJson, shiftsBetween } from '../../queries/schedules.ts';
@@ -16,8 +17,9 @@ import { readInstant } from './posted-override.ts';
 export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   app.get('/forms/:kind', (c) => {
     const kind = FORM_KINDS.find((each) => each === c.req.param('kind'));
-    if (kind !== undefined) return c.json(modules.formOf(kind) as object);
-    return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
+    if (kind === undefined)
+      return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
+    return c.json({ ...modules.formOf(kind), canRename: RENAMED_KINDS.includes(kind) } as object);
   });
   app.post('/schedule-preview', (c) => postSchedulePreview(c, modules));
   app.get('/setup', async (c) => {

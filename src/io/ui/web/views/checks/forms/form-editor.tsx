@@ -48,6 +48,7 @@ function Loaded({ form, item, kind }: FormEditorProps & { readonly form: FormFie
     faults: problems.map((each) => faultOf(form, definition, each)),
     names: useNames(form),
     isReadOnly,
+    canRename: form.canRename === true,
   };
   return (
     <Frame editing={editing} isReadOnly={isReadOnly}>

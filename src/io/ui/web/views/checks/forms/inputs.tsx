@@ -30,7 +30,7 @@ interface ControlProps {
 
 export function SingleField({ field, label, path }: FieldProps) {
   const id = useId();
-  const { editing, own, set, value } = useField(path);
+  const { canRename, editing, own, set, value } = useField(path);
   const { help, isRequired, key, title, type } = field;
   const wiring: Wiring = {
     id,
@@ -58,7 +58,7 @@ export function SingleField({ field, label, path }: FieldProps) {
       )}
       <FieldErrors id={`${id}-faults`} texts={own} />
       <p id={`${id}-help`} class="soft small help">
-        {isFixed ? renameHelp(editing.kind) : help}
+        {isFixed ? renameHelp(editing.kind, canRename) : help}
         {field.isSecret && !isMask(value) && fieldText(value) !== '' && ' Hidden once it is saved.'}
       </p>
     </div>
@@ -76,8 +76,8 @@ function durationWords(text: string): string {
     .join(' ');
 }
 
-function renameHelp(kind: string): string {
-  return ['receivers', 'people', 'schedules', 'escalations'].includes(kind)
+function renameHelp(kind: string, canRename: boolean): string {
+  return canRename
     ? `To change the name, run: tocsin definition rename ${kind} OLD NEW`
     : 'A name cannot be changed.';
 }
