@@ -1,0 +1,104 @@
+/** What the page tells a small team about its definitions, in a browser, in front of a real node. */
+
+import path from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { longIt } from '../support/long.ts';
+import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from './browser.ts';
+import { textOf } from './expectations.ts';
+import { startNode } from './night.ts';
+import { controlsOf, startChannel } from './team.ts';
+
+describe.skipIf(CHROMIUM === '')('a small team, in a browser', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await openBrowser();
+  });
+  afterAll(() => browser.close());
+
+  /** Starts a node with the root route `route`. The receiver `chat` has a channel, and the receiver `team` has none. */
+  async function start(route = 'receiver: team') {
+    const channel = await startChannel();
+    const hooks = { webhook_configs: [{ url: channel.url }] };
+    const node = await startNode(path.resolve(import.meta.dirname, '../..'), {
+      'tocsin.yml': `route: {${route}}
+receivers: [{name: team}, ${JSON.stringify({ name: 'chat', ...hooks })}]
+escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
+    });
+    const { page } = await openPage(browser, 'about:blank');
+    onTestFinished(async () => {
+      await page.context().close();
+      await node.close();
+      channel.close();
+    });
+    return {
+      ...controlsOf(page),
+      hooks,
+      page,
+      open: (hash: string) => visit(page, `${node.url}/#/${hash}`),
+      send: async (method: string, to: string, body: object): Promise<void> => {
+        const answer = await fetch(`${node.url}/${to}`, { method, body: JSON.stringify(body) });
+        if (!answer.ok) throw new Error(await answer.text());
+      },
+    };
+  }
+
+  it('sees a rename as one entry of History, with a link to the new name', async () => {
+    const { hooks, link, open, page, send } = await start();
+    await send('PUT', 'tocsin/v1/definitions/people/ana', hooks);
+    await send('POST', 'tocsin/v1/definitions/people/ana/rename', { name: 'ana.k' });
+    await open('history?show=changes');
+    const entries = page.locator('.entries > li', { hasText: 'person' });
+    await textOf(entries.first()).toMatch(/ renamed person ana to ana\.k by address [\d.]+$/);
+    await textOf(entries.nth(1)).toMatch(/ created person ana by /);
+    expect(await entries.count()).toBe(2);
+    expect(await link('ana.k').getAttribute('href')).toContain('open=ana.k');
+  });
+
+  longIt('is told in the first steps which setting delays the first notification', async () => {
+    const { button, link, open, page } = await start('receiver: chat, group_wait: 1h');
+    await open('alerts');
+    await button('Send an example reading').click();
+    await link('Make a check').click();
+    await page.getByRole('slider').waitFor();
+    await button('Save').click();
+    await button('Make it fire').click();
+    const note = page.getByRole('status').filter({ hasText: 'A notification waits' });
+    await textOf(note).toMatch(/^\D*group_wait of its route\D*$/);
+  });
+
+  longIt('is offered a rename only in the form of a kind that can be renamed', async () => {
+    const { hooks, open, page, send } = await start();
+    await send('PUT', 'tocsin/v1/definitions/people/ana', hooks);
+    await send('PUT', 'tocsin/v1/definitions/heartbeats/job', { interval: '1h', grace: '1m' });
+    await open('checks?edit=people&name=ana');
+    await page.getByText('tocsin definition rename people OLD NEW').waitFor();
+    await open('checks?edit=heartbeats&name=job');
+    await page.getByText('A name cannot be changed.').waitFor();
+  });
+
+  it.for([
+    ['team', 'The policy ops'],
+    ['chat', 'The default receiver chat and the policy ops'],
+  ])(
+    'picks only a policy, and sees whether the root receiver %s is notified',
+    async ([root, text]) => {
+      const { field, open, page, send } = await start(`receiver: ${root}`);
+      await send('PUT', 'tocsin/v1/checks/Load', { series: 'load', above: 8 });
+      await open('checks?edit=checks&name=Load');
+      await field('Notify').selectOption({ label: 'ops' });
+      await textOf(page.getByRole('list', { name: 'Own routes' })).toBe(text);
+    },
+  );
+
+  longIt('sees no empty line above the escalation of an alert without a summary', async () => {
+    const { open, page, send } = await start('receiver: team, group_wait: 0s, escalation: ops');
+    await send('POST', 'api/v2/alerts', [{ labels: { alertname: 'Bare' } }]);
+    await show(page, PHONE);
+    await open('alerts');
+    const row = page.locator('.alert-table tr', { hasText: 'escalates to' });
+    const name = (await row.locator('button.open').boundingBox())!;
+    const progress = (await row.locator('.progress').boundingBox())!;
+    expect(progress.y - (name.y + name.height)).toBeLessThan(9);
+  });
+});
