@@ -40,7 +40,7 @@ import { attempt, notificationDue, outcome } from './notifications/notifications
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { ackDue, acknowledge, postponeAcks, setLinkKey, unacknowledge } from './on-call/acks.ts';
 import { closePage, openPage } from './on-call/pages.ts';
-import { requestNextStep } from './on-call/requested-steps.ts';
+import { requestNextStep, requestStepsOfReturns } from './on-call/requested-steps.ts';
 import { createCalendarLink, revokeCalendarLink } from './on-call/schedules/calendar-links.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
@@ -209,6 +209,7 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
   if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
+  if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
   if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
   if (tx.changedSchedules.size + tx.changedPolicies.size > 0 || tx.hasEndedInhibition)

@@ -348,7 +348,7 @@ export const RULES = {
 
   /**
    * Escalations and delivery deadlines pause while their alerts are briefly resolved. Acknowledgements with a duration
-   * survive such a dip.
+   * survive such a dip. An `unack` or `escalate` during the dip takes effect when the alert returns.
    */
   pauses: {
     since: 9,

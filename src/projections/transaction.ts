@@ -17,6 +17,7 @@ import type { Steps } from './store/steps.ts';
 import { changedTableInSteps, entries, get, pagesOf, type Table } from './store/table.ts';
 import { namesOf, type NameOf, type State } from './tables.ts';
 import { changedTimersInSteps, type TimerChange, type Timers } from './store/timers.ts';
+import type { HandBack } from './tables/alerts.ts';
 import type { Transition } from './transitions.ts';
 import { visitRow } from './store/visited.ts';
 
@@ -97,6 +98,8 @@ export class Transaction {
   readonly escalationsToReview = new Set<string>();
   /** The fingerprints of the alerts that were newly acknowledged in this entry. */
   readonly acknowledgedAlerts = new Set<string>();
+  /** The alerts that a person escalated during a dip and that fired again in this entry, by fingerprint. */
+  readonly escalatedReturns = new Map<string, HandBack>();
   /** The names of the schedules whose overrides or definitions this entry has changed. */
   readonly changedSchedules = new Set<string>();
   /** The names of the escalation policies that this entry has changed through the API. */

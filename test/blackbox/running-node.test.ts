@@ -126,3 +126,17 @@ it('alert ls shows rounded values, and status begins with the alerts that are no
     /^firing: HighCpu \(see tocsin alert ls\)\n\nNAME /,
   );
 }, 60_000);
+
+it('alert unack withdraws the acknowledgement of an alert that has just resolved', async () => {
+  const { daemon } = await firingNode();
+  const push = (more = {}) =>
+    daemon.post('/api/v2/alerts', [{ labels: { alertname: 'Dips' }, ...more }]);
+  await push();
+  const { stdout } = await inProcess('alert', 'ack', 'Dips', '-d', '8h');
+  await push({ endsAt: new Date(Date.now() - 1_000).toISOString() });
+  expect((await inProcess('alert', 'ls')).stdout).not.toContain('Dips');
+
+  expect(await inProcess('alert', 'unack', 'Dips')).toMatchObject({ code: 0, stdout });
+  await push();
+  expect((await inProcess('alert', 'ls')).stdout).toMatch(/^Dips +\w+ /m);
+}, 60_000);

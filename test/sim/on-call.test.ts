@@ -26,7 +26,14 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   expect(counts.get('step taken')).toBeGreaterThan(5);
   expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
   // Not every run has these.
-  const rare = ['answer taken', 'escalation moved', 'page opened', 'step requested'];
+  const rare = [
+    'answer taken',
+    'escalation moved',
+    'page opened',
+    'step requested',
+    'step requested in a dip',
+    'acknowledgement withdrawn in a dip',
+  ];
   if (seed === 2) expect(rare.filter((each) => !counts.has(each))).toEqual([]);
   expect(counts.has('unconfirmed: escalation step')).toBe(hasSms(seed));
   expect(counts.has('delivered: shift')).toBe(hasNotices(seed));

@@ -93,8 +93,11 @@ export class EscalationLaws {
   readonly #owedSince = new Map<string, number>();
   /** The alerts for which somebody has asked for the next step, until a step is taken. */
   readonly #requested = new Set<string>();
+  /** The alerts for which somebody has asked for the next step during a dip, until they fire again. */
+  readonly #requestedInDip = new Set<string>();
   readonly #acknowledged = new Set<string>();
-  /** Alerts that have resolved without an acknowledgement. */
+  readonly #resolved = new Set<string>();
+  /** Alerts that have resolved without an acknowledgement, or that a person has handed back during their dip. */
   readonly #dipped = new Set<string>();
   /** The time of the last entry. */
   #at = 0;
@@ -158,7 +161,11 @@ export class EscalationLaws {
       if (!this.#dipped.delete(transition.fingerprint))
         this.#fired.set(transition.fingerprint, index);
       this.#opened.set(transition.fingerprint, index);
+      this.#resolved.delete(transition.fingerprint);
+      if (this.#requestedInDip.delete(transition.fingerprint))
+        this.#requested.add(transition.fingerprint);
     } else if (transition.kind === 'resolved') {
+      this.#resolved.add(transition.fingerprint);
       if (!this.#acknowledged.delete(transition.fingerprint))
         this.#dipped.add(transition.fingerprint);
     } else if (transition.kind === 'acknowledged') {
@@ -170,12 +177,21 @@ export class EscalationLaws {
         this.#onAnswer(transition.ack.comment, index);
     } else if (transition.kind === 'stepRequested') {
       this.#requested.add(transition.fingerprint);
-      this.#onAnswer(transition.author, index);
+      if (this.#resolved.has(transition.fingerprint)) {
+        this.#count('step requested in a dip');
+        this.#requestedInDip.add(transition.fingerprint);
+        this.#dipped.add(transition.fingerprint);
+      }
+      if (transition.actor?.kind === 'sms') this.#onAnswer(transition.author, index);
     } else if (transition.kind === 'pageOpened') {
       this.#count('page opened');
     } else if (transition.kind === 'unacknowledged') {
       this.#count(`acknowledgement ended: ${transition.cause}`);
       this.#acknowledged.delete(transition.fingerprint);
+      if (transition.cause === 'by hand' && this.#resolved.has(transition.fingerprint)) {
+        this.#count('acknowledgement withdrawn in a dip');
+        this.#dipped.add(transition.fingerprint);
+      }
       this.#opened.set(transition.fingerprint, index);
     } else if (transition.kind === 'escalationEnded') {
       this.#count(`escalation ended: ${transition.cause}`);

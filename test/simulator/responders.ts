@@ -82,10 +82,18 @@ export class Responders {
       [ack],
       [end, fire, ack],
       [{ kind: 'unack', alerts }],
+      [ack, end, this.#handBack(alerts, seenIndex), fire],
       [this.#silence(labels, now, spanMs)],
       [this.#reload(spanMs)],
     ];
     return this.#pick(choices) ?? [];
+  }
+
+  /** Returns an Unacknowledge or an Escalate. */
+  #handBack(alerts: readonly string[], seenIndex: number): Command {
+    return this.#random.next() < 0.5
+      ? { kind: 'unack', alerts }
+      : { kind: 'escalate', alerts, author: 'ana', before: seenIndex + 1 };
   }
 
   #silence([, value = '']: Labels, now: number, spanMs: number): Command {

@@ -8,14 +8,15 @@ import type { Actor } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
+import { isInDip, suspendedAck } from '../../projections/on-call/dips.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
-import { existing } from '../../projections/store/table.ts';
+import { existing, get } from '../../projections/store/table.ts';
 import { matchingSilences } from '../../projections/suppressors/silence.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
 import { counted } from '../lib/text/counted.ts';
-import { HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
+import { durationText, HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
 import type { AnswerAction } from '../ports/answers.ts';
 import { ackInForce } from '../queries/acks.ts';
 import { nextSteps } from '../queries/next-steps.ts';
@@ -45,13 +46,24 @@ export interface Plan {
 }
 
 export function* planOf(action: AnswerAction, situation: Situation): Steps<Plan> {
-  const { alerts, hasFiredAgain, hasReplaced, inDip } = situation.coverage;
-  const waitsForReturn = inDip.length > 0 && (action === 'acknowledge' || action === 'silence');
-  if (alerts.length > 0 || waitsForReturn) return yield* PLANS[action](situation);
+  const { alerts, hasFiredAgain, hasReplaced } = situation.coverage;
+  if (alerts.length > 0 || (yield* affectsReturn(action, situation)))
+    return yield* PLANS[action](situation);
   if (hasFiredAgain)
     return nothing('This alert has resolved and fired again. Answer the newest message.');
   if (hasReplaced) return nothing('An edit has replaced this alert. Try again in a moment.');
   return nothing(`This has already resolved.${newerWarning(situation.coverage)}`);
+}
+
+/** Whether the action changes what happens if a resolved alert of the notification fires again. */
+function* affectsReturn(action: AnswerAction, { coverage, now, state }: Situation): Steps<boolean> {
+  if (action === 'acknowledge') return coverage.inDip.length > 0;
+  if (action === 'silence') return coverage.resolved.length > 0;
+  for (const each of coverage.resolved) {
+    if (isInDip(get(state.alerts, each), coverage.before, now)) return true;
+    yield;
+  }
+  return false;
 }
 
 const PLANS: Readonly<Record<AnswerAction, (situation: Situation) => Steps<Plan>>> = {
@@ -90,8 +102,9 @@ function* acknowledge({ actor, author, coverage, terms }: Situation): Steps<Plan
 
 function* unacknowledge({ actor, coverage, now, state }: Situation): Steps<Plan> {
   const acknowledged: string[] = [];
-  for (const each of coverage.alerts) {
-    if (ackInForce(state, now, each) !== undefined) acknowledged.push(each);
+  for (const each of [...coverage.alerts, ...coverage.resolved]) {
+    const ack = ackInForce(state, now, each) ?? suspendedAck(get(state.alerts, each)?.dip, now);
+    if (ack !== undefined) acknowledged.push(each);
     yield;
   }
   if (acknowledged.length === 0) return nothing('Nobody has acknowledged this.');
@@ -104,8 +117,9 @@ function* unacknowledge({ actor, coverage, now, state }: Situation): Steps<Plan>
 }
 
 function* escalate(situation: Situation): Steps<Plan> {
-  const { actor, author, coverage } = situation;
-  const next = yield* nextSteps(situation, coverage.alerts, coverage.before);
+  const { actor, author, coverage, now } = situation;
+  const covered = [...coverage.alerts, ...coverage.resolved];
+  const next = yield* nextSteps(situation, covered, coverage.before);
   if (!next.canEscalate) return nothing(`Not escalated: ${next.why}.`);
   const commands = (yield* inParts(next.alerts)).map((alerts): Command => ({
     kind: 'escalate',
@@ -114,17 +128,29 @@ function* escalate(situation: Situation): Steps<Plan> {
     author,
     actor,
   }));
-  return withText(commands, `Escalated to ${namesText(next.notifies)}.`);
+  if (next.steps.length > 0) return withText(commands, `Escalated to ${namesText(next.notifies)}.`);
+  const leftMs = next.dipEndsAt - now;
+  const within = durationText(leftMs < MINUTE_MS ? leftMs : leftMs - (leftMs % MINUTE_MS));
+  const lead =
+    coverage.alerts.length === 0
+      ? 'This has resolved, so nobody is paged now. If it fires'
+      : 'Nobody is paged now: the firing alerts cannot be escalated. If a resolved alert fires';
+  return withText(commands, `${lead} again within ${within}, it escalates at once.`);
 }
 
 function* silence(situation: Situation): Steps<Plan> {
   const { actor, author, coverage, now, offsetMs, state, uuid } = situation;
-  const alerts = [...coverage.alerts, ...coverage.inDip];
-  if (alerts.length > SILENCES_MAX) {
+  if (coverage.alerts.length > SILENCES_MAX) {
     return nothing(
-      `Not silenced: the limit is ${SILENCES_MAX} alerts, and this covers ${alerts.length}. Create a silence in the web interface.`,
+      `Not silenced: the limit is ${SILENCES_MAX} alerts, and this covers ${coverage.alerts.length}. Create a silence in the web interface.`,
     );
   }
+  const covered = [...coverage.alerts, ...coverage.resolved];
+  const alerts = covered.slice(0, SILENCES_MAX);
+  const limitWarning =
+    covered.length === alerts.length
+      ? ''
+      : ` This does not cover ${counted(covered.length - alerts.length, 'resolved alert')}, because the limit is ${SILENCES_MAX} alerts.`;
   const silences = yield* matchingSilences(state.silences, now);
   const [commands, authors]: [Command[], string[]] = [[], []];
   for (const fingerprint of alerts) {
@@ -152,8 +178,9 @@ function* silence(situation: Situation): Steps<Plan> {
       actor,
     });
   }
-  if (commands.length === 0) return nothing(`Already silenced by ${namesText(authors)}.`);
-  return withText(commands, `Silenced for 1 hour.${newerWarning(coverage)}`);
+  if (commands.length === 0)
+    return nothing(`Already silenced by ${namesText(authors)}.${limitWarning}`);
+  return withText(commands, `Silenced for 1 hour.${limitWarning}${newerWarning(coverage)}`);
 }
 
 function matchersOf(labels: Labels): readonly Matcher[] {

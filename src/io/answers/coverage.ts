@@ -27,6 +27,11 @@ export interface Coverage {
    * fire again. An acknowledgement through the link covers them too.
    */
   readonly inDip: readonly string[];
+  /**
+   * All alerts of the notification that have resolved and may fire again, including `inDip`. Unacknowledge, Escalate
+   * and Silence 1h cover them too.
+   */
+  readonly resolved: readonly string[];
   /** An existing acknowledgement that would cover a resolved alert of the notification if that alert fired again. */
   readonly waitingAck: Ack | undefined;
   /** True if an alert of the notification has resolved and fired again. The link does not cover the new occurrence. */
@@ -90,18 +95,19 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   const departed = groups.flatMap((group) => group.departed ?? []);
   const own = yield* firingAmong(state, now, listed ?? members, link.index);
   const successors = yield* successorsOf(state, [...(listed ?? members), ...departed], link.index);
-  const announced = yield* firingAmong(
-    state,
-    now,
-    isSame ? stillAnnounced(state, link.notification) : [],
-  );
+  const toldFiring = isSame ? stillAnnounced(state, link.notification) : [];
+  const announced = yield* firingAmong(state, now, toldFiring);
+  const notified = row?.firing ?? groups.flatMap(({ escalation }) => escalation?.alerts ?? []);
+  const resolved = new Set([
+    ...(yield* resolvedAmong(state, notified, link.index)),
+    ...(yield* resolvedAmong(state, [...toldFiring, ...successors.all], Infinity)),
+  ]);
   let { before } = successors;
-  for (const key of announced) {
+  for (const key of [...announced, ...resolved]) {
     before = Math.max(before, (get(state.alerts, key)?.firedIndex ?? 0) + 1);
     yield;
   }
   const alerts = new Set([...own, ...successors.firing, ...announced]);
-  const notified = row?.firing ?? groups.flatMap(({ escalation }) => escalation?.alerts ?? []);
   const inDip: string[] = [];
   const paused = new Set(
     groups.flatMap(({ escalation }) =>
@@ -134,6 +140,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     reached: [...reached],
     tried: [...tried].filter((name) => !reached.has(name)),
     inDip,
+    resolved: [...resolved],
     waitingAck,
     isPaused: inDip.some((key) => paused.has(key)),
     hasFiredAgain: row?.firing.some((key) => uncovered.has(key)) === true,
@@ -149,14 +156,34 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
 }
 
 /**
+ * Filters `fingerprints` to the resolved alerts that began to fire before log index `index`, and that can fire again.
+ * Neither a replaced alert nor a page by hand fires again.
+ */
+function* resolvedAmong(
+  state: State,
+  fingerprints: readonly string[],
+  index: number,
+): Steps<readonly string[]> {
+  const found: string[] = [];
+  for (const key of fingerprints) {
+    const { firedIndex = 0, page, replacedBy, resolved = false } = get(state.alerts, key) ?? {};
+    if (resolved && firedIndex < index && (replacedBy ?? page) === undefined) found.push(key);
+    yield;
+  }
+  return found;
+}
+
+/**
  * Finds the alerts that have replaced the `members` which fired before log index `index`, through any number of edits.
- * Returns the successors that are firing.
+ * Returns all successors, and the successors that are firing.
  */
 function* successorsOf(
   state: State,
   members: readonly string[],
   index: number,
-): Steps<Pick<Coverage, 'before' | 'hasReplaced'> & { readonly firing: readonly string[] }> {
+): Steps<
+  Pick<Coverage, 'before' | 'hasReplaced'> & Readonly<Record<'all' | 'firing', readonly string[]>>
+> {
   const successors = new Set<string>();
   for (const key of members) {
     const { firedIndex = 0, replacedBy = [] } = get(state.alerts, key) ?? {};
@@ -174,7 +201,7 @@ function* successorsOf(
     firing.push(key);
     before = Math.max(before, (alert.firedIndex ?? 0) + 1);
   }
-  return { before, firing, hasReplaced: successors.size > 0 };
+  return { all: [...successors], before, firing, hasReplaced: successors.size > 0 };
 }
 
 function* escalatingGroupsOf(state: State, alerts: readonly string[]): Steps<readonly Group[]> {

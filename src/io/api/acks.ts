@@ -14,6 +14,12 @@ export const ackSchema = z.object({
   comment: z.string(),
   at: time,
   expiresAt: optionalTime.describe('Null if the acknowledgement lasts until the alert resolves.'),
+  suspended: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if the alert has resolved, and the acknowledgement applies again if the alert soon returns.',
+    ),
 });
 
 export type AckAnswer = z.infer<typeof ackSchema>;
@@ -47,7 +53,12 @@ export const escalateRequestSchema = z.object({
     .readonly()
     .optional()
     .describe('The fingerprints of the alerts to escalate. Give either this or `filter`.'),
-  filter: ackRequestSchema.shape.filter,
+  filter: z
+    .string()
+    .optional()
+    .describe(
+      'Matchers such as {a="b"}. They select among the alerts that fire now or have just resolved.',
+    ),
   author: ackRequestSchema.shape.author,
 });
 
@@ -93,6 +104,12 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     scope: 'read',
     hasPast: true,
     summary: 'Lists the acknowledgements in force, newest first.',
+    parameters: [
+      inQuery(
+        'suspended',
+        'With `true`, also lists the suspended acknowledgements of alerts that have just resolved.',
+      ),
+    ],
     answer: json(z.array(ackSchema)),
   },
   {
@@ -108,7 +125,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     method: 'DELETE',
     path: '/acks/{fingerprint}',
     scope: 'silence',
-    summary: 'Ends the acknowledgement of an alert, and returns it.',
+    summary: 'Ends the acknowledgement of an alert, also if it is suspended, and returns it.',
     parameters: [inPath('fingerprint', 'The fingerprint of the alert.')],
     answer: json(z.array(ackSchema)),
   },
@@ -131,7 +148,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     path: '/escalations/next',
     scope: 'silence',
     summary:
-      'Takes the next escalation step of firing alerts now, ends their acknowledgements, and returns their escalations.',
+      'Takes the next escalation step of firing alerts now, ends their acknowledgements, and returns their escalations. An alert that has just resolved takes the step if it fires again.',
     body: json(escalateRequestSchema),
     answer: json(z.array(escalationSchema)),
   },

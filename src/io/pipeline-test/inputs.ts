@@ -188,15 +188,19 @@ function actionCommands(
 }
 
 /**
- * Returns the commands for an `ack` or `unack` of the matching alerts that fire in `state`. The list is empty if no
- * alert matches.
+ * Returns the commands for an `ack` or `unack` of the matching alerts that fire in `state`. An `unack` also covers
+ * the alerts whose acknowledgement is suspended. The list is empty if no alert matches.
  */
 export function ackCommands(action: UserAction, state: State): readonly Command[] {
-  const firing = [...entries(state.alerts)]
-    .filter(([, { labels, resolved }]) => !resolved && matchesAll(action.matchers, labels))
+  const covered = [...entries(state.alerts)]
+    .filter(
+      ([, { dip, resolved }]) =>
+        !resolved || (action.kind === 'unack' && dip?.suspended !== undefined),
+    )
+    .filter(([, { labels }]) => matchesAll(action.matchers, labels))
     .map(([fingerprint]) => fingerprint);
-  return Array.from({ length: Math.ceil(firing.length / ACKS_PER_COMMAND) }, (_, i): Command => {
-    const alerts = firing.slice(i * ACKS_PER_COMMAND, (i + 1) * ACKS_PER_COMMAND);
+  return Array.from({ length: Math.ceil(covered.length / ACKS_PER_COMMAND) }, (_, i): Command => {
+    const alerts = covered.slice(i * ACKS_PER_COMMAND, (i + 1) * ACKS_PER_COMMAND);
     if (!('by' in action)) return { kind: 'unack', alerts };
     const { by: author, forMs: durationMs } = action;
     return {

@@ -5,8 +5,9 @@ import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { hasReached } from '../../projections/notifications/followed.ts';
 import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
+import { isInDip, suspendedAck } from '../../projections/on-call/dips.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
-import type { Group, State } from '../../projections/state.ts';
+import type { Alert, Group, State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
@@ -31,7 +32,16 @@ export function ackInForce(state: State, now: number, fingerprint: string): Ack 
 /** Returns an alert's acknowledgement as the API shows it, or null if none is in force. */
 export function ackRow(state: State, now: number, fingerprint: string): AckAnswer | null {
   const ack = ackInForce(state, now, fingerprint);
-  if (ack === undefined) return null;
+  return ack === undefined ? null : rowOf(state, fingerprint, ack);
+}
+
+/** Returns the suspended acknowledgement of an alert in a dip as the API shows it, or null if the alert has none. */
+export function suspendedAckRow(state: State, now: number, fingerprint: string): AckAnswer | null {
+  const ack = suspendedAck(get(state.alerts, fingerprint)?.dip, now);
+  return ack === undefined ? null : { ...rowOf(state, fingerprint, ack), suspended: true };
+}
+
+function rowOf(state: State, fingerprint: string, ack: Ack): AckAnswer {
   return {
     fingerprint,
     labels: labelsObject(get(state.alerts, fingerprint)?.labels ?? []),
@@ -42,26 +52,42 @@ export function ackRow(state: State, now: number, fingerprint: string): AckAnswe
   };
 }
 
-/** Yields the acknowledgements, newest first. */
-export function* ackRows(state: State, now: number): Generator<AckAnswer | null | void> {
+/** Yields the acknowledgements, newest first. `withSuspended` adds the suspended acknowledgements of alerts in a dip. */
+export function* ackRows(
+  state: State,
+  now: number,
+  withSuspended = false,
+): Generator<AckAnswer | null | void> {
   const all: (readonly [string, Ack])[] = [];
   for (const entry of entries(state.acks)) {
     all.push(entry);
     yield;
   }
+  for (const [fingerprint, { dip }] of withSuspended ? entries(state.alerts) : []) {
+    const ack = suspendedAck(dip, now);
+    if (ack !== undefined) all.push([fingerprint, ack]);
+    yield;
+  }
   const ordered = yield* sortInSteps(all, ([a, x], [b, y]) => y.at - x.at || compareStrings(a, b));
-  for (const [fingerprint] of ordered) yield ackRow(state, now, fingerprint);
+  for (const [fingerprint] of ordered)
+    yield ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint);
 }
 
-/** Returns the fingerprints of the firing alerts that match. */
-export function* firingMatches(
+/** Whether a person can escalate the alert: it fires, or it is in a dip. */
+export function isFiringOrInDip(alert: Alert, now: number): boolean {
+  return isFiring(alert, now) || isInDip(alert, Infinity, now);
+}
+
+/** Returns the fingerprints of the alerts that match, among the alerts for which `isEligible` holds. */
+export function* matchingAlerts(
   state: State,
   now: number,
   matchers: readonly Matcher[],
+  isEligible: (alert: Alert, now: number) => boolean,
 ): Steps<readonly string[]> {
   const found: string[] = [];
   for (const [fingerprint, alert] of entries(state.alerts)) {
-    if (isFiring(alert, now) && matchesAll(matchers, alert.labels)) found.push(fingerprint);
+    if (isEligible(alert, now) && matchesAll(matchers, alert.labels)) found.push(fingerprint);
     yield;
   }
   return found;

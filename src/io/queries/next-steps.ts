@@ -1,11 +1,17 @@
 /** Says whether a person can escalate some alerts now, and whom the next step would notify. */
 
 import { configOf } from '../../projections/match/routing.ts';
+import { dipEndOf, isInDip } from '../../projections/on-call/dips.ts';
 import { policyOf } from '../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../projections/on-call/schedules/on-call-now.ts';
-import { continuedEscalation, StepRequests } from '../../projections/on-call/requested-steps.ts';
+import {
+  continuedEscalation,
+  escalatingRoutesOf,
+  StepRequests,
+} from '../../projections/on-call/requested-steps.ts';
 import { stepAfter } from '../../projections/on-call/step-targets.ts';
 import { ruleRefusal } from '../../projections/rules.ts';
+import type { Alert } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
 import { Suppressions } from '../../projections/suppressors/suppressions.ts';
@@ -34,6 +40,11 @@ export type NextSteps =
       readonly steps: readonly NextStep[];
       /** The people and receivers that all of `steps` would notify, without duplicates. */
       readonly notifies: readonly string[];
+      /**
+       * Some of `alerts` may be in a dip. They take their step if they fire again, and `steps` does not list that step.
+       * This is the time at which the first of these dips ends, or Infinity if no alert is in a dip.
+       */
+      readonly dipEndsAt: number;
     }
   | {
       readonly canEscalate: false;
@@ -65,15 +76,26 @@ export function* nextSteps(
 ): Steps<NextSteps> {
   const { now, state } = at;
   const firing = yield* firingAmong(state, now, fingerprints, before);
-  if (firing.length === 0) return refusal('not firing');
+  const inDip = new Map<string, Alert>();
+  for (const fingerprint of fingerprints) {
+    yield;
+    const alert = get(state.alerts, fingerprint);
+    if (isInDip(alert, before, now)) inDip.set(fingerprint, alert);
+  }
+  if (firing.length + inDip.size === 0) return refusal('not firing');
   const suppressions = yield* Suppressions.at(at);
   const requests = new StepRequests(state, (key) => get(state.groups, key));
   for (const fingerprint of firing) {
     yield;
     const alert = get(state.alerts, fingerprint);
-    if (alert !== undefined) requests.add(fingerprint, alert, ackInForce(state, now, fingerprint));
+    if (alert !== undefined)
+      requests.add(fingerprint, alert, ackInForce(state, now, fingerprint)?.lastSteps);
   }
-  if (requests.byGroup.size === 0) return refusal('no policy');
+  for (const [fingerprint, alert] of inDip) {
+    yield;
+    if (escalatingRoutesOf(state, alert).length === 0) inDip.delete(fingerprint);
+  }
+  if (requests.byGroup.size + inDip.size === 0) return refusal('no policy');
   const notFinalized = ruleRefusal(state, 'requestedSteps', 'escalating by hand');
   if (notFinalized !== null)
     return { canEscalate: false, obstacle: 'not finalized', why: notFinalized };
@@ -104,9 +126,23 @@ export function* nextSteps(
     steps.push({ group, escalation: policy.name, round, step, notifies });
     for (const fingerprint of unmuted) alerts.add(fingerprint);
   }
-  if (steps.length === 0) return refusal(isAllMuted ? 'muted' : 'nobody is on call');
+  let dipEndsAt = Infinity;
+  for (const [fingerprint, alert] of inDip) {
+    yield;
+    yield* suppressions.lookInto(alert.labels);
+    for (const { index, route } of escalatingRoutesOf(state, alert)) {
+      const policy = policyOf(config, route.escalation);
+      if (policy === undefined || suppressions.inRoute(fingerprint, alert.labels, index).length > 0)
+        continue;
+      isAllMuted = false;
+      if (stepAfter(staff, policy, { round: 1, step: 0 }, true).targets.length === 0) continue;
+      alerts.add(fingerprint);
+      dipEndsAt = Math.min(dipEndsAt, dipEndOf(alert));
+    }
+  }
+  if (alerts.size === 0) return refusal(isAllMuted ? 'muted' : 'nobody is on call');
   const notifies = [...new Set(steps.flatMap((each) => each.notifies))];
-  return { canEscalate: true, alerts: [...alerts], steps, notifies };
+  return { canEscalate: true, alerts: [...alerts], steps, notifies, dipEndsAt };
 }
 
 function refusal(obstacle: keyof typeof WHY_NOT): NextSteps {

@@ -16,11 +16,18 @@ import type { Alert, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
+import type { HandBack } from '../tables/alerts.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
-import { isExpectedToReturn, withAckInDip } from './dips.ts';
+import {
+  isExpectedToReturn,
+  lastStepsInDip,
+  suspendedAck,
+  withAckInDip,
+  withHandBack,
+} from './dips.ts';
 import { canEscalate, directoryOf } from './directory.ts';
 import { scheduleExtraTick } from './pauses.ts';
 
@@ -56,7 +63,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     for (const group of alert.groups) tx.escalationsToReview.add(group);
     taken.push(alert);
   }
-  if (taken.some(({ resolved }) => resolved)) yield* reviewAcknowledgedPauses(tx);
+  if (taken.some(({ resolved }) => resolved)) yield* reviewAcknowledgedDips(tx);
   if (taken.length > 0)
     audit(tx, {
       action: 'acknowledge',
@@ -93,7 +100,9 @@ function acknowledgeInDip(
   actor: NonNullable<Acknowledge['actor']> | null,
 ): void {
   const about = { fingerprint, labels: alert.labels, ack };
-  tx.put('alerts', fingerprint, withAckInDip(tx, alert, ack));
+  const lastSteps = lastStepsInDip(alert);
+  const kept = lastSteps.length === 0 ? ack : { ...ack, lastSteps };
+  tx.put('alerts', fingerprint, withAckInDip(tx, alert, kept));
   tx.acknowledgedAlerts.add(fingerprint);
   tx.note({ kind: 'acknowledged', ...about, actor });
   const cause = ack.outlastsDips === true ? 'suspended' : 'resolved';
@@ -101,32 +110,49 @@ function acknowledgeInDip(
 }
 
 /**
- * Schedules a review of each paused escalation that has an alert which this entry has acknowledged. All groups are
+ * Schedules a review of each escalation that has an alert which this entry has acknowledged. All groups are
  * searched, because a resolved alert may have left its groups, and then its row no longer names them.
  */
-function* reviewAcknowledgedPauses(tx: Transaction): Steps<void> {
+function* reviewAcknowledgedDips(tx: Transaction): Steps<void> {
   const answered = yield* tx.selected(
     'groups',
-    ({ escalation }) =>
-      escalation?.pause !== undefined &&
-      escalation.alerts.some((each) => tx.acknowledgedAlerts.has(each)),
+    ({ escalation }) => escalation?.alerts.some((each) => tx.acknowledgedAlerts.has(each)) === true,
   );
   // Sort the keys, because members iterate over a table in different orders.
   for (const key of yield* sortInSteps([...answered.keys()], compareStrings))
     tx.escalationsToReview.add(key);
 }
 
-/** Folds an `unack` command, which withdraws the acknowledgements of its alerts. */
+/** Folds an `unack` command, which withdraws the acknowledgements of its alerts, also if they are suspended. */
 export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
   const { actor } = command;
   const freed: Alert[] = [];
   for (const [i, fingerprint] of command.alerts.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
-    if (alert !== undefined && endAck(tx, fingerprint, 'by hand', actor)) freed.push(alert);
+    if (alert === undefined) continue;
+    if (suspendedAck(alert.dip, tx.at) !== undefined) {
+      handBackInDip(tx, fingerprint, alert, { lastSteps: lastStepsInDip(alert) }, actor);
+      freed.push(alert);
+    } else if (endAck(tx, fingerprint, 'by hand', actor)) freed.push(alert);
   }
   if (freed.length > 0) audit(tx, { action: 'unacknowledge', subject: subjectOf(freed), actor });
   else ignore(tx, command, 'none of its alerts is acknowledged');
+}
+
+/** Records that a person has unacknowledged or escalated an alert during its dip, and ends its suspended acknowledgement. */
+export function handBackInDip(
+  tx: Transaction,
+  fingerprint: string,
+  alert: Alert,
+  handBack: HandBack,
+  actor: Unacknowledge['actor'],
+): void {
+  tx.put('alerts', fingerprint, withHandBack(alert, handBack));
+  const [ack, { labels }] = [suspendedAck(alert.dip, tx.at), alert];
+  if (ack === undefined) return;
+  const cause = handBack.isStepRequested === true ? 'escalated' : 'by hand';
+  tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
 }
 
 /**

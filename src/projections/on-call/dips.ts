@@ -5,11 +5,14 @@
  * An alert that returns to its escalation or acknowledgement keeps its `firedIndex`, so escalation steps and
  * acknowledgement links treat it as the same occurrence. The alert's row is kept for as long as such a return is
  * possible.
+ *
+ * A person can hand an alert back during a dip, with Unacknowledge or Escalate. The dip records the hand-back, and
+ * `returns.ts` applies it when the alert fires again.
  */
 
 import type { Alert } from '../state.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
-import type { Dip } from '../tables/alerts.ts';
+import type { Dip, HandBack } from '../tables/alerts.ts';
 import type { Transaction } from '../transaction.ts';
 import { hasRule } from '../rules.ts';
 import { resumeWithinMsOf } from './pauses.ts';
@@ -54,7 +57,32 @@ export function withAckInDip(tx: Transaction, alert: Alert, ack: Ack): Alert {
   return { ...rest, dip: { awaitedUntil: 0, suspended: { ack, until: tx.at + DIP_MS_MAX } } };
 }
 
-/** Whether the alert is resolved and a paused escalation is waiting for it to fire again. */
+/**
+ * Returns the row of an alert that a person has handed back during its dip. The suspended acknowledgement is dropped,
+ * and the alert is awaited for the rest of the dip.
+ */
+export function withHandBack(alert: Alert, handBack: HandBack): Alert {
+  return { ...alert, dip: { awaitedUntil: dipEndOf(alert), handBack } };
+}
+
+/** Returns the last steps that the suspended acknowledgement or the hand-back of a resolved alert has recorded. */
+export function lastStepsInDip({ dip }: Alert): HandBack['lastSteps'] {
+  return dip?.handBack?.lastSteps ?? dip?.suspended?.ack.lastSteps ?? [];
+}
+
+/**
+ * Whether the alert is in a dip that an escalation or an acknowledgement would outlast, and began to fire before log
+ * index `index`.
+ */
+export function isInDip(
+  alert: Alert | undefined,
+  index: number,
+  now: number,
+): alert is Alert & { readonly resolved: true } {
+  return alert !== undefined && now < dipEndOf(alert) && (alert.firedIndex ?? 0) < index;
+}
+
+/** Whether the alert is resolved, and a paused escalation or a hand-back is waiting for it to fire again. */
 export function isExpectedToReturn(alert: Alert | undefined, now: number): alert is Alert {
   return now < (alert?.dip?.awaitedUntil ?? 0);
 }

@@ -4,25 +4,38 @@
  * The fold only makes the step due. The leader then takes the step like any other, because only the leader evaluates
  * who is on call and what is muted. So a failover between the command and the step loses nothing, and several requests
  * that arrive before the step is taken cause one step.
+ *
+ * A request for an alert in a dip is stored in the alert's row, and makes the step due when the alert fires again.
  */
 
 import type { Escalate } from '../../commands/acks.ts';
 import { audit } from '../cluster/audit.ts';
-import { routeOfGroup } from '../match/routing.ts';
+import {
+  configOf,
+  groupOf,
+  routeOfGroup,
+  routesOfAlert,
+  routingOf,
+  type RouteNode,
+} from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Ack, LastStep } from '../tables/on-call/acks.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
-import { endAck, isOccurrenceBefore, subjectOf } from './acks.ts';
-import { isExpectedToReturn } from './dips.ts';
+import { endAck, handBackInDip, isOccurrenceBefore, subjectOf } from './acks.ts';
+import { isExpectedToReturn, isInDip, lastStepsInDip } from './dips.ts';
 import { startToRecord, withoutEscalation } from './escalations.ts';
 import { moveOffTick } from './off-ticks.ts';
 import { wake } from './pauses.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
 const ALERTS_PER_YIELD = 256;
+
+type Position = Pick<LastStep, 'round' | 'step'>;
+
+const BEFORE_STEP_1: Position = { round: 1, step: 0 };
 
 /** The part of a request that concerns one group. */
 export interface StepRequest {
@@ -45,10 +58,16 @@ export class StepRequests {
     this.#groupOf = groupOf;
   }
 
-  /** Adds an alert to each of its groups that has an escalation policy. Returns false if it has no such group. */
-  add(fingerprint: string, alert: Alert, ack: Ack | undefined): boolean {
-    const requests = alert.groups.flatMap((key) => this.#requestOf(key) ?? []);
-    const recorded = ack?.lastSteps ?? [];
+  /**
+   * Adds an alert to each of its groups that has an escalation policy. Returns false if it has no such group.
+   * `recorded` says how far the alert had escalated before it was acknowledged or handed back.
+   */
+  add(
+    fingerprint: string,
+    { groups }: Pick<Alert, 'groups'>,
+    recorded: readonly LastStep[] = [],
+  ): boolean {
+    const requests = groups.flatMap((key) => this.#requestOf(key) ?? []);
     // A reload may have renamed or replaced a policy since its step was recorded.
     const ofFormerPolicy = recorded.find(
       ({ name }) => !requests.some((each) => each.policy === name),
@@ -71,7 +90,7 @@ export class StepRequests {
   }
 }
 
-function isFurther(a: LastStep, b: LastStep | undefined): boolean {
+function isFurther(a: Position, b: Position | undefined): boolean {
   return b === undefined || (a.round - b.round || a.step - b.step) > 0;
 }
 
@@ -95,11 +114,18 @@ export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void
   const { actor, author } = command;
   const requests = new StepRequests(tx, (key) => tx.get('groups', key));
   const escalated: Alert[] = [];
+  const inDip = new Map<string, Alert>();
   for (const [i, fingerprint] of [...new Set(command.alerts)].entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
-    if (!isOccurrenceBefore(alert, command.before)) continue;
-    if (!requests.add(fingerprint, alert, tx.get('acks', fingerprint))) continue;
+    if (isInDip(alert, command.before, tx.at)) {
+      if (escalatingRoutesOf(tx, alert).length === 0) continue;
+      inDip.set(fingerprint, alert);
+    } else if (
+      !isOccurrenceBefore(alert, command.before) ||
+      !requests.add(fingerprint, alert, tx.get('acks', fingerprint)?.lastSteps)
+    )
+      continue;
     const { labels } = alert;
     tx.note({ kind: 'stepRequested', fingerprint, labels, author, actor: actor ?? null });
     endAck(tx, fingerprint, 'escalated', actor);
@@ -111,12 +137,73 @@ export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void
     yield* tx.yieldWithTimers('flushTimers');
     makeStepDue(tx, key, request);
   }
+  yield* requestStepsInDips(tx, inDip, actor);
   if (escalated.length > 0) {
     audit(tx, { action: 'escalate', subject: subjectOf(escalated), actor, createdBy: author });
     return;
   }
   const why = 'none of its alerts fires on a route with an escalation policy';
   tx.note({ kind: 'ignored', command: 'escalate', subject: command.alerts[0] ?? '', why });
+}
+
+/** Returns the routes of an alert that have an escalation policy. An alert in a dip may have left their groups. */
+export function escalatingRoutesOf(
+  state: Pick<State, 'config'>,
+  alert: Alert,
+): readonly RouteNode[] {
+  const routing = routingOf(configOf(state).command.config);
+  return routesOfAlert(routing, alert).filter(({ route }) => route.escalation !== undefined);
+}
+
+/** Stores a request for the next step in each of `alerts`, which are in a dip, together with the last step taken. */
+function* requestStepsInDips(
+  tx: Transaction,
+  alerts: ReadonlyMap<string, Alert>,
+  actor: Escalate['actor'],
+): Steps<void> {
+  const requests = new StepRequests(tx, (key) => tx.get('groups', key));
+  const groupsOf = (alert: Alert): readonly string[] =>
+    escalatingRoutesOf(tx, alert).map((node) => groupOf(node, alert.labels).key);
+  for (const [fingerprint, alert] of alerts) {
+    yield;
+    requests.add(fingerprint, { groups: groupsOf(alert) });
+  }
+  const lastStepOfGroup = new Map<string, LastStep>();
+  for (const [key, request] of requests.byGroup) {
+    yield;
+    const escalation = continuedEscalation(request, tx.at);
+    if (escalation !== undefined) lastStepOfGroup.set(key, lastStepOf(escalation));
+  }
+  for (const [fingerprint, alert] of alerts) {
+    yield;
+    const current = groupsOf(alert).flatMap((key) => lastStepOfGroup.get(key) ?? []);
+    const earlier = lastStepsInDip(alert).filter(({ name }) =>
+      current.every((each) => each.name !== name),
+    );
+    const lastSteps = [...current, ...earlier];
+    handBackInDip(tx, fingerprint, alert, { lastSteps, isStepRequested: true }, actor);
+  }
+}
+
+/**
+ * Makes the steps due that people requested during the dips which have ended in this entry. A group that has taken a
+ * step since the request takes no further step, so alerts that return one after the other cause one step.
+ */
+export function* requestStepsOfReturns(tx: Transaction): Steps<void> {
+  const requests = new StepRequests(tx, (key) => tx.get('groups', key));
+  for (const [fingerprint, { lastSteps }] of tx.escalatedReturns) {
+    yield;
+    const alert = tx.get('alerts', fingerprint);
+    // A later command of this entry may have resolved or acknowledged the alert.
+    if (alert?.resolved === false && tx.get('acks', fingerprint) === undefined)
+      requests.add(fingerprint, alert, lastSteps);
+  }
+  for (const [key, request] of requests.byGroup) {
+    yield* tx.yieldWithTimers('flushTimers');
+    const escalation = continuedEscalation(request, tx.at);
+    if (escalation === undefined || !isFurther(escalation, request.lastStep ?? BEFORE_STEP_1))
+      makeStepDue(tx, key, request);
+  }
 }
 
 /** Makes the next step of a group due now. If the group has no escalation to continue, creates the escalation. */
@@ -142,7 +229,7 @@ function makeStepDue(tx: Transaction, key: string, request: StepRequest): void {
 /** Returns an escalation that stands at the last step which the acknowledgements recorded, or else before step 1. */
 function newEscalation(tx: Transaction, { group, lastStep, policy }: StepRequest): Escalation {
   const startedAt = startToRecord(tx, group);
-  const position = lastStep ?? { round: 1, step: 0, ...(startedAt !== undefined && { startedAt }) };
+  const position = lastStep ?? { ...BEFORE_STEP_1, ...(startedAt !== undefined && { startedAt }) };
   // Keep waiting for the resolved alerts of a paused escalation that the new escalation replaces.
   const alerts = (group.escalation?.alerts ?? []).filter((each) =>
     isExpectedToReturn(tx.get('alerts', each), tx.at),
@@ -150,14 +237,18 @@ function newEscalation(tx: Transaction, { group, lastStep, policy }: StepRequest
   return { ...position, name: policy, nextAt: tx.at, reached: [], alerts, index: tx.index };
 }
 
+function lastStepOf({ name, round, startedAt, step }: Escalation): LastStep {
+  return { name, round, step, ...(startedAt !== undefined && { startedAt }) };
+}
+
 /**
  * Records the last step of an escalation in the acknowledgements of its alerts. The acknowledgement of the last open
  * alert removes the escalation, so a later request could not otherwise know which step comes next.
  */
 export function* recordLastStep(tx: Transaction, escalation: Escalation): Steps<void> {
-  const { alerts, name, round, startedAt, step } = escalation;
+  const { alerts, name, round, step } = escalation;
   if (step === 0 || !hasRule(tx, 'requestedSteps')) return;
-  const last = { name, round, step, ...(startedAt !== undefined && { startedAt }) };
+  const last = lastStepOf(escalation);
   const withLastStep = (ack: Ack): Ack => ({
     ...ack,
     lastSteps: [last, ...(ack.lastSteps ?? []).filter((each) => each.name !== name)],
@@ -171,9 +262,7 @@ export function* recordLastStep(tx: Transaction, escalation: Escalation): Steps<
         tx.put('acks', fingerprint, withLastStep(ack));
       continue;
     }
-    const alert = tx.acknowledgedAlerts.has(fingerprint)
-      ? tx.get('alerts', fingerprint)
-      : undefined;
+    const alert = tx.get('alerts', fingerprint);
     if (alert?.dip?.suspended === undefined) continue;
     const suspended = { ...alert.dip.suspended, ack: withLastStep(alert.dip.suspended.ack) };
     tx.put('alerts', fingerprint, { ...alert, dip: { ...alert.dip, suspended } });

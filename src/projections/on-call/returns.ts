@@ -1,6 +1,7 @@
 /**
- * Handles the on-call effects of an alert that begins to fire: it may wake a paused escalation, and restore an
- * acknowledgement that was suspended while the alert was briefly resolved.
+ * Handles the on-call effects of an alert that begins to fire: it may wake a paused escalation, restore an
+ * acknowledgement that was suspended while the alert was briefly resolved, or apply an Unacknowledge or Escalate that a
+ * person gave during that dip.
  */
 
 import type { Alert } from '../state.ts';
@@ -19,15 +20,18 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   if (alert === undefined) return;
   const ack = suspendedAck(before?.dip, tx.at);
   const isAwaited = isExpectedToReturn(before, tx.at);
-  let isSameOccurrence = ack !== undefined;
+  const handBack = isAwaited ? before.dip?.handBack : undefined;
+  if (handBack?.isStepRequested === true) tx.escalatedReturns.set(key, handBack);
+  const hasAckExpired = ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0);
+  const isAckWithdrawn = handBack !== undefined && handBack.isStepRequested !== true;
+  let isSameOccurrence = ack !== undefined || handBack !== undefined;
   for (const each of alert.groups) {
     const escalation = tx.get('groups', each)?.escalation;
     if (escalation !== undefined && isAwaited) isSameOccurrence = true;
     if (escalation?.pause !== undefined && (isAwaited || !escalation.pause.hasTicked))
       wake(tx, each);
-    // The acknowledgement expired while the alert was resolved, so an escalation can start now.
-    if (ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0))
-      scheduleExtraTick(tx, each);
+    // The acknowledgement ended while the alert was resolved, so an escalation can start now.
+    if (hasAckExpired || isAckWithdrawn) scheduleExtraTick(tx, each);
   }
   if (isSameOccurrence && alert.firedIndex !== undefined)
     tx.put('alerts', key, { ...alert, firedIndex: before?.firedIndex ?? 0 });

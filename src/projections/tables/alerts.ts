@@ -6,7 +6,7 @@
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import { entries, type Table } from '../store/table.ts';
-import type { Ack } from './on-call/acks.ts';
+import type { Ack, LastStep } from './on-call/acks.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Alert extends ByClientClock {
@@ -98,6 +98,16 @@ export interface Dip {
   readonly awaitedUntil: number;
   /** The acknowledgement that applies again if the alert fires before `until`. */
   readonly suspended?: { readonly ack: Ack; readonly until: number };
+  /** Present if a person has unacknowledged or escalated the alert during the dip. It applies until `awaitedUntil`. */
+  readonly handBack?: HandBack;
+}
+
+/** What a person's Unacknowledge or Escalate during a dip leaves for the return of the alert. */
+export interface HandBack {
+  /** How far the alert had escalated, with one item for each policy. */
+  readonly lastSteps: readonly LastStep[];
+  /** Present if the person has asked for the step after `lastSteps`. */
+  readonly isStepRequested?: true;
 }
 
 /** One source of an alert, with the annotations and URL that this source gives it. */

@@ -117,7 +117,8 @@ async function unacknowledge(
   flags: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const asked = await askAcks(flags);
+  const request = { method: 'GET', path: `${PATH}?suspended=true` } as const;
+  const asked = await askNode(request, z.array(ackSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
   const found = asked.value.filter(({ labels }) =>
     matchesAll(matchers, labelsFrom(Object.entries(labels))),
@@ -148,6 +149,9 @@ const ESCALATION_COLUMNS: readonly Column<EscalationAnswer>[] = [
   { title: 'GROUP', text: ({ group }) => group },
 ];
 
+const NO_STEP_YET =
+  'the next step is requested, but not taken yet; an alert that has just resolved takes the step only if it fires again';
+
 async function takeNextStep(
   matchers: readonly Matcher[],
   flags: AckFlags,
@@ -157,6 +161,7 @@ async function takeNextStep(
   const request = { method: 'POST', path: `${TOCSIN_API}/escalations/next`, body } as const;
   const asked = await askNode(request, z.array(escalationSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
+  if (asked.value.length === 0) await new Output(io.stderr).lines([NO_STEP_YET]);
   await new Output(io.stdout).lines(tableLines(ESCALATION_COLUMNS, asked.value));
   return EXIT.ok;
 }

@@ -11,8 +11,9 @@ import { ACK_COMMENT_MAX, ACKS_PER_COMMAND, type Acknowledge } from '../../../co
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
-import type { State } from '../../../projections/state.ts';
+import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { isFiring } from '../../../projections/views.ts';
 import {
   ackRequestSchema,
   ACKS_PER_REQUEST,
@@ -22,7 +23,14 @@ import {
 import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { NodeHandle } from '../../ports/node.ts';
-import { ackRow, ackRows, escalationRows, firingAmong, firingMatches } from '../../queries/acks.ts';
+import {
+  ackRow,
+  ackRows,
+  escalationRows,
+  firingAmong,
+  matchingAlerts,
+  suspendedAckRow,
+} from '../../queries/acks.ts';
 import { ackRefusal } from '../../queries/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
@@ -50,7 +58,9 @@ interface Asked extends AckTerms {
 
 export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   const { node } = modules;
-  app.get('/acks', (c) => jsonList(c, ackRows(node.view().state, logTimeNow(node))));
+  app.get('/acks', (c) =>
+    jsonList(c, ackRows(node.view().state, logTimeNow(node), c.req.query('suspended') === 'true')),
+  );
   app.post('/acks', (c) => postAcks(c, modules));
   app.delete('/acks/:fingerprint', (c) => deleteAck(c, modules));
   app.get('/escalations', (c) =>
@@ -70,9 +80,9 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (refusal !== null) return refusal;
   const { selected, ...terms } = asked.value;
   const [{ index, state }, now] = [node.view(), logTimeNow(node)];
-  const found = await c.get('work').steps(selectAlerts({ state, now }, selected));
+  const found = await c.get('work').steps(selectAlerts({ state, now }, selected, isFiring));
   if (!found.ok) return problem(c, 400, found.message);
-  const alerts = found.value;
+  const alerts = await c.get('work').steps(firingAmong(state, now, found.value));
   const useless = await c.get('work').steps(ackRefusal(state, alerts));
   if (useless !== null) return problem(c, 400, useless);
   const actor = c.get('actor');
@@ -85,14 +95,17 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   return jsonList(c, rowsOf(after, at, left));
 }
 
-/** Returns the fingerprints of the firing alerts that a request selects, unless they are too many. */
+/**
+ * Returns the fingerprints that a request selects, unless they are too many. A filter selects only among the alerts for
+ * which `isEligible` holds.
+ */
 export function* selectAlerts(
   { now, state }: { readonly now: number; readonly state: State },
   selected: Asked['selected'],
+  isEligible: (alert: Alert, now: number) => boolean,
 ): Steps<Query<readonly string[]>> {
-  const alerts = yield* 'matchers' in selected
-    ? firingMatches(state, now, selected.matchers)
-    : firingAmong(state, now, selected.fingerprints);
+  if ('fingerprints' in selected) return { ok: true, value: selected.fingerprints };
+  const alerts = yield* matchingAlerts(state, now, selected.matchers, isEligible);
   if (alerts.length <= ACKS_PER_REQUEST) return { ok: true, value: alerts };
   return bad(
     `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`,
@@ -111,7 +124,8 @@ async function deleteAck(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
   const fingerprint = c.req.param('fingerprint') ?? '';
   const refusal = refusalOfChange(c, node);
   if (refusal !== null) return refusal;
-  const ack = ackRow(node.view().state, logTimeNow(node), fingerprint);
+  const [{ state }, now] = [node.view(), logTimeNow(node)];
+  const ack = ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint);
   if (ack === null) return problem(c, 404, `acknowledgement not found: ${fingerprint}`);
   const actor = c.get('actor');
   const proposed = await node.propose([{ kind: 'unack', alerts: [fingerprint], actor }]);

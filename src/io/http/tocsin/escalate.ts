@@ -5,7 +5,7 @@ import { ACKS_PER_COMMAND, type Escalate } from '../../../commands/acks.ts';
 import { get } from '../../../projections/store/table.ts';
 import { escalateRequestSchema } from '../../api/acks.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
-import { escalationRows } from '../../queries/acks.ts';
+import { escalationRows, isFiringOrInDip } from '../../queries/acks.ts';
 import { nextSteps } from '../../queries/next-steps.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse } from '../body/answers.ts';
@@ -31,7 +31,9 @@ export async function postEscalate(c: Context<HttpEnv>, modules: HttpModules): P
   );
   if (!asked.ok) return problem(c, 400, asked.message);
   const [moment, before] = [stateAtTime(modules), node.view().index + 1];
-  const alerts = await c.get('work').steps(selectAlerts(moment, asked.value.selected));
+  const alerts = await c
+    .get('work')
+    .steps(selectAlerts(moment, asked.value.selected, isFiringOrInDip));
   if (!alerts.ok) return problem(c, 400, alerts.message);
   const next = await c.get('work').steps(nextSteps(moment, alerts.value));
   if (!next.canEscalate) {

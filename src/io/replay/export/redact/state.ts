@@ -110,7 +110,7 @@ const ALERT: Redactors<Alert, RowContext> = {
   origin: ORIGIN,
   page: field.PAGE,
   groups: each(groupKey),
-  dip: { suspended: { ack: field.ACK } },
+  dip: { suspended: { ack: field.ACK }, handBack: { lastSteps: field.ACK.lastSteps } },
   others: { origin: ORIGIN, annotations: emptyList, generatorUrl },
   formerOrigins: ORIGIN,
   replacedBy: fingerprints,

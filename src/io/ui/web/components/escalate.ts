@@ -35,7 +35,8 @@ const DOUBLE_CLICK_MS = 1_000;
 
 function escalatedText(rows: readonly EscalationAnswer[]): string {
   const [only] = rows;
-  if (only === undefined) return 'The next step is requested.';
+  if (only === undefined)
+    return 'The next step is requested. An alert that has just resolved takes the step only if it fires again.';
   if (rows.length > 1) return `Escalated in ${counted(rows.length, 'group')}.`;
   const round = only.round > 1 ? `, round ${only.round}` : '';
   return `Escalated to step ${only.step} of ${only.escalation}${round}.`;
