@@ -194,8 +194,11 @@ export function tocsinRoutes(
   app.get('/backup', backupRoute(modules));
   app.get('/audit', (c) => getAudit(c, modules));
   identityRoutes(app, modules);
-  const document = openApiDocument(options.version, options.prefix);
-  app.get('/openapi.json', (c) => c.json(document));
+  // The document is built at its first request, because most nodes are never asked for it.
+  let document: ReturnType<typeof openApiDocument> | undefined;
+  app.get('/openapi.json', (c) =>
+    c.json((document ??= openApiDocument(options.version, options.prefix))),
+  );
   onlyMethods(app, allowedMethods());
   return app;
 }
