@@ -50,7 +50,9 @@ export function* planOf(action: AnswerAction, situation: Situation): Steps<Plan>
   if (alerts.length > 0 || (yield* affectsReturn(action, situation)))
     return yield* PLANS[action](situation);
   if (hasFiredAgain)
-    return nothing('This alert has resolved and fired again. Answer the newest message.');
+    return nothing(
+      'This alert has resolved and fired again. If you have no newer message to answer, use the web interface.',
+    );
   if (hasReplaced) return nothing('An edit has replaced this alert. Try again in a moment.');
   return nothing(`This has already resolved.${newerWarning(situation.coverage)}`);
 }

@@ -161,8 +161,8 @@ function newerWarning({
   if (newer === 0) return '';
   return html`<p class="bad" role="alert">
     This link does not cover ${counted(newer, 'newer alert')} of the same group, which nobody has
-    acknowledged. ${isEscalating ? 'The escalation goes on.' : ''} Use the link of the newest
-    message.
+    acknowledged. ${isEscalating ? 'The escalation goes on.' : ''} Use the link of a newer message
+    if you have one, or else the web interface.
   </p>`;
 }
 
