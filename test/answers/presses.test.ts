@@ -44,6 +44,31 @@ describe('a press', () => {
     expect([rig.notified.at(-1), authors(rig)]).toEqual(['ben', []]);
   });
 
+  it.for([0, 1_000, 2_000, 3_000, 4_000])(
+    'takes one step for a double tap on Escalate that begins after %i ms',
+    async (ms) => {
+      const rig = await paged();
+      await rig.pass(ms);
+      await rig.press(0, 'Escalate');
+      await rig.pass(2_000);
+      const second = rig.pressOf(0, 'Escalate');
+      expect((await rig.deliver(second)).text).toBe(
+        'You have just escalated this. For a further step, press again in 5 seconds.',
+      );
+      await rig.pass(5_000);
+      expect((await rig.deliver(second)).result).toBe('repeated');
+      expect(rig.notified.slice(2)).toEqual(['ben']);
+      expect(await rig.press(0, 'Escalate')).toBe('Escalated to chat, ana.');
+    },
+  );
+
+  it('takes a further step for the Escalate of another person', async () => {
+    const rig = await paged();
+    await rig.press(0, 'Escalate');
+    const byCem = { userId: 'U2', userName: 'cem' };
+    expect(await rig.press(0, 'Escalate', byCem)).toBe('Escalated to chat, ana.');
+  });
+
   it('silences the alerts of its message for an hour, and no newer alert', async () => {
     const rig = await paged();
     rig.fire('B');
@@ -102,7 +127,9 @@ describe('nothing changes', () => {
     await rig.pass(HOUR, MINUTE);
     rig.fire('A');
     await rig.pass();
-    expect((await rig.deliver(press)).text).toContain('fired again');
+    expect((await rig.deliver(press)).text).toBe(
+      'This alert has resolved and fired again. If you have no newer message to answer, use the web interface.',
+    );
     expect(authors(rig)).toEqual([]);
   });
 });

@@ -5,11 +5,13 @@
  * Guarantees:
  * - An answer covers the alerts that the link of its notification covers, and no others.
  * - An answer with an id takes effect at most once, on whichever members and however often it arrives.
+ * - A double tap on Escalate in a chat takes one step.
  */
 
 import { createHash } from 'node:crypto';
 import type { Acknowledge, TakeAnswer } from '../../commands/acks.ts';
 import { actorOf, type Actor, type AnswerChannel } from '../../commands/actor.ts';
+import type { Command } from '../../commands/command.ts';
 import { receiptProblem, type Receipt } from '../../commands/delivery.ts';
 import { splitIntoEntries } from '../../commands/entry-size.ts';
 import { hasRule } from '../../projections/rules.ts';
@@ -66,6 +68,11 @@ export const TOKEN_REPLIES: Readonly<Record<TokenProblem, Reply>> = {
 
 export const REPEATED: Reply = { result: 'repeated', text: 'This answer was already taken.' };
 
+/** A second Escalate by the same person on the same chat message within this time is a double tap. */
+const DOUBLE_TAP_MS = 5_000;
+
+const DOUBLE_TAP_TEXT = `You have just escalated this. For a further step, press again in ${DOUBLE_TAP_MS / 1_000} seconds.`;
+
 /** Returns the key of an answer in the table `answers`. */
 export function answerKey(channel: AnswerChannel, id: string): string {
   return createHash('sha256').update(`${channel} ${id}`).digest('base64url').slice(0, 22);
@@ -94,9 +101,13 @@ export async function takeAnswer(
     localTimeIn: (at, zone) => localTimeIn(at + offsetMs, zone),
     uuid: () => random.uuid(),
   };
+  const taps = tapKeysOf(answer, author, now);
+  const isDoubleTap = taps.some((key) => now - (get(state.answers, key)?.at ?? 0) < DOUBLE_TAP_MS);
+  if (isDoubleTap && id !== undefined) return recordAnswer(node, { id }, DOUBLE_TAP_TEXT);
   const plan = await runInSlices(planOf(action, situation));
   // Record an answer even if it changes nothing. Otherwise its replay could take effect after an `unack`.
-  const [first = [], ...rest] = splitIntoEntries(plan.commands);
+  const [planned = [], ...rest] = splitIntoEntries(plan.commands);
+  const first = withTapMarker(taps[0], planned);
   const marked = id === undefined ? first : [markerOf(state, answer, id, first.length), ...first];
   for (const commands of marked.length === 0 ? [] : [marked, ...rest]) {
     const proposed = await node.propose(commands);
@@ -104,6 +115,29 @@ export async function takeAnswer(
   }
   const text = await runInSlices(plan.reply(node.view().state, node.time().at));
   return { result: plan.commands.length === 0 ? 'unchanged' : 'done', text };
+}
+
+/**
+ * Returns the keys in the table `answers` under which an Escalate of this author on this chat message is recorded: the
+ * key of the current period of {@link DOUBLE_TAP_MS}, and the key of the previous period. Any other answer has no keys.
+ * The page of a link needs none, because it names whom Escalate notifies, and each page is submitted only once.
+ */
+function tapKeysOf(
+  { action, channel, link }: Answer,
+  author: string,
+  now: number,
+): readonly string[] {
+  if (action !== 'escalate' || (channel !== 'slack' && channel !== 'telegram')) return [];
+  const period = Math.floor(now / DOUBLE_TAP_MS);
+  return [period, period - 1].map((each) =>
+    answerKey(channel, `tap ${link.notification} ${each} ${author}`),
+  );
+}
+
+/** Puts the command that records a tap before the commands of the tap. A tap that changes nothing is not recorded. */
+function withTapMarker(key: string | undefined, commands: readonly Command[]): readonly Command[] {
+  if (key === undefined || commands.length === 0) return commands;
+  return [{ kind: 'answer', id: key, follows: commands.length }, ...commands];
 }
 
 /** Records an answer that asks for no action, such as a wrong code. Resolves to a reply with `text`. Never rejects. */
