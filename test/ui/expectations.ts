@@ -28,12 +28,16 @@ export async function expectMessage(page: Page, text: string): Promise<void> {
  */
 export async function expectUsable(page: Page, runsAxe = thorough(true, false)): Promise<void> {
   const size = page.viewportSize();
-  expect({
-    ...size,
-    obstacles: runsAxe ? await obstacles(page) : [],
-    isTooWide: await isTooWide(page),
-    brokenWords: await brokenWords(page),
-  }).toEqual({ ...size, obstacles: [], isTooWide: false, brokenWords: [] });
+  // After a change of the screen, a plot or a list may need several frames to take its new size.
+  await expect
+    .poll(async () => ({
+      ...size,
+      isTooWide: await isTooWide(page),
+      brokenWords: await brokenWords(page),
+    }))
+    .toEqual({ ...size, isTooWide: false, brokenWords: [] });
+  if (runsAxe)
+    expect({ ...size, obstacles: await obstacles(page) }).toEqual({ ...size, obstacles: [] });
 }
 
 /** The two screens differ in every respect. The page is on the wide one afterwards. */

@@ -80,7 +80,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await button('Make it fire').click();
     await page.getByText('A notification was delivered to chat.').waitFor();
     expect(channel.ledger).toContain('/chat firing ExampleTemperatureHigh');
-    expect(await notice.count()).toBe(0);
+    await notice.waitFor({ state: 'detached' });
     await expectUsableOnScreens(page);
     await button('Close').click();
     await page.getByText('Three steps').waitFor({ state: 'detached' });
@@ -129,11 +129,13 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
       requestAnimationFrame(() => resolve(document.activeElement === name));
     })`);
     expect(keepsFocus).toBe(true);
-    expect(await field('URL').inputValue()).toBe('');
+    await expect.poll(() => field('URL').inputValue()).toBe('');
     await field('URL').fill('x');
     await field('URL').fill('');
     await field('E-mail address for signing in').fill('ana@example.com');
-    expect(parse(await yaml.inputValue())).toMatchObject({ email: 'ana@example.com' });
+    await expect
+      .poll(async () => parse(await yaml.inputValue()) as unknown)
+      .toMatchObject({ email: 'ana@example.com' });
     await yaml.fill((await yaml.inputValue()).replace('ana@', 'lopes@'));
     await expect
       .poll(() => field('E-mail address for signing in').inputValue())
@@ -196,11 +198,12 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await field('Name').fill('backup');
     await button('By a cron line').click();
     await button('Generate Key').click();
-    const line = await page.locator('.command pre').first().innerText();
+    const command = page.locator('.command pre').first();
+    await textOf(command).toMatch(/^curl .*\/ping\/\w{32}$/);
+    const line = await command.innerText();
     await expectUsableOnScreens(page);
     await save('The heartbeat backup is saved.');
     expect(await stored('heartbeats/backup')).toMatchObject({ cron: '0 3 * * *', key: '<secret>' });
-    expect(line).toMatch(/^curl .*\/ping\/\w{32}$/);
     expect((await fetch(line.split(' ').at(-1) ?? '')).status).toBe(200);
   });
 
