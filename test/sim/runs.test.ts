@@ -9,7 +9,7 @@ import { FIRST_ACTIONS } from '../simulator/schedule.ts';
 import { Coverage } from '../simulator/coverage.ts';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { SEED } from '../support/seed.ts';
-import { sampled, thorough } from '../support/thorough.ts';
+import { thorough } from '../support/thorough.ts';
 import { runCluster } from './runs.ts';
 import { campaign } from './main.ts';
 import { reportOn } from './shortest.ts';
@@ -54,7 +54,7 @@ describe('a cluster under random faults', () => {
     },
   );
 
-  test.for([...sampled(ONCE_BROKEN, 3), ...thorough(WITH_NEWEST_BUILD, [])])(
+  test.for([...ONCE_BROKEN, ...thorough(WITH_NEWEST_BUILD, [])])(
     'does not fail again: %j',
     { timeout: RUN_MS_MAX },
     async (once) => {
