@@ -1,7 +1,8 @@
-/** Renumbers the steps in running escalations and in acknowledgements, after an edit has moved the steps of a policy. */
+/** Renumbers the steps in escalations, acknowledgements and dips, after an edit has moved the steps of a policy. */
 
 import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import type { Pairing } from './pairing.ts';
 import type { StepPositions } from './step-positions.ts';
@@ -14,14 +15,27 @@ export function* renumberSteps(tx: Transaction, { steps }: Pairing): Steps<void>
     const positions = steps.get(row?.[1].escalation?.name ?? '');
     if (row !== undefined && positions !== undefined) renumberGroup(tx, positions, ...row);
   }
-  for (const [fingerprint, ack] of tx.entries('acks')) {
-    yield;
-    if (ack.lastSteps?.some(({ name }) => steps.has(name)) !== true) continue;
-    const lastSteps = ack.lastSteps.map((last) => ({
+  const renumbered = <Row extends Pick<Ack, 'lastSteps'>>(row: Row): Row => {
+    const lastSteps = row.lastSteps?.map((last) => ({
       ...last,
       step: steps.get(last.name)?.[last.step] ?? last.step,
     }));
-    tx.put('acks', fingerprint, { ...ack, lastSteps });
+    return { ...row, ...(lastSteps && { lastSteps }) };
+  };
+  for (const [fingerprint, ack] of tx.entries('acks')) {
+    yield;
+    if (ack.lastSteps !== undefined) tx.put('acks', fingerprint, renumbered(ack));
+  }
+  for (const [fingerprint, alert] of yield* tx.selected('alerts', ({ dip }) => dip !== undefined)) {
+    yield;
+    if (alert.dip === undefined) continue;
+    const { handBack, suspended } = alert.dip;
+    const dip = {
+      ...alert.dip,
+      ...(handBack && { handBack: renumbered(handBack) }),
+      ...(suspended && { suspended: { ...suspended, ack: renumbered(suspended.ack) } }),
+    };
+    tx.put('alerts', fingerprint, { ...alert, dip });
   }
 }
 

@@ -69,4 +69,14 @@ describe('an edit of the steps', () => {
     site.append({ kind: 'escalate', alerts: [keyOf(A)], author: 'b', before: site.log.length + 1 });
     expect(pages(site.at('12:00'))).toBe('0a 10b 11c');
   });
+
+  it.each(['before', 'after'])('in an acknowledged dip applies to an Escalate %s it', (when) => {
+    const site = new Site(fileOf('a b c')).push(A).at('11:00');
+    const answer = { alerts: [keyOf(A)], author: 'b', before: site.log.length + 1 };
+    site.append({ kind: 'ack', ...answer, comment: '', durationMs: 3_600_000 }).resolve(A);
+    if (when === 'after') site.reload(fileOf('b c'));
+    site.append({ kind: 'escalate', ...answer });
+    if (when === 'before') site.reload(fileOf('b c'));
+    expect(pages(site.push(A).at('12:00'))).toBe('0a 10b 11c');
+  });
 });
