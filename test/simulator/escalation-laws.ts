@@ -87,6 +87,8 @@ export class EscalationLaws {
   readonly #fired = new Map<string, number>();
   readonly #opened = new Map<string, number>();
   readonly #ticked = new Map<string, number>();
+  /** For the settings of each integration, the index of the last decision that found its person off call. */
+  readonly #offCall = new Map<string, number>();
   /** The index at which each answer took effect, by the comment of its acknowledgement. */
   readonly #answers = new Map<string, number>();
   /** For each notification that has replaced others, when the first of them was decided. */
@@ -121,6 +123,7 @@ export class EscalationLaws {
     const ticks = new Set<Flush>();
     for (const transition of transitions) {
       this.#follow(transition, index, batch.at);
+      if (transition.kind === 'decision') this.#noteOffCall(transition.flush, index);
       if (transition.kind === 'decision' && transition.flush.isOffTick !== true)
         ticks.add(transition.flush);
       // `state` is the state after the entry, in which a reload may have given the groups of these ticks other keys.
@@ -144,6 +147,13 @@ export class EscalationLaws {
         if (since < now - DELIVERED_WITHIN_MS)
           throw new LawBroken(NOT_LOST, `${key} has not reached ${integration}`);
       }
+    }
+  }
+
+  #noteOffCall({ escalation }: Flush, index: number): void {
+    for (const { integration, isOffCall } of escalation?.next?.reached ?? []) {
+      const { settings = '' } = recipientOf(this.#config, integration)?.integration ?? {};
+      if (isOffCall === true) this.#offCall.set(settings, index);
     }
   }
 
@@ -283,8 +293,11 @@ export class EscalationLaws {
     const decidedAt = Number.parseInt(id, 10);
     if (typeof givenUp?.replacedBy === 'string')
       this.#owedSince.set(givenUp.replacedBy, this.#owedSince.get(id) ?? row.decidedAt);
-    if (decidedAt === index && NEW_ALERT_REASONS.includes(row.reason) && !row.uncertain)
-      this.#expectNewAlert(running?.delivered.get(settings), row, `${id} to ${row.integration}`);
+    const last = running?.delivered.get(settings);
+    // A person who has been off call since the last page is paged again by the hand-over, whatever a reload did.
+    const isBack = (this.#offCall.get(settings) ?? 0) > (last?.index ?? Infinity);
+    if (decidedAt === index && NEW_ALERT_REASONS.includes(row.reason) && !row.uncertain && !isBack)
+      this.#expectNewAlert(last, row, `${id} to ${row.integration}`);
     if (row.status === 'delivered' || row.status === 'unconfirmed') {
       this.#count(`${row.status}: ${row.reason}`);
       if (row.decidedAt >= (running?.undelivered.get(settings) ?? Infinity))

@@ -24,9 +24,6 @@ const ALERTS = ['a1', 'a2', 'b1', 'c1'].map((name) =>
   ]),
 );
 
-/** In every fourth run, people also unacknowledge and escalate alerts during a dip. */
-const hasHandBacks = (seed: number): boolean => seed % 4 === 2;
-
 export class Responders {
   readonly #config: Config;
   readonly #cluster: SimulatedCluster;
@@ -85,7 +82,7 @@ export class Responders {
       [ack],
       [end, fire, ack],
       [{ kind: 'unack', alerts }],
-      ...(hasHandBacks(this.#seed) ? [[ack, end, this.#handBack(alerts, seenIndex), fire]] : []),
+      [ack, end, this.#handBack(alerts, seenIndex), fire],
       [this.#silence(labels, now, spanMs)],
       [this.#reload(spanMs)],
     ];
