@@ -17,12 +17,13 @@ import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts'
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';
 import { decideDigests } from './on-call/digest-decisions.ts';
+import { OnCallNow } from './on-call/schedules/on-call-now.ts';
 import { dueReviews } from './on-call/schedules/review-decisions.ts';
 import { hasPending } from './time/gaps.ts';
 import type { LocalTimeIn } from './suppressors/muting.ts';
 import type { State } from './state.ts';
 import { runToCompletion, type Steps } from './store/steps.ts';
-import { existing } from './store/table.ts';
+import { existing, get } from './store/table.ts';
 import { nextTimer } from './store/timers.ts';
 import { notificationId } from './transaction.ts';
 import { hasRule } from './rules.ts';
@@ -94,7 +95,8 @@ export function* nextCommandsInSteps(
       : yield* dueDecisions(state, now, { ...options, dueBy, groupsMax: GROUPS_MAX });
   const schedules = yield* dueSchedules(state, now, options.nextCronTime);
   const reviews = yield* dueReviews(state, now, options.localTimeIn);
-  const attempts = yield* dueAttempts(state, dueBy, options);
+  const due = yield* dueAttempts(state, dueBy, options);
+  const attempts = withoutEndedShifts(state, now, due, options);
   // Reviews come before attempts, because a review may withdraw a notice. Decisions come first, because
   // `firstAttempts` expects their notifications to get the first ids of the entry.
   const commands = [...schedules, ...decisions, ...reviews, ...attempts];
@@ -121,6 +123,25 @@ function* dueAttempts(
 ): Steps<readonly Attempt[]> {
   yield* queue.updateInSteps(state);
   return queue.due(state, now, { node, underWay, limits });
+}
+
+/**
+ * Leaves out each page to a person whose shift has ended since the group's last decision. Such a page waits for the
+ * group's next decision, which is due and may hand it over. That decision can be late, for example after a failover.
+ */
+function withoutEndedShifts(
+  state: State,
+  now: number,
+  attempts: readonly Attempt[],
+  { localTimeIn }: NextOptions,
+): readonly Attempt[] {
+  const onCall = new OnCallNow(state, now, localTimeIn);
+  return attempts.filter(({ notification }) => {
+    const { firing, group, onCall: via, receiver } = existing(state.notifications, notification);
+    const reviewAt = get(state.groups, group)?.escalation?.reviewAt ?? Infinity;
+    if (via?.schedule === undefined || firing.length === 0 || reviewAt > now) return true;
+    return onCall.people(via.schedule).includes(receiver);
+  });
 }
 
 /** Like {@link nextCommandsInSteps}, but runs to completion without yielding. Used by test scenarios and tools. */

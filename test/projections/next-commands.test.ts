@@ -8,6 +8,7 @@ import {
 } from '../../src/projections/next-commands.ts';
 import { nextCronTime } from '../../src/io/lib/time/cron.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
+import { critical, FILE, Site } from './reload/site.ts';
 import { Desk } from '../support/scenario.ts';
 
 function optionsAt(now: number) {
@@ -55,3 +56,18 @@ test('an owed notification is attempted by the leader, unless its integration is
   expect(nextCommands(desk.state, wakeAt, { ...options, underWay: busy })).toEqual([]);
   expect(nextCommands(desk.state, wakeAt, { ...options, underWay: busy.slice(1) })).toHaveLength(1);
 });
+
+test.each([
+  ['still on call', 60, 1],
+  ['off call now', 1, 0],
+])(
+  'while decisions are held, a failed page is retried only if its person is on call: %s',
+  (_, overrideMinutes, attempts) => {
+    const site = new Site(FILE).override('primary', 'ben', overrideMinutes * 60_000);
+    site.answers('ben/webhook[0]', ...Array.from({ length: 50 }, () => 503));
+    site.push(critical('A')).at('0:30').dies().at('2:00');
+    const held = { ...optionsAt(site.now), holdUntil: site.now + 5_000 };
+    const commands = nextCommands(site.state, site.now, held);
+    expect(commands.filter(({ kind }) => kind === 'attempt')).toHaveLength(attempts);
+  },
+);
