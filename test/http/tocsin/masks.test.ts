@@ -88,6 +88,15 @@ describe('a tagged mask', () => {
     expect(JSON.stringify(one.stored())).not.toContain('"A"');
   });
 
+  test.each(['<secret 30d21e5>', '<secret 30d21e54', '<secret30d21e54>', '<secret', '<Secret>'])(
+    'is refused if it is damaged: %s',
+    async (credentials) => {
+      const { save } = await open('receivers', [A]);
+      const saved = await save({ ...A, http_config: { authorization: { credentials } } });
+      expect(saved.json()).toMatch(/credentials: .*mistyped/);
+    },
+  );
+
   test('inside a visible URL keeps its part of the URL', async () => {
     const proxied = (token: string) => ({ proxy_url: `http://u:${token}@proxy:1` });
     const both = [A, B].map((each) => ({ ...each, http_config: proxied(`pass${each.url}`) }));
@@ -120,13 +129,43 @@ describe('a plain mask among channels that look alike', () => {
       'settings are swapped',
       [A, { ...B, ...QUIET }],
       [{ ...PLAIN, ...QUIET }, PLAIN],
-      /item 2 of 2, because/,
+      /item 2 of 2, but might also be item 1/,
     ],
   ])('gets one warning if %s', async (_, before, after, warning) => {
     const { save } = await open('receivers', before);
     expect((await save(...after)).json()).toMatchObject({
       warnings: [expect.stringMatching(warning)],
     });
+  });
+
+  test('never takes a secret that another channel spells out', async () => {
+    const { save, stored } = await open('receivers', [A, B]);
+    for (let i = 0; i < 2; i++) {
+      expect((await save(PLAIN, { ...A, ...QUIET })).json()).not.toHaveProperty('warnings');
+      expect(stored()).toEqual([B, { ...A, ...QUIET }]);
+    }
+  });
+
+  test('stays with its URL, if the file spells out the URL', async () => {
+    const signed = (url: string, credentials = '<secret>') => ({
+      url,
+      http_config: { authorization: { credentials } },
+    });
+    const [a, b, c] = [signed('A', 'tokA'), signed('B', 'tokB'), signed('C', 'tokC')];
+    const { save, stored } = await open('receivers', [a, b]);
+    expect((await save(signed('B'), signed('A'))).json()).not.toHaveProperty('warnings');
+    expect(stored()).toEqual([b, a]);
+    await save(c, signed('B'), signed('A'));
+    expect(stored()).toEqual([c, b, a]);
+    await save(signed('<secret>', 'tokB'), signed('<secret>', 'tokB'), signed('<secret>', 'tokB'));
+    expect(stored().map(({ url }) => url)).toEqual(['C', 'B', 'A']);
+  });
+
+  test('keeps the order, and warns, if a channel is inserted before edited channels', async () => {
+    const alerts = (channel: Channel, max_alerts: number) => ({ ...channel, max_alerts });
+    const { save, stored } = await open('receivers', [alerts(A, 1), alerts(B, 2)]);
+    expect((await save(C, alerts(PLAIN, 3), alerts(PLAIN, 4))).json()).toHaveProperty('warnings');
+    expect(stored()).toEqual([C, alerts(A, 3), alerts(B, 4)]);
   });
 
   test('gets no warning if each channel stays in its place', async () => {

@@ -32,68 +32,92 @@ interface Rival {
 /** The maximum number of pairs of list items that are compared. In longer lists, items are paired by index only. */
 const PAIRS_MAX = 10_000;
 
+/** A given item `i` that may come from the stored item `j`. */
+interface Pair {
+  readonly i: number;
+  readonly j: number;
+  /** How similar the items look, from 0 to 1. */
+  readonly score: number;
+  /** True if the given item names the stored item: by its tags, or by spelling out its secret destination. */
+  readonly isCertain: boolean;
+}
+
 /**
- * Returns the origin of each item of the list under `listKey`. The origin is the stored item that has the item's tagged
- * masks, or else the most similar stored item. Among equally similar items, the nearest by index wins.
+ * Returns the origin of each item of the list under `listKey`. An item that names no stored item comes from the most
+ * similar stored item. Among equally similar items, the nearest by position wins.
  */
 export function originsOf(
   given: readonly unknown[],
   items: readonly Stored[],
   listKey: string,
 ): readonly Origin[] {
-  const stored = items.map(({ shown, tagged }) => ({
-    leaves: new Set(leavesOf(shown)),
-    tags: new Set(tagsIn(leavesOf(tagged))),
-  }));
-  const isSmall = items.length * given.length <= PAIRS_MAX;
-  const givenLeaves = given.map((item) => leavesOf(item));
-  const pairs = givenLeaves.flatMap((written, i) => {
-    const [leaves, tags] = [written.map(withoutTags), tagsIn(written)];
-    if (!leaves.some(hasPlainMask)) return [];
-    return [...(isSmall ? stored.entries() : [[i, stored[i]] as const])].flatMap(([j, theirs]) => {
-      if (theirs === undefined || !tags.every((tag) => theirs.tags.has(tag))) return [];
-      const shared = leaves.filter((leaf) => theirs.leaves.has(leaf)).length;
-      const score = shared / Math.max(1, leaves.length + theirs.leaves.size - shared);
-      return { i, j, score, isTagged: tags.length > 0 };
-    });
-  });
-  pairs.sort(
-    (a, b) =>
-      Number(b.isTagged) - Number(a.isTagged) ||
-      b.score - a.score ||
-      Math.abs(a.i - a.j) - Math.abs(b.i - b.j),
-  );
-  const [chosen, taken] = [new Map<number, (typeof pairs)[number]>(), new Set<number>()];
+  const keys = destinationKeysOfType(listKey.replace(/_configs$/, ''));
+  const pairs = rankedPairs(given, items, keys);
+  const [byGiven, byStored] = [new Map<number, Pair>(), new Map<number, Pair>()];
   for (const pair of pairs) {
-    if (chosen.has(pair.i) || taken.has(pair.j)) continue;
-    chosen.set(pair.i, pair);
-    taken.add(pair.j);
+    if (byGiven.has(pair.i) || byStored.has(pair.j)) continue;
+    byGiven.set(pair.i, pair);
+    byStored.set(pair.j, pair);
   }
-  const destinations = items.map(({ shown }) => visibleDestination(shown, listKey));
+  const destinations = items.map(({ shown }) => destinationLeaves(shown, keys).join('\n'));
   const texts = items.map(({ value }) => jsonOf(value));
-  const needsGuess = givenLeaves.map((leaves) => leaves.some(hasPlainMask));
   const rivals = new Map<number, Rival>();
   for (const { i, j, score } of pairs) {
-    const origin = chosen.get(i);
-    if (origin === undefined || !needsGuess[i] || texts[j] === texts[origin.j]) continue;
-    const [isDropped, isTie] = [!taken.has(j), score === origin.score];
-    const looksAlike = destinations[j] !== undefined && destinations[j] === destinations[origin.j];
-    // Two items that look alike have changed places, or else the client has swapped their settings.
-    const isSwap = j === i && [...chosen.values()].some((each) => each.j === j && !each.isTagged);
-    const isRival = isDropped ? isTie || looksAlike : looksAlike && isSwap && i < origin.j;
-    if (isRival && !rivals.has(i)) rivals.set(i, { index: j, isDropped, isTie });
+    const [origin, taker] = [byGiven.get(i), byStored.get(j)];
+    if (origin === undefined || origin.isCertain || taker?.isCertain === true) continue;
+    if (rivals.has(i) || texts[j] === texts[origin.j]) continue;
+    const isTie = score === origin.score;
+    const looksAlike =
+      hasPlainMask(destinations[j] ?? '') && destinations[j] === destinations[origin.j];
+    // Either two items that look alike have changed places, or the client has swapped their settings.
+    const isSwap = looksAlike && j === i && i < origin.j;
+    const isShiftedEdit = isTie && score < 1 && i !== origin.j;
+    const isRival = taker === undefined ? isTie || looksAlike : isSwap || isShiftedEdit;
+    if (isRival) rivals.set(i, { index: j, isDropped: taker === undefined, isTie });
   }
-  return given.map((_, i) => ({ index: chosen.get(i)?.j, rival: rivals.get(i) }));
+  return given.map((_, i) => ({ index: byGiven.get(i)?.j, rival: rivals.get(i) }));
 }
 
-/**
- * Returns what a reader of a masked integration sees of its destination. Returns undefined for any other list item, and
- * if no part of the destination is masked.
- */
-function visibleDestination(shown: unknown, listKey: string): string | undefined {
-  const keys = destinationKeysOfType(listKey.replace(/_configs$/, ''));
-  const text = jsonOf(keys.map((key): unknown => Reflect.get(Object(shown), key) ?? null));
-  return hasPlainMask(text) ? text : undefined;
+/** Returns the possible pairs, the most likely first. `keys` are the settings that make up a destination. */
+function rankedPairs(
+  given: readonly unknown[],
+  items: readonly Stored[],
+  keys: readonly string[],
+): readonly Pair[] {
+  const stored = items.map(({ shown, tagged, value }) => {
+    const leaves = new Set(leavesOf(shown));
+    const destination = destinationLeaves(value, keys);
+    const isSecret = destination.some((leaf) => !leaves.has(leaf));
+    return { leaves, tags: tagsIn(leavesOf(tagged)), destination: isSecret ? destination : null };
+  });
+  const isSmall = items.length * given.length <= PAIRS_MAX;
+  const pairs = given.flatMap((item, i) => {
+    const written = leavesOf(item);
+    const [leaves, tags] = [written.map(withoutTags), tagsIn(written)];
+    const isMasked = leaves.some(hasPlainMask);
+    return [...(isSmall ? stored.entries() : [[i, stored[i]] as const])].flatMap(([j, theirs]) => {
+      if (theirs === undefined || !tags.every((tag) => theirs.tags.includes(tag))) return [];
+      const isSpelledOut = theirs.destination?.every((leaf) => leaves.includes(leaf)) === true;
+      if (!isMasked && !isSpelledOut) return [];
+      const shared = leaves.filter((leaf) => theirs.leaves.has(leaf)).length;
+      const score = shared / Math.max(1, leaves.length + theirs.leaves.size - shared);
+      return { i, j, score, isCertain: tags.length > 0 || isSpelledOut };
+    });
+  });
+  // If items were only inserted, the new items do not count for the positions of the others.
+  const kept = [...new Set(pairs.map(({ i }) => i))];
+  const places = new Map(kept.length < items.length ? [] : kept.map((i, place) => [i, place]));
+  const distance = ({ i, j }: Pair): number => Math.abs((places.get(i) ?? i) - j);
+  return pairs.sort(
+    (a, b) =>
+      Number(b.isCertain) - Number(a.isCertain) || b.score - a.score || distance(a) - distance(b),
+  );
+}
+
+function destinationLeaves(item: unknown, keys: readonly string[]): readonly string[] {
+  return leavesOf(item)
+    .filter((leaf) => keys.includes(leaf.split(/[/=]/, 2)[1] ?? ''))
+    .sort();
 }
 
 function hasPlainMask(text: string): boolean {

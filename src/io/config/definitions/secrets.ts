@@ -80,7 +80,7 @@ export function withStoredSecrets(
 }
 
 const SECRET_IS_GONE =
-  'this secret is not stored any more, or belongs to another key, definition or cluster';
+  'the secret of this mask is not stored any more, or the mask is mistyped or was copied from elsewhere';
 
 function storedOf(kind: DefinitionKind, value: unknown, tagKey: string | undefined): Stored {
   const shown = hiddenValue(kind, value);
@@ -123,8 +123,8 @@ function doubtOf(
       }
     : {
         isRefused: false,
-        message: `${keeps}, because it has the settings of that item`,
-        hint: `to give these settings to ${other}, edit the output of "tocsin definition export --tagged"`,
+        message: `${keeps}, but might also be ${other}`,
+        hint: `if it is ${other}, edit the output of "tocsin definition export --tagged"`,
       };
 }
 

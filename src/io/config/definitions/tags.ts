@@ -11,7 +11,8 @@ import { SECRET } from '../redact.ts';
 import { isObject } from './tree.ts';
 
 const TAG_DIGITS = 8;
-const TAGGED_MASK = new RegExp(`<secret [0-9a-f]{${TAG_DIGITS}}>`, 'g');
+/** This also matches a mask that an edit has damaged, so that such a mask is refused, and not stored as a secret. */
+const TAGGED_MASK = /(?!<secret>)<(?:[Ss]ecret|SECRET) ?[0-9a-f]{0,16}\b>?/g;
 
 /** Returns the first tagged mask in `text`, if there is one. */
 export function taggedMaskIn(text: string): string | undefined {
