@@ -8,7 +8,7 @@ import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
 import { policyOf, receiverOfKey, recipientOf } from '../../projections/on-call/directory.ts';
 import { unstaffedPolicyOf } from '../../projections/on-call/pauses.ts';
 import { OnCallNow } from '../../projections/on-call/schedules/on-call-now.ts';
-import { stepAfter } from '../../projections/on-call/step-targets.ts';
+import { stepAfter, targetsOf } from '../../projections/on-call/step-targets.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
@@ -50,9 +50,10 @@ export function* unstaffedAlertNames(
   // Every open web page polls this, so the walks are skipped in the usual cases.
   if ((state.config?.command.config.escalations ?? []).length === 0) return names;
   const unstaffedGroups = new Set<string>();
+  const staffing = new Staffing(at);
   for (const [key, group] of entries(state.groups)) {
     yield;
-    if (unstaffedPolicyOf(group) !== null) unstaffedGroups.add(key);
+    if (staffing.unstaffedPolicyOf(group) !== null) unstaffedGroups.add(key);
   }
   if (unstaffedGroups.size === 0) return names;
   const finder = new DetailsFinder(at, yield* Suppressions.at(at));
@@ -80,6 +81,31 @@ export function failingIntegration(
   };
 }
 
+/** Finds the groups whose policy has nobody on call in any step. It examines each policy only once. */
+class Staffing {
+  readonly #staff: { readonly state: State; readonly onCall: OnCallNow };
+  readonly #isStaffed = new Map<string, boolean>();
+
+  constructor({ localTimeIn, now, state }: StateAtTime) {
+    this.#staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
+  }
+
+  /** Returns the group's policy if its escalation could not start, or has nobody left to notify. Otherwise returns null. */
+  unstaffedPolicyOf(group: Group): string | null {
+    if (group.escalation === undefined || group.escalation.pause !== undefined)
+      return unstaffedPolicyOf(group);
+    const { name } = group.escalation;
+    const isStaffed = this.#isStaffed.get(name) ?? this.#hasAnybody(name);
+    this.#isStaffed.set(name, isStaffed);
+    return isStaffed ? null : name;
+  }
+
+  #hasAnybody(name: string): boolean {
+    const policy = policyOf(configOf(this.#staff.state).command.config, name);
+    return policy?.steps.some((_, i) => targetsOf(this.#staff, policy, i + 1).length > 0) !== false;
+  }
+}
+
 /** What the alerts of one group have in common. */
 interface GroupDetails {
   /** Each failing integration, with the alerts that it fails to deliver. Null stands for all alerts of the group. */
@@ -95,12 +121,14 @@ type Rejections = ReadonlyMap<string, ReadonlyMap<string, Notification>>;
 class DetailsFinder {
   readonly #at: StateAtTime;
   readonly #suppressions: Suppressions;
+  readonly #staffing: Staffing;
   readonly #groups = new Map<string, GroupDetails>();
   #rejections: Rejections | undefined;
 
   constructor(at: StateAtTime, suppressions: Suppressions) {
     this.#at = at;
     this.#suppressions = suppressions;
+    this.#staffing = new Staffing(at);
   }
 
   *of(fingerprint: string, alert: Alert): Steps<AlertDetails> {
@@ -122,8 +150,7 @@ class DetailsFinder {
         details.escalated.has(fingerprint) &&
         isOccurrenceBefore(alert, group.escalation?.index ?? 0) &&
         acknowledgedBy === null;
-      if (acknowledgedBy === null && details.escalation === null)
-        unstaffed ??= unstaffedPolicyOf(group);
+      if (acknowledgedBy === null) unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
       if (isOpen && details.escalation !== null) escalations.push(details.escalation);
     }
     const breach = breachOfAlert(state, alert);

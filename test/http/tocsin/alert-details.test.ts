@@ -148,6 +148,17 @@ it('says that nobody is on call, until an override starts the escalation at once
   expect(await detailsOf(desk, 'A')).toMatchObject({ unstaffed: null, escalation: { step: 1 } });
 });
 
+it('says that nobody is on call any more, if the last shift ends during an escalation', async () => {
+  const desk = await openDesk({}, configOf(UNSTAFFED));
+  desk.node.fold([{ ...override('o1', 'ana', NOON, NOON + MINUTE), schedule: 'later' }]);
+  await fire(desk, 'A');
+  expect(await detailsOf(desk, 'A')).toMatchObject({ unstaffed: null });
+  desk.clock.advance(61_000);
+  desk.node.decide();
+  expect(await detailsOf(desk, 'A')).toMatchObject({ unstaffed: 'ops', escalation: { step: 1 } });
+  expect((await desk.request('/tocsin/v1/status', {})).text).toContain('unstaffedPolicies');
+});
+
 it('tocsin status begins with the alerts for which nobody is on call, unless they are acknowledged', async () => {
   const desk = await openDesk({}, configOf(UNSTAFFED));
   const printed = async (format: 'table' | 'json' = 'table'): Promise<string> => {
