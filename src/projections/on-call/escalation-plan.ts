@@ -138,6 +138,7 @@ class Planner {
   #round: number;
   #step: number;
   #nextAt: number;
+  #hasReturned = false;
 
   constructor(each: EscalationInput, policy: EscalationPolicy, before: Escalation | undefined) {
     const { config } = configOf(each.state).command;
@@ -169,6 +170,7 @@ class Planner {
     const { group, isTick, now, state } = this.#input;
     const dueAt = group.flushed || isTick ? now : Math.max(now, group.nextFlush);
     const isOpen = new Set(open);
+    this.#hasReturned = true;
     for (const [key, reach] of this.#reached) {
       yield;
       const recipient = recipientOf(configOf(state).command.config, key);
@@ -190,8 +192,10 @@ class Planner {
     if (isPrompt) this.#markOffCall();
     else this.#cancelDelaysOfPastShifts();
     this.#notifyDelayedIntegrations();
-    if (this.#nextAt <= this.#input.now) this.#takeStep();
+    const isStepDue = this.#nextAt <= this.#input.now;
+    if (isStepDue) this.#takeStep();
     if (this.#input.isTick || isPrompt) this.#handOver();
+    if (!isStepDue && this.#isReturnUnheard()) this.#takeStep();
     const reviewAt = isPrompt ? this.#nextChangeOfShifts() : Infinity;
     const reached = [...this.#reached.values()].slice(-REACHED_MAX);
     return {
@@ -202,6 +206,15 @@ class Planner {
       reached,
       ...(reviewAt < this.#nextAt && { reviewAt }),
     };
+  }
+
+  /**
+   * Whether the alerts have returned from a dip, and everybody who was paged is off call or has left the policy. These
+   * people last heard that the alerts had resolved, so the next step must not wait.
+   */
+  #isReturnUnheard(): boolean {
+    const isLeft = [...this.#reached.values()].some(({ isOffCall }) => isOffCall !== true);
+    return this.#hasReturned && !isLeft && this.hasAnybody();
   }
 
   #notifyDelayedIntegrations(): void {

@@ -59,9 +59,10 @@ describe('an edit of the steps', () => {
     expect(pages(site)).toBe('0a 10b 20c');
   });
 
-  it('during a dip applies when the alert returns', () => {
-    const site = new Site(fileOf('a b c')).push(A).at('1:00').resolve(A).reload(fileOf('b c'));
-    expect(pages(site.push(A).at('11:00'))).toBe('0a 10b');
+  it.each(['x b c', 'b c'])('to %s pages the next person when a resolved alert returns', (edit) => {
+    const site = new Site(fileOf('a b c')).push(A).at('1:30').resolve(A).at('3:00');
+    expect(site.ledger('to-a').at(-1)).toContain('-A');
+    expect(pages(site.reload(fileOf(edit)).push(A).at('5:00'))).toBe('0a 3b');
   });
 
   it('after an acknowledgement applies to the step that somebody then asks for', () => {
