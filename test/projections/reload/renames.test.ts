@@ -258,3 +258,29 @@ it('a link to a calendar follows its schedule and its person', () => {
     .reload(renamed(FILE, EVERYTHING));
   expect(get(site.state.calendarLinks, 'l1')).toMatchObject({ schedule: 'first', person: 'anna' });
 });
+
+describe('a page that is owed to a removed integration', () => {
+  const direct = edited(FILE, ['notify: [primary]', 'notify: [ben]']);
+  const withChannels = (channels: string): string =>
+    edited(direct, [`webhook_configs: [${hook('ben-push')}]`, channels]);
+  const failing = (): Site =>
+    new Site(direct).answers('ben/webhook[0]', ...Array.from({ length: 99 }, () => 503));
+  const PAGERDUTY = 'pagerduty_configs: [{routing_key: ben-pager}]';
+
+  it("goes to the person's new integration of another type", () => {
+    const site = failing().push(A).at('1:00').reload(withChannels(PAGERDUTY)).at('9:00');
+    expect(site.ledger('ben')).toEqual(['1:00 ben-pager escalation step: A']);
+  });
+
+  it('goes to an integration that an earlier edit has added', () => {
+    const both = withChannels(`webhook_configs: [${hook('ben-push')}], ${PAGERDUTY}`);
+    const site = failing().push(A).at('1:00').reload(both);
+    site.at('2:00').reload(withChannels(PAGERDUTY)).at('9:00');
+    expect(site.ledger('ben')).toEqual(['2:00 ben-pager escalation step: A']);
+  });
+
+  it('is not repeated if it was delivered', () => {
+    const site = new Site(direct).push(A).at('1:00').reload(withChannels(PAGERDUTY)).at('9:00');
+    expect(site.ledger('ben')).toEqual(['0:00 ben-push escalation step: A']);
+  });
+});
