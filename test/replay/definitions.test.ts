@@ -17,6 +17,7 @@ import { readDefinition } from '../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { configurations } from '../../src/io/http/tocsin/configurations.ts';
 import { configOf } from '../../src/projections/match/routing.ts';
+import { get } from '../../src/projections/store/table.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { define, put, remove } from '../support/scenario-definitions.ts';
 import type { Desk } from '../support/scenario.ts';
@@ -226,10 +227,13 @@ test('people, schedules and policies are in the history, a what-if and a redacte
   const middle = save('checks', 'Load', { ...LOAD, routes: [{ escalation: 'private-policy' }] });
   desk.at('10:00').reading('shop.a.load', 95).at('12:00');
   save('escalations', 'private-policy', { steps: steps('2m') }, policy);
+  const days = get(desk.state.definitions, 'time_intervals/private-days');
+  save('time_intervals', 'private-days', { time_intervals: [{ years: ['2001'] }] }, days?.version);
   desk.at('14:00').reading('other', 1);
   const own = await recorded(desk, [middle, desk.log.length]);
 
   const story = await ask(explainCommand, own, 'Load');
+  expect(story.text).toContain('its time interval private-days was changed');
   expect(story.text).toMatch(/its escalation private-policy was changed: .*1m.*2m/);
   const shown = await ask(configCommand, 'show', own, String(middle));
   const state = await ask(snapshotCommand, 'show', own, String(middle), '-o', 'json');

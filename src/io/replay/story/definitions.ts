@@ -33,12 +33,14 @@ function isOnRoutes({ kind, name }: EventOf<'definition'>, labels: Labels, state
   const { policies, schedules } = directoryOf(config);
   const row = get(state.alerts, fingerprint(labels));
   return routesOfLabels(routingOf(config), labels, row).some(({ route }) => {
-    if (kind === 'time_intervals')
-      return [...route.muteIntervals, ...route.activeIntervals].includes(name);
     if (kind === 'escalations') return route.escalation === name;
     const steps = policies.get(route.escalation ?? '')?.steps ?? [];
     const notified = steps.flatMap(({ notify }) => notify);
     const rotations = notified.flatMap((each) => schedules.get(each)?.rotations ?? []);
+    if (kind === 'time_intervals')
+      return [route, ...rotations].some((each) =>
+        [...each.muteIntervals, ...each.activeIntervals].includes(name),
+      );
     return [route.receiver, ...notified, ...peopleInRotations(rotations)].includes(name);
   });
 }
