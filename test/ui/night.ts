@@ -34,7 +34,7 @@ export async function startNode(
   root: string,
   files: Readonly<Record<string, string>>,
   flags: readonly string[] = [],
-): Promise<Night> {
+): Promise<Night & { readonly config: string }> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-night-'));
   for (const [name, text] of Object.entries(files)) await writeFile(path.join(folder, name), text);
   const config = path.join(folder, 'tocsin.yml');
@@ -60,6 +60,7 @@ export async function startNode(
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   return {
+    config,
     url,
     close: async () => {
       node.kill('SIGKILL');

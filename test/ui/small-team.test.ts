@@ -1,5 +1,6 @@
 /** What the page tells a small team about its definitions, in a browser, in front of a real node. */
 
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -34,6 +35,7 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     return {
       ...controlsOf(page),
       hooks,
+      node,
       page,
       open: (hash: string) => visit(page, `${node.url}/#/${hash}`),
       send: async (method: string, to: string, body: object): Promise<void> => {
@@ -53,6 +55,14 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     await textOf(entries.nth(1)).toMatch(/ created person ana by /);
     expect(await entries.count()).toBe(2);
     expect(await link('ana.k').getAttribute('href')).toContain('open=ana.k');
+  });
+
+  longIt('sees in the Cluster view why a reload was refused', async () => {
+    const { node, open, page } = await start();
+    await writeFile(node.config, 'route: {receiver: nobody}');
+    await fetch(`${node.url}/-/reload`, { method: 'POST' });
+    await open('cluster');
+    await textOf(page.locator('main')).toMatch(/Reload of --config\s*refused .*nobody/);
   });
 
   longIt('is told in the first steps which setting delays the first notification', async () => {

@@ -140,6 +140,11 @@ function Facts(status: NodeStatusAnswer) {
             <bdi>{status.clusterLabel}</bdi>
           </Fact>
         )}
+        {status.failedReloads.map(({ file, problems, result }) => (
+          <Fact key={file} name={`Reload of --${file}`}>
+            <span class="ink-bad">{result}</span> <bdi>{problems?.[0]}</bdi>
+          </Fact>
+        ))}
         {status.refusedPeers?.map(({ address, problem }) => (
           <Fact key={address} name="Refused peer">
             <bdi>{address}</bdi>: {problem}
