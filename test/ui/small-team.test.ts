@@ -6,7 +6,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { longIt } from '../support/long.ts';
 import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from './browser.ts';
-import { textOf } from './expectations.ts';
+import { expectUsableOnScreens, textOf } from './expectations.ts';
 import { startNode } from './night.ts';
 import { controlsOf, startChannel } from './team.ts';
 
@@ -55,6 +55,20 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     await textOf(entries.nth(1)).toMatch(/ created person ana by /);
     expect(await entries.count()).toBe(2);
     expect(await link('ana.k').getAttribute('href')).toContain('open=ana.k');
+  });
+
+  longIt('sees in the form which channel fails, also after removing another', async () => {
+    const { hooks, open, page, send } = await start();
+    const { url } = hooks.webhook_configs[0] ?? { url: '' };
+    const webhook_configs = ['a', 'broken', 'c'].map((name) => ({ url: `${url}/${name}` }));
+    await send('PUT', 'tocsin/v1/definitions/people/ana', { webhook_configs });
+    await send('POST', 'tocsin/v1/pages', { to: 'ana', summary: 'wake up', author: 'ben' });
+    await open('checks?edit=people&name=ana');
+    const failing = page.locator('.box', { hasText: 'This channel fails' });
+    await expect.poll(() => failing.getAttribute('aria-label')).toBe('Webhook 2');
+    await page.getByRole('button', { name: 'Remove Webhook', exact: true }).click();
+    await expect.poll(() => failing.getAttribute('aria-label')).toBe('Webhook');
+    await expectUsableOnScreens(page);
   });
 
   longIt('sees in the Cluster view why a reload was refused', async () => {

@@ -3,7 +3,11 @@
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { FormField } from '../../../../../api/forms.ts';
+import type { IntegrationAnswer } from '../../../../../api/notifications.ts';
+import { answerText } from '../../../../../lib/text/failure-text.ts';
 import { Button } from '../../../components/button.tsx';
+import { useData } from '../../../core/data.ts';
+import { storedPosition } from '../editor/masks.ts';
 import { isMap } from '../words.ts';
 import { focusSoon, useField } from './draft-context.ts';
 import { Box, Faults, Help } from './parts.tsx';
@@ -34,6 +38,22 @@ export function Channels({ children, path, types }: ChannelsProps) {
     if (item === undefined) return [];
     return all.map((_, i) => ({ item, key, i, title: i === 0 ? title : `${title} ${i + 1}` }));
   });
+  const { base, conflict } = editing;
+  const deliveries = useData<readonly IntegrationAnswer[]>(base && 'tocsin/v1/integrations', [
+    'notifications',
+    'config',
+  ]).value;
+  const failureOf = (key: string, i: number) => {
+    // During a conflict, the positions of the integrations belong to the other version.
+    if (base === null || conflict !== null) return null;
+    const position = storedPosition(valueAt(value, [key, i]), listOf(base.definition[key]));
+    const integration = `${base.name}/${key.replace(/_configs$/, '')}[${position}]`;
+    const { failingSince, lastResult = '' } =
+      deliveries?.find((each) => each.integration === integration) ?? {};
+    return (
+      failingSince && <p class="notice tone-bad">This channel fails: {answerText(lastResult)}</p>
+    );
+  };
   const ofLists = within.filter(
     (fault) =>
       fault.path.length === path.length + 1 && types.some(({ key }) => key === fault.path.at(-1)),
@@ -70,6 +90,7 @@ export function Channels({ children, path, types }: ChannelsProps) {
                   />
                 }
               >
+                {failureOf(key, i)}
                 {children(item, [...path, key, i], title)}
               </Box>
             </li>
