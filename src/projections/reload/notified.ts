@@ -3,9 +3,6 @@
  * alerts.
  */
 
-import { integrationKey } from '../../commands/config.ts';
-import { REACHED_MAX, type Reach } from '../../commands/decisions.ts';
-import { configOf, routingOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import type { Group } from '../state.ts';
 import { isEmpty } from '../store/pages.ts';
@@ -89,34 +86,4 @@ export function withStepsDue(
     due.has(reach.integration) ? { ...reach, dueAt } : reach,
   );
   return { ...group, escalation: { ...group.escalation, reached } };
-}
-
-/**
- * Returns the group changed so that the step which was meant for a removed integration goes to the other integrations
- * of the receiver or person `name`. Integrations that the escalation has already reached get nothing more.
- */
-export function withStepRedirected(
-  tx: Transaction,
-  group: Group,
-  { round, schedule, step }: Reach,
-  name: string,
-): Group {
-  const { escalation } = group;
-  const receiver = routingOf(configOf(tx).command.config).receivers.get(name);
-  if (escalation === undefined || receiver === undefined) return group;
-  const now = escalation.pause?.since ?? tx.at;
-  const added = receiver.integrations.flatMap((each): Reach | readonly [] => {
-    const integration = integrationKey(name, each);
-    if (escalation.reached.some((reach) => reach.integration === integration)) return [];
-    return {
-      integration,
-      round,
-      step,
-      schedule,
-      status: 'waiting',
-      dueAt: now + (each.afterMs ?? 0),
-    };
-  });
-  const reached = [...escalation.reached, ...added].slice(-REACHED_MAX);
-  return { ...group, escalation: { ...escalation, reached } };
 }

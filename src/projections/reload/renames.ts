@@ -29,11 +29,11 @@ import {
   owedSteps,
   withDoubts,
   withOpenAlertsDue,
-  withStepRedirected,
   withStepsDue,
 } from './notified.ts';
 import { newKey, newName, NOTHING_CHANGED, pairingOf, type Pairing } from './pairing.ts';
 import { renamePages } from './renamed-pages.ts';
+import { withReplacements } from './replaced-integrations.ts';
 import { renumberSteps } from './renumbered-steps.ts';
 
 const INTEGRATION_GONE: GivenUp = { cause: 'integration gone', replacedBy: null };
@@ -160,22 +160,10 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
       keys.flatMap((each) => newKey(pairing, each) ?? []);
     after = withOpenAlertsDue(tx, { ...after, escalation }, newKeys(redirected));
     after = withStepsDue(tx, after, newKeys(droppedSteps));
-    for (const reach of reached) {
-      if (newKey(pairing, reach.integration) !== null || !isUndelivered(reach, droppedSteps))
-        continue;
-      const person = newName(pairing.receivers, receiverOfKey(reach.integration));
-      after = withStepRedirected(tx, after, renamedSchedule(pairing, reach), person);
-    }
+    after = withReplacements(tx, after, pairing, { reached, droppedSteps });
   }
   moveOffTick(tx, key, group, after);
   tx.put('groups', key, after);
-}
-
-/** Whether a step's page to this integration was rejected, was still owed (`owed`), or is waiting to be sent again. */
-function isUndelivered(reach: Reach, owed: readonly string[]): boolean {
-  const { dueAt, integration, isOffCall, status } = reach;
-  if (isOffCall === true || status === 'waiting') return false;
-  return status === 'refused' || dueAt !== 0 || owed.includes(integration);
 }
 
 /** Whether a group refers to anything that was renamed, moved or removed. */

@@ -279,8 +279,39 @@ describe('a page that is owed to a removed integration', () => {
     expect(site.ledger('ben')).toEqual(['2:00 ben-pager escalation step: A']);
   });
 
-  it('is not repeated if it was delivered', () => {
-    const site = new Site(direct).push(A).at('1:00').reload(withChannels(PAGERDUTY)).at('9:00');
-    expect(site.ledger('ben')).toEqual(['0:00 ben-push escalation step: A']);
+  it('goes there too if it is about a second alert', () => {
+    const site = new Site(direct).push(A).at('0:30');
+    site
+      .answers('ben/webhook[0]', ...Array.from({ length: 99 }, () => 503))
+      .push(critical('A', { n: '2' }));
+    site.at('2:30').reload(withChannels(PAGERDUTY)).at('9:00');
+    expect(site.ledger('ben-pager')).toEqual([expect.stringMatching(/^[23]:.0 .*: A A$/)]);
+  });
+
+  it('keeps its delay if it was still waiting', () => {
+    const withCall = (call: string) => withChannels(`webhook_configs: [${hook('ben-push')}${call}`);
+    const site = new Site(withCall(`, ${hook('ben-call', ', after: 3m')}]`)).push(A).at('1:00');
+    site.reload(withCall('], pagerduty_configs: [{routing_key: ben-pager, after: 3m}]')).at('9:00');
+    expect(site.ledger('ben')).toEqual([
+      '0:00 ben-push escalation step: A',
+      '3:00 ben-pager escalation step: A',
+    ]);
+  });
+
+  it.each([
+    ['while the alert fires', (site: Site, file: string) => site.reload(file)],
+    ['in a dip', (site: Site, file: string) => site.resolve(A).at('3:00').reload(file).push(A)],
+  ])('is followed by the same pages as after a new URL, if it was delivered: %s', (_, edit) => {
+    const pages = (channels: string): readonly string[] => {
+      const site = edit(new Site(direct).push(A).at('1:30'), withChannels(channels));
+      return site
+        .at('5:00')
+        .push(critical('A', { n: '2' }))
+        .at('9:00')
+        .ledger('ben-pager');
+    };
+    const retyped = pages(`webhook_configs: [${hook('ben-pager')}]`);
+    expect(retyped).toHaveLength(2);
+    expect(pages(PAGERDUTY)).toEqual(retyped);
   });
 });
