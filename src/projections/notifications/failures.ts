@@ -8,6 +8,7 @@
  */
 
 import { integrationKey, type Config } from '../../commands/config.ts';
+import { isNotice } from '../../commands/decisions.ts';
 import { UNDELIVERED_DETAIL, type Outcome } from '../../commands/delivery.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
@@ -24,10 +25,12 @@ import type { Transaction } from '../transaction.ts';
 /** Updates the integration's row in `failures` with the outcome of an attempt. */
 export function noteAttempt(
   tx: Transaction,
-  { integration, receiver, lastResult }: Notification,
+  { group, integration, lastResult, reason, receiver }: Notification,
   { result, retryAfterMs = 0 }: Outcome,
 ): void {
   if (!hasRule(tx, 'failures')) return;
+  // An edit has detached the notification from its group, so its integration key may now mean another destination.
+  if (group === '' && reason !== 'digest' && !isNotice(reason)) return;
   const before = tx.get('failures', integration);
   if (result === 'delivered') {
     if (before !== undefined) recordRecovery(tx, integration, before);

@@ -159,7 +159,11 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
     const newKeys = (keys: readonly string[]): readonly string[] =>
       keys.flatMap((each) => newKey(pairing, each) ?? []);
     after = withOpenAlertsDue(tx, { ...after, escalation }, newKeys(redirected));
-    after = withStepsDue(tx, after, newKeys(droppedSteps));
+    const refused = reached
+      .filter(({ isOffCall, status }) => status === 'refused' && isOffCall !== true)
+      .map((each) => each.integration)
+      .filter((each) => !isSame(each));
+    after = withStepsDue(tx, after, newKeys([...droppedSteps, ...refused]));
     after = withReplacements(tx, after, pairing, { reached, droppedSteps });
   }
   moveOffTick(tx, key, group, after);

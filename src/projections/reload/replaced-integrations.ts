@@ -33,8 +33,8 @@ export function withReplacements(
   if (escalation === undefined || removed.length === 0) return group;
   const { receivers } = routingOf(configOf(tx).command.config);
   const now = escalation.pause?.since ?? tx.at;
-  const known = new Set(escalation.reached.map(({ integration }) => integration));
-  const added: Reach[] = [];
+  const known = new Map(escalation.reached.map((reach) => [reach.integration, reach]));
+  const added: string[] = [];
   for (const { integration: former, round, schedule, step } of removed) {
     const own = removed.filter((each) => receiverOfKey(each.integration) === receiverOfKey(former));
     const waiting = own.filter(({ status }) => status === 'waiting');
@@ -44,16 +44,24 @@ export function withReplacements(
     const via = { round, step, schedule: schedule && newName(pairing.schedules, schedule) };
     for (const each of receivers.get(name)?.integrations ?? []) {
       const integration = integrationKey(name, each);
-      if (known.has(integration)) continue;
-      known.add(integration);
+      const reach = known.get(integration);
+      // The edit may also have taken the delay from an integration that is still waiting.
+      if (reach?.status === 'waiting' && each.afterMs === undefined && isStepOwed)
+        known.set(integration, { ...reach, dueAt: now });
+      if (reach !== undefined) continue;
       const delayedUntil = each.afterMs && (waiting[0]?.dueAt ?? now + each.afterMs);
       const dueAt = delayedUntil || (isStepOwed ? now : 0);
-      added.push({ integration, ...via, status: dueAt === 0 ? 'notified' : 'waiting', dueAt });
+      known.set(integration, {
+        integration,
+        ...via,
+        status: dueAt === 0 ? 'notified' : 'waiting',
+        dueAt,
+      });
+      added.push(integration);
     }
   }
-  const reached = [...escalation.reached, ...added].slice(-REACHED_MAX);
-  const integrations = added.map(({ integration }) => integration);
-  return withOpenAlertsDue(tx, { ...group, escalation: { ...escalation, reached } }, integrations);
+  const reached = [...known.values()].slice(-REACHED_MAX);
+  return withOpenAlertsDue(tx, { ...group, escalation: { ...escalation, reached } }, added);
 }
 
 /** Whether a step's page to this integration was rejected, was dropped, or is waiting to be sent again. */

@@ -118,17 +118,14 @@ describe('an integration', () => {
     ]);
   });
 
-  it.each([
-    [400, 'new alerts added'],
-    [503, 'escalation step'],
-  ])('whose wrong URL answered %i is notified once it is corrected', (status, reason) => {
+  it.each([400, 503])('whose wrong URL answered %i is notified once it is corrected', (status) => {
     const site = new Site().answers('ana', ...Array.from({ length: 99 }, () => status));
     site
       .push(A)
       .at('0:30')
       .answers('ana')
       .reload(edited(FILE, ['ana-push', 'new-push']));
-    expect(site.at('2:00').ledger('new')).toEqual([`0:30 new-push ${reason}: A`]);
+    expect(site.at('2:00').ledger('new')).toEqual(['0:30 new-push escalation step: A']);
   });
 
   it('keeps its running attempt, its retries, its failure and its fallback under a new name', () => {
@@ -286,6 +283,23 @@ describe('a page that is owed to a removed integration', () => {
       .push(critical('A', { n: '2' }));
     site.at('2:30').reload(withChannels(PAGERDUTY)).at('9:00');
     expect(site.ledger('ben-pager')).toEqual([expect.stringMatching(/^[23]:.0 .*: A A$/)]);
+  });
+
+  it('goes at once to an integration whose delay the edit removes', () => {
+    const both = `webhook_configs: [${hook('ben-push')}, ${hook('ben-call', ', after: 8m')}]`;
+    const site = failing().reload(withChannels(both)).push(A).at('1:00');
+    site
+      .answers('ben')
+      .reload(withChannels(`webhook_configs: [${hook('ben-call')}]`))
+      .at('9:00');
+    expect(site.ledger('ben')).toEqual(['1:00 ben-call escalation step: A']);
+  });
+
+  it('does not count its late failure against the integration that takes its key', () => {
+    const both = `webhook_configs: [${hook('ben-slow')}, ${hook('ben-push')}]`;
+    const site = new Site(withChannels(both)).answers('ben/webhook[0]', 'hangs').push(A);
+    site.at('0:10').reload(direct).answersNow('ben/webhook[0]', 503);
+    expect([...entries(site.state.failures)]).toEqual([]);
   });
 
   it('keeps its delay if it was still waiting', () => {
