@@ -23,7 +23,7 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   mutant(
     'each decision takes a step',
     'escalation-plan',
-    'if (this.#nextAt <= this.#input.now) this.#takeStep();',
+    'if (isStepDue) this.#takeStep();',
     'this.#takeStep();',
   ),
   mutant(
