@@ -8,7 +8,6 @@
  */
 
 import { integrationKey, type Config } from '../../commands/config.ts';
-import { isNotice } from '../../commands/decisions.ts';
 import { UNDELIVERED_DETAIL, type Outcome } from '../../commands/delivery.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
@@ -21,6 +20,7 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { FAILURES_SERIES, integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
+import { isDetached } from './superseded.ts';
 
 /** Updates the integration's row in `failures` with the outcome of an attempt. */
 export function noteAttempt(
@@ -29,8 +29,7 @@ export function noteAttempt(
   { result, retryAfterMs = 0 }: Outcome,
 ): void {
   if (!hasRule(tx, 'failures')) return;
-  // An edit has detached the notification from its group, so its integration key may now mean another destination.
-  if (group === '' && reason !== 'digest' && !isNotice(reason)) return;
+  if (isDetached({ group, reason })) return;
   const before = tx.get('failures', integration);
   if (result === 'delivered') {
     if (before !== undefined) recordRecovery(tx, integration, before);

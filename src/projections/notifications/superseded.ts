@@ -1,5 +1,6 @@
 /** Decides whether a notification is still worth an attempt. */
 
+import { isNotice } from '../../commands/decisions.ts';
 import type { Notification } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
@@ -20,6 +21,14 @@ export function supersededBy(tx: Transaction, id: string, row: Notification): Gi
   return owed === undefined
     ? { cause: 'group gone', replacedBy: null }
     : { cause: 'newer decision', replacedBy: owed };
+}
+
+/**
+ * Whether an edit has taken the notification out of its group during an attempt. Its integration key may now mean another
+ * destination. Digests and notices never have a group.
+ */
+export function isDetached({ group, reason }: Pick<Notification, 'group' | 'reason'>): boolean {
+  return group === '' && reason !== 'digest' && !isNotice(reason);
 }
 
 /**

@@ -107,6 +107,35 @@ test.for(SINCE)(
   },
 );
 
+test('an attempt is not sent if an edit has detached it, because its key may now mean another channel', async () => {
+  const time = new VirtualTime();
+  const [sent, outcomes]: [string[], Outcome[]] = [[], []];
+  const webhook: Notifier = {
+    type: 'webhook',
+    probe: () => Promise.resolve(true),
+    send: ({ id }) => {
+      sent.push(id);
+      return Promise.resolve({ result: 'delivered', status: 200, detail: '' });
+    },
+  };
+  const dispatcher = new Dispatcher(
+    { node: 'n1', clusterId: 'c', externalUrl: () => '' },
+    {
+      clock: new VirtualClock({ epochMs: 0 }, { time }),
+      logger: { debug: quiet, info: quiet, warn: quiet, error: quiet },
+      notifiers: new Map([['webhook', webhook]]),
+      state: () => stateWith({ ...TRYING, group: '' }),
+      confirmLeadership: () => Promise.resolve({ isFresh: () => true }),
+      report: (reported) => outcomes.push(...reported),
+      onConnect: quiet,
+    },
+  );
+  dispatcher.start({ kind: 'attempt', notification: '7.0', try: 1, node: 'n1' });
+  await time.run(1_000);
+  expect(sent).toEqual([]);
+  expect(outcomes).toMatchObject([{ result: 'retry' }]);
+});
+
 const ANSWERS: readonly (readonly [
   what: string,
   result: DeliveryResult,

@@ -17,6 +17,7 @@ import {
 } from '../../../commands/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { receiptFor } from '../../../projections/notifications/notifications.ts';
+import { isDetached } from '../../../projections/notifications/superseded.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { keyOf } from '../../../projections/notifications/uncertain-deliveries.ts';
 import { routeLabelsOf } from '../../../projections/match/route-labels.ts';
@@ -126,7 +127,11 @@ export class Dispatcher {
     const cancel = new Canceller();
     const { integration } = notification;
     this.#underWay.set(attemptKey(id, attempt.try), { integration, cancel });
-    this.#waiting.push(() => void this.#send(id, notification, cancel));
+    this.#waiting.push(() => {
+      // Read the row again, because an edit may have given the integration another key while the attempt waited.
+      const current = get(this.#modules.state().notifications, id);
+      void this.#send(id, current?.tries === attempt.try ? current : notification, cancel);
+    });
     if (this.#begunCount === 0) this.#begin();
     else if (this.#mayBegin()) this.#beginOne();
   }
@@ -227,6 +232,10 @@ export class Dispatcher {
     cancel: Canceller,
   ): Promise<DeliveryResult> {
     const { clock, confirmLeadership, logger, notifiers, state } = this.#modules;
+    if (isDetached(notification)) {
+      const detail = 'not sent, because an edit has replaced the notification';
+      return { result: 'retry', status: this.#ownFault(), detail };
+    }
     const command = state().config?.command;
     const integration = integrationAt(state(), notification.integration);
     if (command === undefined || integration === undefined) {
