@@ -8,7 +8,7 @@ import { isOccurrenceBefore } from '../../projections/on-call/acks.ts';
 import { policyOf, receiverOfKey, recipientOf } from '../../projections/on-call/directory.ts';
 import { unstaffedPolicyOf } from '../../projections/on-call/pauses.ts';
 import { OnCallNow } from '../../projections/on-call/schedules/on-call-now.ts';
-import { stepAfter, targetsOf } from '../../projections/on-call/step-targets.ts';
+import { hasAnybody, stepAfter } from '../../projections/on-call/step-targets.ts';
 import { valueOf } from '../../projections/series/values.ts';
 import type { Alert, Group, Notification, State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
@@ -102,7 +102,7 @@ class Staffing {
 
   #hasAnybody(name: string): boolean {
     const policy = policyOf(configOf(this.#staff.state).command.config, name);
-    return policy?.steps.some((_, i) => targetsOf(this.#staff, policy, i + 1).length > 0) !== false;
+    return policy === undefined || hasAnybody(this.#staff, policy);
   }
 }
 

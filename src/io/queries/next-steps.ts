@@ -9,7 +9,7 @@ import {
   escalatingRoutesOf,
   StepRequests,
 } from '../../projections/on-call/requested-steps.ts';
-import { stepAfter } from '../../projections/on-call/step-targets.ts';
+import { hasAnybody, stepAfter } from '../../projections/on-call/step-targets.ts';
 import { ruleRefusal } from '../../projections/rules.ts';
 import type { Alert } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -135,7 +135,7 @@ export function* nextSteps(
       if (policy === undefined || suppressions.inRoute(fingerprint, alert.labels, index).length > 0)
         continue;
       isAllMuted = false;
-      if (stepAfter(staff, policy, { round: 1, step: 0 }, true).targets.length === 0) continue;
+      if (!hasAnybody(staff, policy)) continue;
       alerts.add(fingerprint);
       dipEndsAt = Math.min(dipEndsAt, dipEndOf(alert));
     }

@@ -27,7 +27,7 @@ import { policyOf, receiverOfKey, recipientOf } from './directory.ts';
 import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumeWithinMsOf } from './pauses.ts';
-import { stepAfter, targetsOf, type StepTarget } from './step-targets.ts';
+import { hasAnybody, stepAfter, targetsOf, type StepTarget } from './step-targets.ts';
 
 export interface EscalationPlan {
   /** How the escalation changes. Undefined if the group has no escalation, and none starts. */
@@ -78,7 +78,7 @@ export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
   const continues = fate === 'continues';
   if (policy === undefined || open.length === 0 || !(continues || isTick)) return stopped;
   const planner = new Planner(each, policy, continues ? before : undefined);
-  if (!continues && !planner.hasAnybody()) return { ...stopped, unstaffed: policy.name };
+  if (!continues && !hasAnybody(each, policy)) return { ...stopped, unstaffed: policy.name };
   if (continues && before?.isStepRequested === true && before.reached.length === 0)
     yield* planner.restoreReached(open);
   if (continues && before?.pause?.hasTicked === true) yield* planner.announceReturn(open);
@@ -158,10 +158,6 @@ class Planner {
     this.#nextAt = running?.nextAt ?? each.now;
   }
 
-  hasAnybody(): boolean {
-    return this.#policy.steps.some((_, i) => this.#namedBy(i + 1).length > 0);
-  }
-
   /**
    * Schedules a notification for each integration that believes none of the `open` alerts to be firing. Called when a
    * paused escalation resumes. If the group is waiting for `group_wait`, these notifications wait too.
@@ -213,8 +209,11 @@ class Planner {
    * people last heard that the alerts had resolved, so the next step must not wait.
    */
   #isReturnUnheard(): boolean {
-    const isLeft = [...this.#reached.values()].some(({ isOffCall }) => isOffCall !== true);
-    return this.#hasReturned && !isLeft && this.hasAnybody();
+    return (
+      this.#hasReturned &&
+      [...this.#reached.values()].every(({ isOffCall }) => isOffCall === true) &&
+      hasAnybody(this.#input, this.#policy)
+    );
   }
 
   #notifyDelayedIntegrations(): void {

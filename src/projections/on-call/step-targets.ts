@@ -46,6 +46,11 @@ export function stepAfter(
   return ofNextRound.targets.length > 0 ? ofNextRound : next;
 }
 
+/** Whether any step of the policy has somebody to notify now. */
+export function hasAnybody(staff: Staff, policy: EscalationPolicy): boolean {
+  return policy.steps.some((_, i) => targetsOf(staff, policy, i + 1).length > 0);
+}
+
 /**
  * Returns the receivers and people that a step notifies now, without duplicates. Receivers without integrations are
  * left out.
