@@ -138,9 +138,9 @@ function withoutEndedShifts(
   const onCall = new OnCallNow(state, now, localTimeIn);
   return attempts.filter(({ notification }) => {
     const { firing, group, onCall: via, receiver } = existing(state.notifications, notification);
+    if (via?.schedule === undefined || firing.length === 0) return true;
     const reviewAt = get(state.groups, group)?.escalation?.reviewAt ?? Infinity;
-    if (via?.schedule === undefined || firing.length === 0 || reviewAt > now) return true;
-    return onCall.people(via.schedule).includes(receiver);
+    return reviewAt > now || onCall.people(via.schedule).includes(receiver);
   });
 }
 
