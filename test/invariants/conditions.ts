@@ -25,7 +25,7 @@ import {
 } from '../../src/projections/conditions/instance-rows.ts';
 import { waitsForSharedRow } from '../../src/projections/conditions/named-instances.ts';
 import { instancesOf, rowsOfState } from '../../src/projections/conditions/views.ts';
-import { offsetOfWindow } from '../../src/projections/windows/buckets.ts';
+import { offsetOfWindow } from '../../src/projections/legacy/buckets.ts';
 import {
   endOfSection,
   hasPointTimes,

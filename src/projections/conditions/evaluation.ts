@@ -8,7 +8,7 @@
 import { endOfWait, RETURN_MS, type Resumptions } from '../time/gaps.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
-import { valueOfBuckets } from '../windows/buckets.ts';
+import { valueOfBuckets } from '../legacy/buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
 import { overtakenWaitMs, withPoint } from '../windows/points.ts';
 import {

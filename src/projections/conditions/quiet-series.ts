@@ -7,7 +7,7 @@
  */
 
 import type { ExpressionCheck } from '../../commands/expression-checks.ts';
-import { withinUntil } from '../windows/buckets.ts';
+import { withinUntil } from '../legacy/buckets.ts';
 import { hasPointTimes } from '../windows/layout.ts';
 import {
   NEVER,

@@ -53,8 +53,14 @@ import {
 } from './orphans.ts';
 import { Succession, type AllChecks } from './succession.ts';
 import { startTrack, subjectOfSeries } from './tracks.ts';
-import { emptySamples } from '../windows/buckets.ts';
-import { NEVER, READ_AT, takesDifferences, type Samples } from '../windows/samples.ts';
+import { emptySamples } from '../legacy/buckets.ts';
+import {
+  NEVER,
+  newestReadingOf,
+  READ_AT,
+  takesDifferences,
+  type Samples,
+} from '../windows/samples.ts';
 import { samplesFor } from '../windows/conversion.ts';
 
 export class ConditionsReload {
@@ -251,7 +257,7 @@ export class ConditionsReload {
       if (feeds.length === 0 && kept.length === before.length) continue;
       const newest = before[0]?.samples;
       if (newest !== undefined && newest[READ_AT] !== NEVER && this.#orphans.size > 0)
-        this.#newest.set(id, emptySamples([], newest));
+        this.#newest.set(id, newestReadingOf(newest));
       const tracks = [...kept, ...feeds.map((feed) => this.#trackOf(feed, id, before))];
       if (tracks.length === 0) tx.removeRow('tracks', id);
       else tx.setRow('tracks', id, tracks);

@@ -3,7 +3,7 @@
  *
  * They are a flat list of numbers, because each reading copies them. The list has one of two forms. From reducer
  * version 9 on, it holds points by their own time (`points.ts`). In earlier versions it holds buckets by arrival
- * (`buckets.ts`). Both forms begin with the same three numbers.
+ * (`legacy/buckets.ts`). Both forms begin with the same three numbers.
  */
 
 import type { WindowFunction } from '../conditions/expression.ts';
@@ -78,4 +78,9 @@ export interface Bounds {
   readonly high: number;
   /** Whether having no value is a breach too. */
   readonly needsValue: boolean;
+}
+
+/** Returns only the three numbers with which both forms of samples begin. They describe the newest reading. */
+export function newestReadingOf(samples: Samples): Samples {
+  return samples.slice(0, READ_AT_LOG_TIME + 1);
 }

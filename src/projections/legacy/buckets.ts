@@ -19,7 +19,7 @@ import {
   type Horizon,
   type Samples,
   type Window,
-} from './samples.ts';
+} from '../windows/samples.ts';
 
 const HEADER = 3;
 
