@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { conditionText, yamlText } from '../../src/io/ui/web/views/checks/words.ts';
+import { conditionText, yamlText } from '../../src/io/ui/web/views/definitions/words.ts';
 
 describe('the words of a definition', () => {
   it.each([

@@ -9,9 +9,9 @@ import { HINTS } from '../../../src/io/config/forms/hints.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../src/io/notify/registry.ts';
 import { FORM_KINDS, type FormField } from '../../../src/io/ports/forms.ts';
-import { problemsOf } from '../../../src/io/ui/web/views/checks/editor/problems.ts';
-import { faultOf } from '../../../src/io/ui/web/views/checks/forms/faults.ts';
-import { proposalOf, withValue } from '../../../src/io/ui/web/views/checks/forms/values.ts';
+import { problemsOf } from '../../../src/io/ui/web/views/definitions/editor/problems.ts';
+import { faultOf } from '../../../src/io/ui/web/views/definitions/forms/faults.ts';
+import { proposalOf, withValue } from '../../../src/io/ui/web/views/definitions/forms/values.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON, openDesk, type Answer } from '../harness.ts';
 

@@ -16,9 +16,9 @@ import {
 } from './check-state.tsx';
 import { usePolledData } from './data.ts';
 import { Owner } from './definition.tsx';
-import { editLink } from './kinds.ts';
+import { editLink } from '../definitions/kinds.ts';
 import { Listing, countPhrase, type TabProps } from './listing.tsx';
-import { conditionText, patternsOf } from './words.ts';
+import { conditionText, patternsOf } from '../definitions/words.ts';
 
 interface Check extends DefinitionItem<'checks'> {
   /** The index of this check among the checks that have the same name. */

@@ -15,9 +15,9 @@ import { CheckMark, Counts, Unknown, Unmatched } from './check-state.tsx';
 import { usePolledData } from './data.ts';
 import { alertsLink, DefinitionText } from './definition.tsx';
 import { Instance } from './instance.tsx';
-import { editLink } from './kinds.ts';
+import { editLink } from '../definitions/kinds.ts';
 import { NoneFound, offsetOf, Pager, Search, type TabProps } from './listing.tsx';
-import { conditionText, patternsOf } from './words.ts';
+import { conditionText, patternsOf } from '../definitions/words.ts';
 
 interface CheckPageProps extends TabProps {
   readonly name: string;

@@ -14,7 +14,7 @@ import { useData } from '../../core/data.ts';
 import { filterText } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
 import { inPageZone } from '../../core/time.ts';
-import { isMap, type Definition } from './words.ts';
+import { isMap, type Definition } from '../definitions/words.ts';
 
 export function matchesNothing({ unmatched = [] }: CheckStatus): boolean {
   return unmatched.length > 0;

@@ -14,9 +14,9 @@ import { go, linkTo, type Route } from '../../core/router.ts';
 import { CheckList } from './check-list.tsx';
 import { CheckPage } from './check-page.tsx';
 import './checks.css';
-import type { Editor, EditorProps } from './editor/editor.tsx';
+import type { Editor, EditorProps } from '../definitions/editor/editor.tsx';
 import { Heartbeats } from './heartbeats.tsx';
-import { editLink, isKind, KINDS } from './kinds.ts';
+import { editLink, isKind, KINDS } from '../definitions/kinds.ts';
 import { Monitors } from './monitors.tsx';
 import { plainListOf } from './plain-list.tsx';
 import { Rules } from './rules.tsx';
@@ -52,7 +52,7 @@ function LazyEditor(props: EditorProps) {
   const [hasFailed, setFailed] = useState(false);
   useEffect(() => {
     scrollTo({ top: 0 });
-    import('./editor/editor.tsx').then(
+    import('../definitions/editor/editor.tsx').then(
       (module) => setLoaded(() => module.Editor),
       () => setFailed(true),
     );

@@ -4,8 +4,8 @@ import type { DefinitionItem, DefinitionKind } from '../../../../api/definitions
 import { ButtonLink } from '../../components/button.tsx';
 import { filtersText, type Filter } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
-import { editLink } from './kinds.ts';
-import { yamlText } from './words.ts';
+import { editLink } from '../definitions/kinds.ts';
+import { yamlText } from '../definitions/words.ts';
 
 interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | 'owner'> {
   readonly kind: DefinitionKind;

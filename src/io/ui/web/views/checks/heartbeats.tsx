@@ -10,9 +10,9 @@ import { now } from '../../core/time.ts';
 import { usePolledData } from './data.ts';
 import { alertsLink, DefinitionText, Owner } from './definition.tsx';
 import { Entry, Fact, Listing, countPhrase, type TabProps } from './listing.tsx';
-import { PingCommand } from './ping-command.tsx';
+import { PingCommand } from '../definitions/ping-command.tsx';
 import { RecentPings } from './recent-pings.tsx';
-import { scheduleText } from './words.ts';
+import { scheduleText } from '../definitions/words.ts';
 
 type Heartbeat = DefinitionItem<'heartbeats'>;
 

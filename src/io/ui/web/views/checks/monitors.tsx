@@ -9,7 +9,7 @@ import { seriesLink } from './check-state.tsx';
 import { usePolledData } from './data.ts';
 import { DefinitionText, Owner } from './definition.tsx';
 import { Entry, Fact, Listing, countPhrase, type TabProps } from './listing.tsx';
-import { targetOf } from './words.ts';
+import { targetOf } from '../definitions/words.ts';
 
 type Monitor = DefinitionItem<'monitors'>;
 

@@ -16,9 +16,15 @@ import { channelName } from '../../core/integrations.ts';
 import { linkTo } from '../../core/router.ts';
 import { now, spanText } from '../../core/time.ts';
 import { DefinitionText, Owner } from './definition.tsx';
-import { KINDS } from './kinds.ts';
+import { KINDS } from '../definitions/kinds.ts';
 import { Entry, Listing, type TabProps } from './listing.tsx';
-import { channelsText, rotationsText, stepsText, yamlText, type Definition } from './words.ts';
+import {
+  channelsText,
+  rotationsText,
+  stepsText,
+  yamlText,
+  type Definition,
+} from '../definitions/words.ts';
 
 interface Wording {
   /** What this kind of definition is for, and where it is used. */

@@ -9,7 +9,7 @@ import { linkTo } from '../../core/router.ts';
 import { useDebounced } from '../../core/use-debounced.ts';
 import { Nearest } from './check-state.tsx';
 import { usePolledData } from './data.ts';
-import { editLink } from './kinds.ts';
+import { editLink } from '../definitions/kinds.ts';
 import { Search, type TabProps } from './listing.tsx';
 
 export const LIKE_PATTERN = /[*?[{<]/;
