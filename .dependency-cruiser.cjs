@@ -148,7 +148,7 @@ module.exports = {
       from: { path: '^src/io/api/' },
       to: {
         path: '^src/',
-        pathNot: '^src/io/api/|^src/(commands/definitions|io/ports/forms)\\.ts$',
+        pathNot: '^src/io/api/|^src/(commands/config/definitions|io/ports/forms)\\.ts$',
       },
     },
     {

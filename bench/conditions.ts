@@ -13,7 +13,7 @@
 
 import { parseArgs } from 'node:util';
 import type { Command } from '../src/commands/command.ts';
-import { timesField, type Observe } from '../src/commands/observe.ts';
+import { timesField, type Observe } from '../src/commands/input/observe.ts';
 import { encodeBatch, encodeCanonical } from '../src/log/codec.ts';
 import { worstTrackBytes } from '../src/projections/conditions/track-bytes.ts';
 import { expressionChecksOf } from '../src/projections/conditions/compiled-checks.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Command } from '../src/commands/command.ts';
-import type { PushedAlert } from '../src/commands/alerts.ts';
+import type { PushedAlert } from '../src/commands/input/alerts.ts';
 import { labelsFrom } from '../src/commands/labels.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';
 import { nextCronTime } from '../src/io/lib/time/cron.ts';

@@ -7,8 +7,8 @@
  * its checkers, with and without faults.
  */
 
-import type { ApplyConfig } from '../src/commands/config.ts';
-import type { Observe } from '../src/commands/observe.ts';
+import type { ApplyConfig } from '../src/commands/config/config.ts';
+import type { Observe } from '../src/commands/input/observe.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
 import { createSimulatedDisk } from '../test/simulator/simulated-disk.ts';
 import type { NodeObserver } from '../src/io/ports/node.ts';

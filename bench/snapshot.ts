@@ -15,7 +15,7 @@ import path from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers/promises';
 import type { Command } from '../src/commands/command.ts';
-import type { Config } from '../src/commands/config.ts';
+import type { Config } from '../src/commands/config/config.ts';
 import { openSnapshotStore } from '../src/io/snapshots/open.ts';
 import type { SnapshotStore, SnapshotWritten } from '../src/io/ports/snapshots.ts';
 import { INITIAL_STATE } from '../src/projections/initial.ts';

@@ -8,7 +8,7 @@
  */
 
 import type { Command } from '../src/commands/command.ts';
-import type { Config } from '../src/commands/config.ts';
+import type { Config } from '../src/commands/config/config.ts';
 import { localTimeIn } from '../src/io/lib/time/zone.ts';
 import { alertList, groupList } from '../src/io/http/alertmanager/alert-rows.ts';
 import type { AlertQuery } from '../src/io/http/alertmanager/query.ts';

@@ -8,7 +8,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Observe } from '../../src/commands/observe.ts';
+import type { Observe } from '../../src/commands/input/observe.ts';
 import { brotliCompressor } from '../../src/io/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { createRealDisk } from '../../src/io/disk/real-disk.ts';

@@ -10,7 +10,7 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { Command } from '../../src/commands/command.ts';
-import type { Observe } from '../../src/commands/observe.ts';
+import type { Observe } from '../../src/commands/input/observe.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { CarbonLines } from '../../src/io/monitors/carbon/carbon-lines.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';

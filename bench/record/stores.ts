@@ -4,7 +4,7 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import type { Observe } from '../../src/commands/observe.ts';
+import type { Observe } from '../../src/commands/input/observe.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';

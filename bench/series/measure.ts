@@ -6,7 +6,7 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from '../../src/commands/command.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import type * as Initial from '../../src/projections/initial.ts';
 import type * as Projections from '../../src/projections/projection.ts';
 import type * as Reducers from '../../src/projections/reducers.ts';

@@ -17,18 +17,18 @@ import {
   type Escalate,
   type SetLinkKey,
   type Unacknowledge,
-} from './acks.ts';
+} from './on-call/acks.ts';
 import { signInSchema, signOutSchema, type SignIn, type SignOut } from './actor.ts';
-import { adminSchema, type Admin } from './admin.ts';
+import { adminSchema, type Admin } from './cluster/admin.ts';
 import {
   pushAlertsSchema,
   refreshAlertsSchema,
   type PushAlerts,
   type RefreshAlerts,
-} from './alerts.ts';
-import { applyConfigSchema, type ApplyConfig } from './config.ts';
-import { digestSchema, flushSchema, type Digest, type Flush } from './decisions.ts';
-import { defineSchema, type Define } from './definitions.ts';
+} from './input/alerts.ts';
+import { applyConfigSchema, type ApplyConfig } from './config/config.ts';
+import { digestSchema, flushSchema, type Digest, type Flush } from './notifications/decisions.ts';
+import { defineSchema, type Define } from './config/definitions.ts';
 import {
   attemptSchema,
   connectionsSchema,
@@ -38,13 +38,13 @@ import {
   outcomeSchema,
   type Attempt,
   type Outcome,
-} from './delivery.ts';
-import { evaluationSchema, type Evaluation } from './evaluation.ts';
-import { pingSchema, scheduleSchema, type Ping, type Schedule } from './heartbeats.ts';
-import { clockSchema, leadSchema, type Clock, type Lead } from './leadership.ts';
-import { importedSchema, type Imported } from './imported.ts';
+} from './notifications/delivery.ts';
+import { evaluationSchema, type Evaluation } from './input/evaluation.ts';
+import { pingSchema, scheduleSchema, type Ping, type Schedule } from './input/heartbeats.ts';
+import { clockSchema, leadSchema, type Clock, type Lead } from './cluster/leadership.ts';
+import { importedSchema, type Imported } from './notifications/imported.ts';
 import { LIMITS } from './limits.ts';
-import { lostSchema, type Lost } from './losses.ts';
+import { lostSchema, type Lost } from './input/losses.ts';
 import {
   beginRequestSchema,
   forgetMemberSchema,
@@ -54,42 +54,44 @@ import {
   type ForgetMember,
   type SetMember,
   type SetReducers,
-} from './membership.ts';
-import { observeSchema, type Observe } from './observe.ts';
+} from './cluster/membership.ts';
+import { observeSchema, type Observe } from './input/observe.ts';
+import { closePageSchema, pageSchema, type ClosePage, type OpenPage } from './on-call/pages.ts';
 import {
   calendarLinkSchema,
-  closePageSchema,
-  pageSchema,
   revokeCalendarLinkSchema,
   scheduleReviewSchema,
-  type ClosePage,
   type CreateCalendarLink,
-  type OpenPage,
   type RevokeCalendarLink,
   type ScheduleReview,
-} from './on-call.ts';
+} from './on-call/schedules.ts';
 import {
   cancelOverrideSchema,
   overrideSchema,
   type CancelOverride,
   type SetOverride,
-} from './overrides.ts';
-import { reportPollsSchema, setPollersSchema, type ReportPolls, type SetPollers } from './polls.ts';
-import { setCapacitySchema, type SetCapacity } from './capacity.ts';
+} from './on-call/overrides.ts';
+import {
+  reportPollsSchema,
+  setPollersSchema,
+  type ReportPolls,
+  type SetPollers,
+} from './input/polls.ts';
+import { setCapacitySchema, type SetCapacity } from './cluster/capacity.ts';
 import { rethrowWithin, MalformedCommand, time, type Schema, type Wire } from './schema.ts';
 import {
   senderSchema,
   handOverSeriesSchema,
   type SenderSignal,
   type HandOverSeries,
-} from './senders.ts';
-import { forgetSeriesSchema, type ForgetSeries } from './series.ts';
+} from './input/senders.ts';
+import { forgetSeriesSchema, type ForgetSeries } from './input/series.ts';
 import {
   expireSilenceSchema,
   setSilenceSchema,
   type ExpireSilence,
   type SetSilence,
-} from './silences.ts';
+} from './notifications/silences.ts';
 
 export type Command =
   | Observe

@@ -6,9 +6,9 @@
  */
 
 import type { Command } from './command.ts';
-import type { Config } from './config.ts';
-import type { Digest, Flush } from './decisions.ts';
-import type { RuleResult } from './evaluation.ts';
+import type { Config } from './config/config.ts';
+import type { Digest, Flush } from './notifications/decisions.ts';
+import type { RuleResult } from './input/evaluation.ts';
 import { LIMITS } from './limits.ts';
 
 /**

@@ -8,7 +8,7 @@
 
 import { BATCH_VERSION, OBSERVE_TAG } from '../commands/command.ts';
 import { LIMITS } from '../commands/limits.ts';
-import type { Observe } from '../commands/observe.ts';
+import type { Observe } from '../commands/input/observe.ts';
 import { itemEnd, tokenBytes } from './tokens.ts';
 
 /**

@@ -14,8 +14,8 @@ import {
   type Muted,
   type Reason,
   type Verdict,
-} from '../commands/decisions.ts';
-import { integrationKey, type Integration } from '../commands/config.ts';
+} from '../commands/notifications/decisions.ts';
+import { integrationKey, type Integration } from '../commands/config/config.ts';
 import { fitFlush } from '../commands/entry-size.ts';
 import { LIMITS } from '../commands/limits.ts';
 import { certainlyNotified } from './notifications/uncertain-deliveries.ts';

@@ -12,7 +12,7 @@ import {
   type DueAttemptsOptions,
   type SendLimits,
 } from './notifications/attempt-queue.ts';
-import type { Attempt } from '../commands/delivery.ts';
+import type { Attempt } from '../commands/notifications/delivery.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts';
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';

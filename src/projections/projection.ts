@@ -6,10 +6,10 @@
  * applied, and finally deferred alerts fire if there is capacity left.
  */
 
-import type { TakeAnswer } from '../commands/acks.ts';
+import type { TakeAnswer } from '../commands/on-call/acks.ts';
 import type { Batch, Command } from '../commands/command.ts';
-import type { Attempt } from '../commands/delivery.ts';
-import type { BeginRequest } from '../commands/membership.ts';
+import type { Attempt } from '../commands/notifications/delivery.ts';
+import type { BeginRequest } from '../commands/cluster/membership.ts';
 import { answerDue, takeAnswer } from './answers/answers.ts';
 import { reportConnections } from './answers/connections.ts';
 import { messageDue, recordEdits } from './answers/messages.ts';

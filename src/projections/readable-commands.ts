@@ -4,7 +4,7 @@
  */
 
 import type { Command, CommandKind } from '../commands/command.ts';
-import type { Observe } from '../commands/observe.ts';
+import type { Observe } from '../commands/input/observe.ts';
 import type { RuleDefinition } from './rule-definition.ts';
 import { hasRule, RULES, type Rule } from './rules.ts';
 import type { State } from './state.ts';

@@ -4,7 +4,7 @@
  * can decode.
  */
 
-import type { ApplyConfig } from '../commands/config.ts';
+import type { ApplyConfig } from '../commands/config/config.ts';
 import { interactiveIntegrations } from './answers/interactive.ts';
 import { needsPointTimes } from './conditions/formula.ts';
 import { hasStaleAfter, withoutStaleAfter } from './config/plain-stale-after.ts';

@@ -6,7 +6,7 @@
  */
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
-import type { PushAlerts, RefreshAlerts } from '../commands/alerts.ts';
+import type { PushAlerts, RefreshAlerts } from '../commands/input/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import type { IdSet } from './store/id-set.ts';
 import { LargeMap } from './store/large-map.ts';

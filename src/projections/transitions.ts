@@ -7,16 +7,16 @@
  */
 
 import type { Actor } from '../commands/actor.ts';
-import type { Admin } from '../commands/admin.ts';
+import type { Admin } from '../commands/cluster/admin.ts';
 import type { Command } from '../commands/command.ts';
-import type { Check, Config } from '../commands/config.ts';
-import type { Flush, Reason } from '../commands/decisions.ts';
-import type { DefinitionKind } from '../commands/definitions.ts';
-import type { FinalOutcome, Outcome } from '../commands/delivery.ts';
-import type { Ping } from '../commands/heartbeats.ts';
-import type { Lost } from '../commands/losses.ts';
+import type { Check, Config } from '../commands/config/config.ts';
+import type { Flush, Reason } from '../commands/notifications/decisions.ts';
+import type { DefinitionKind } from '../commands/config/definitions.ts';
+import type { FinalOutcome, Outcome } from '../commands/notifications/delivery.ts';
+import type { Ping } from '../commands/input/heartbeats.ts';
+import type { Lost } from '../commands/input/losses.ts';
 import type { Labels } from '../commands/labels.ts';
-import type { SetPollers } from '../commands/polls.ts';
+import type { SetPollers } from '../commands/input/polls.ts';
 import type { Notification, Silence } from './state.ts';
 import type { Ack } from './tables/on-call/acks.ts';
 import type { PageByHand } from './tables/alerts.ts';

@@ -6,8 +6,8 @@
  * shown or sent.
  */
 
-import { senderOf } from '../commands/senders.ts';
-import type { Cause } from '../commands/causes.ts';
+import { senderOf } from '../commands/input/senders.ts';
+import type { Cause } from '../commands/notifications/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
 import { compareStrings } from './store/compare-strings.ts';
 import { logTimeOf } from './time/client-time.ts';

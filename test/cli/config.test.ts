@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { configCommand } from '../../src/io/cli/history/config.ts';
 import {
   changesBetween,

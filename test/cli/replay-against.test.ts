@@ -3,7 +3,7 @@ import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { replayAgainst, type AgainstArgs } from '../../src/io/cli/history/replay-against.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

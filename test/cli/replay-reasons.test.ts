@@ -5,7 +5,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { replay } from '../../src/io/cli/history/replay.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { Desk } from '../support/scenario.ts';
 import { check, config, receiver, route } from '../support/scenario-config.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';

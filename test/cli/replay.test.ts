@@ -4,7 +4,7 @@ import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
-import type { SetSilence } from '../../src/commands/silences.ts';
+import type { SetSilence } from '../../src/commands/notifications/silences.ts';
 import { Output } from '../../src/io/cli/shared/render-output.ts';
 import { replay, replayCommand, type ReplayArgs } from '../../src/io/cli/history/replay.ts';
 import type { TimelineEvent } from '../../src/io/replay/timeline/timeline-event.ts';

@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
-import { ADMIN_ACTIONS } from '../../src/commands/admin.ts';
+import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
-import { timesField } from '../../src/commands/observe.ts';
-import type { Check, Config, Route } from '../../src/commands/config.ts';
-import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../src/commands/decisions.ts';
-import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/definitions.ts';
+import { timesField } from '../../src/commands/input/observe.ts';
+import type { Check, Config, Route } from '../../src/commands/config/config.ts';
+import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../src/commands/notifications/decisions.ts';
+import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
 import { annotationsFrom, labelsFrom, type Labels } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { actorOf } from '../../src/commands/actor.ts';
 import { COMMAND_KINDS, type Batch, type Command } from '../../src/commands/command.ts';
-import type { Route } from '../../src/commands/config.ts';
+import type { Route } from '../../src/commands/config/config.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
 import { decodeBatch, decodeCanonical, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';

@@ -10,7 +10,7 @@ import {
   timeOfPoint,
   timesField,
   type Observe,
-} from '../../src/commands/observe.ts';
+} from '../../src/commands/input/observe.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { IntervalPart } from '../../src/commands/config.ts';
-import { integrationKey } from '../../src/commands/config.ts';
+import type { IntervalPart } from '../../src/commands/config/config.ts';
+import { integrationKey } from '../../src/commands/config/config.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import { hasTool } from '../support/tools.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { alertmanagerConfig } from '../../src/io/config/alertmanager-text.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig } from '../../src/io/config/read.ts';

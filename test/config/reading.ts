@@ -1,6 +1,6 @@
 /** What the tests of this folder share: a small valid file, and short functions to read one. */
 
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { readConfig, type ReadConfigOptions } from '../../src/io/config/read.ts';
 

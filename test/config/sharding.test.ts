@@ -1,7 +1,7 @@
 /** `--sharding-config`: each cluster applies its own part of one configuration file. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { matcherText } from '../../src/commands/matchers.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { divide, readOwnPart } from '../../src/io/config/sharding/own-part.ts';

@@ -1,7 +1,7 @@
 /** A configuration that another thread has encoded is the same as one that the node encodes. */
 
 import { expect, it } from 'vitest';
-import type { ApplyConfig } from '../../src/commands/config.ts';
+import type { ApplyConfig } from '../../src/commands/config/config.ts';
 import { fromParts, inParts } from '../../src/io/daemon/config/config-parts.ts';
 import { decodeBatch, encodeBatch, encodeCommands, joinBatch } from '../../src/log/codec.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { ApplyConfig } from '../../src/commands/config.ts';
+import type { ApplyConfig } from '../../src/commands/config/config.ts';
 import { asReadBy, commandFor, configHash } from '../../src/io/daemon/config/configuration.ts';
 import { ignoredWarnings, versionRefusal } from '../../src/io/daemon/config/versioned-settings.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';

@@ -6,7 +6,7 @@
 
 /* oxlint-disable walks/in-steps -- Tests and the simulator call this, and no node does. */
 
-import { DEFINITION_KINDS, definitionKey } from '../../src/commands/definitions.ts';
+import { DEFINITION_KINDS, definitionKey } from '../../src/commands/config/definitions.ts';
 import { expressionCheckKey } from '../../src/projections/conditions/compiled-checks.ts';
 import { checkKey } from '../../src/projections/match/checks.ts';
 import { routeAt, routingOf } from '../../src/projections/match/routing.ts';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Batch } from '../../src/commands/command.ts';
-import type { Observe } from '../../src/commands/observe.ts';
+import type { Observe } from '../../src/commands/input/observe.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { takeEncoded } from '../../src/log/encoded-readings.ts';
 import { batches } from '../commands/arbitraries.ts';

@@ -2,7 +2,7 @@
 
 import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Monitor } from '../../src/commands/config.ts';
+import type { Monitor } from '../../src/commands/config/config.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
 import { Monitors } from '../../src/io/monitors/monitors.ts';
 import type { PollResult } from '../../src/io/monitors/polling.ts';

@@ -1,7 +1,7 @@
 /** Successive answers of Graphite for one series, and the readings that they give. */
 
 import { describe, expect, it } from 'vitest';
-import type { Condition } from '../../src/commands/config.ts';
+import type { Condition } from '../../src/commands/config/config.ts';
 import {
   NewestPoints,
   type NewestPointsOptions,

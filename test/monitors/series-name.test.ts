@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { normalizeDots } from '../../src/commands/series-path.ts';
+import { normalizeDots } from '../../src/commands/input/series-path.ts';
 import { monitorSeriesName, normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import { globMatches, parseGlob } from '../../src/projections/match/glob.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import type { Command, CommandKind } from '../../src/commands/command.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import {

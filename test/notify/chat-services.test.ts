@@ -1,7 +1,7 @@
 /** What the chat services refuse or drop, and what their answers mean. */
 
 import { describe, expect, test } from 'vitest';
-import { UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
+import { UNREADABLE_STATUS } from '../../src/commands/notifications/delivery.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { Canceller } from '../../src/io/lib/cancellation.ts';
 import { classifyCutOff } from '../../src/io/notify/cut-off-answer.ts';

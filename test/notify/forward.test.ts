@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import { senderOf } from '../../src/commands/senders.ts';
+import { senderOf } from '../../src/commands/input/senders.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';

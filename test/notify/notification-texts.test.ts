@@ -1,7 +1,7 @@
 /** The texts of a notification when a template works, and when it fails. */
 
 import { describe, expect, it } from 'vitest';
-import type { TemplateFile } from '../../src/commands/config.ts';
+import type { TemplateFile } from '../../src/commands/config/config.ts';
 import type { AttemptContext, Integration } from '../../src/io/notify/integration.ts';
 import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import { notifierOf } from '../../src/io/notify/notifiers.ts';

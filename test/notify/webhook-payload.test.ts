@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withSender, withVia } from '../../src/commands/senders.ts';
+import { withSender, withVia } from '../../src/commands/input/senders.ts';
 import { alertLink } from '../../src/io/lib/alert-link.ts';
 import { templateData } from '../../src/io/notify/template-data.ts';
 import { webhookPayload } from '../../src/io/notify/webhook/payload.ts';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
+import { UNREADABLE_STATUS } from '../../src/commands/notifications/delivery.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, DeliveryResult } from '../../src/io/ports/notifier.ts';

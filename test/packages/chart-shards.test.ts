@@ -7,7 +7,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { labelsText } from '../../src/commands/labels.ts';
 import { matcherText } from '../../src/commands/matchers.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';

@@ -4,7 +4,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { ApplyConfig } from '../../src/commands/config.ts';
+import type { ApplyConfig } from '../../src/commands/config/config.ts';
 import { exportCommand } from '../../src/io/cli/history/export.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';

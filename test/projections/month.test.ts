@@ -4,10 +4,10 @@
  */
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { PushedAlert } from '../../src/commands/alerts.ts';
+import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import type { Command } from '../../src/commands/command.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import { timesField } from '../../src/commands/observe.ts';
+import { timesField } from '../../src/commands/input/observe.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { SeriesExpiry } from '../../src/io/node/admission/series-expiry.ts';
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';

@@ -1,7 +1,7 @@
 /** What the tools say that a reload changed: everything that is applied, and nothing else. */
 
 import { describe, expect, test } from 'vitest';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { configCommand } from '../../src/io/cli/history/config.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { report } from '../../src/io/cli/history/report.ts';

@@ -3,7 +3,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import type { DefinitionChange, DefinitionKind } from '../../src/commands/definitions.ts';
+import type { DefinitionChange, DefinitionKind } from '../../src/commands/config/definitions.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { configCommand } from '../../src/io/cli/history/config.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';

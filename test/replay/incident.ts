@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import type { CommandIo } from '../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { createSimulatedDisk } from '../simulator/simulated-disk.ts';

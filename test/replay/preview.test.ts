@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Config } from '../../src/commands/config.ts';
-import type { DefinitionChange } from '../../src/commands/definitions.ts';
+import type { Config } from '../../src/commands/config/config.ts';
+import type { DefinitionChange } from '../../src/commands/config/definitions.ts';
 import { labelValue } from '../../src/commands/labels.ts';
 import type { Preview } from '../../src/io/api/preview.ts';
 import { PREVIEW_LIMITS, type PreviewQuery } from '../../src/io/ports/preview.ts';

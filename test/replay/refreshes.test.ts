@@ -5,7 +5,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import type { PushAlerts, PushedAlert } from '../../src/commands/alerts.ts';
+import type { PushAlerts, PushedAlert } from '../../src/commands/input/alerts.ts';
 import type { Batch, Command } from '../../src/commands/command.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';

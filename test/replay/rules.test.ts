@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { ApplyConfig } from '../../src/commands/config.ts';
+import type { ApplyConfig } from '../../src/commands/config/config.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { configCommand } from '../../src/io/cli/history/config.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import type { ApplyConfig, Config, Route } from '../../src/commands/config.ts';
+import type { ApplyConfig, Config, Route } from '../../src/commands/config/config.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { brotliCompressor } from '../../src/io/disk/compressor.ts';

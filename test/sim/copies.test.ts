@@ -1,7 +1,7 @@
 /** Three members that each get every alert, as from Prometheus: what reaches the log, and what an answer means. */
 
 import { expect, test } from 'vitest';
-import type { PushedAlert } from '../../src/commands/alerts.ts';
+import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import { fingerprint } from '../../src/commands/labels.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { Host } from '../simulator/host.ts';

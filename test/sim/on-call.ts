@@ -1,6 +1,6 @@
 /** The simulated cluster with people, a rotating and an empty schedule, ladders, a fallback and a digest. */
 
-import type { Config, Receiver } from '../../src/commands/config.ts';
+import type { Config, Receiver } from '../../src/commands/config/config.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';

@@ -1,7 +1,7 @@
 /** The leader records the members that can poll, and a member records the results of its polls. */
 
 import { expect, test } from 'vitest';
-import type { Monitor } from '../../src/commands/config.ts';
+import type { Monitor } from '../../src/commands/config/config.ts';
 import { PollReports } from '../../src/io/monitors/poll-reports.ts';
 import { monitorStatus } from '../../src/io/queries/monitors.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';

@@ -1,7 +1,7 @@
 /** A push that looks like a copy or a refresh to the member that gets it, at the moments when it is none. */
 
 import { expect, test } from 'vitest';
-import type { PushedAlert } from '../../src/commands/alerts.ts';
+import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import type { Proposed } from '../../src/io/ports/ingest.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';

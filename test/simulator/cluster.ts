@@ -7,7 +7,7 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { VOTE_RECORD_FILE } from '../../src/log/vote-record.ts';
 import type { Digest } from '../../src/log/disk.ts';

@@ -10,7 +10,7 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import {
   definitionKey,
   type Define,
@@ -18,7 +18,7 @@ import {
   type DefinitionKind,
   type Model,
   type WrittenRoute,
-} from '../../src/commands/definitions.ts';
+} from '../../src/commands/config/definitions.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import { wasDefined } from '../../src/projections/definitions/define.ts';
 import { hasRule } from '../../src/projections/rules.ts';

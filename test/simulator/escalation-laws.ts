@@ -11,8 +11,8 @@
  * integration by its settings, so these must be unique.
  */
 
-import type { Config } from '../../src/commands/config.ts';
-import type { Flush, Reason } from '../../src/commands/decisions.ts';
+import type { Config } from '../../src/commands/config/config.ts';
+import type { Flush, Reason } from '../../src/commands/notifications/decisions.ts';
 import { recipientOf } from '../../src/projections/on-call/directory.ts';
 import { offTickAt } from '../../src/projections/on-call/off-ticks.ts';
 import type { Notification, State } from '../../src/projections/state.ts';

@@ -7,7 +7,7 @@
  * - the heartbeat of a running job stays down.
  */
 
-import type { Heartbeat, Ping } from '../../src/commands/heartbeats.ts';
+import type { Heartbeat, Ping } from '../../src/commands/input/heartbeats.ts';
 import { get } from '../../src/projections/store/table.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';

@@ -8,8 +8,8 @@
  * - an alert expires before the end time of an acknowledged push.
  */
 
-import type { PushedAlert } from '../../src/commands/alerts.ts';
-import type { Config } from '../../src/commands/config.ts';
+import type { PushedAlert } from '../../src/commands/input/alerts.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom, sameLabels } from '../../src/commands/labels.ts';
 import { expandRefresh } from '../../src/projections/alerts/refreshes.ts';
 import { END_AHEAD_MS, NEAR_END_MS } from '../../src/projections/alerts/pushed-ends.ts';

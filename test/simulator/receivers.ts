@@ -5,7 +5,7 @@
  * A notification arrives at the instant at which it is sent. Its answer is lost if the sending process ends first.
  */
 
-import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../src/commands/delivery.ts';
+import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../src/commands/notifications/delivery.ts';
 import { labelPairs } from '../../src/commands/labels.ts';
 import { hashOf } from '../../src/projections/store/table.ts';
 import type { Cancellation } from '../../src/io/ports/cancellation.ts';

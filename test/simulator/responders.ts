@@ -4,8 +4,8 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import { renamedTurn } from '../../src/commands/on-call.ts';
-import type { Config } from '../../src/commands/config.ts';
+import { renamedTurn } from '../../src/commands/on-call/schedules.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom, type Labels } from '../../src/commands/labels.ts';
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';

@@ -9,8 +9,8 @@
  */
 
 import { fingerprint, labelsFrom, labelValue, type Labels } from '../../src/commands/labels.ts';
-import type { Config } from '../../src/commands/config.ts';
-import type { AlertingRule, RuleGroup } from '../../src/commands/rule-groups.ts';
+import type { Config } from '../../src/commands/config/config.ts';
+import type { AlertingRule, RuleGroup } from '../../src/commands/config/rule-groups.ts';
 import { indexRules, type RuleIndex } from '../../src/projections/prometheus/definitions.ts';
 import {
   activeSets,

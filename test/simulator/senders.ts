@@ -9,9 +9,9 @@
  */
 
 import type { Command } from '../../src/commands/command.ts';
-import type { Config, Shard } from '../../src/commands/config.ts';
+import type { Config, Shard } from '../../src/commands/config/config.ts';
 import { labelsFrom, labelValue } from '../../src/commands/labels.ts';
-import { senderOf, withSender, type SenderSignal } from '../../src/commands/senders.ts';
+import { senderOf, withSender, type SenderSignal } from '../../src/commands/input/senders.ts';
 import { SHARD_DOWN } from '../../src/projections/senders/senders.ts';
 import { owns, shardOf } from '../../src/projections/match/ownership.ts';
 import type { State } from '../../src/projections/state.ts';

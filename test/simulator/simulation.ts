@@ -5,7 +5,7 @@
  * reason, or the cluster does not recover. The problem is reported with the seed and the trace.
  */
 
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import type { Digest } from '../../src/log/disk.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import type { LocalTimeIn } from '../../src/projections/suppressors/muting.ts';

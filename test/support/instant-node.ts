@@ -6,9 +6,9 @@
  */
 
 import { lagText } from '../../src/io/lib/text/lag-text.ts';
-import type { Admin } from '../../src/commands/admin.ts';
+import type { Admin } from '../../src/commands/cluster/admin.ts';
 import { batchFromWire, batchToWire, type Command } from '../../src/commands/command.ts';
-import type { Observe } from '../../src/commands/observe.ts';
+import type { Observe } from '../../src/commands/input/observe.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
 import type { OnReadingsLost, Proposed } from '../../src/io/ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../../src/io/ports/membership.ts';

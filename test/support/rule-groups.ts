@@ -1,9 +1,9 @@
 /** Prometheus rules for scenarios: sketches of their configuration, and evaluations as a monitor appends them. */
 
-import type { Config } from '../../src/commands/config.ts';
-import type { Evaluation } from '../../src/commands/evaluation.ts';
+import type { Config } from '../../src/commands/config/config.ts';
+import type { Evaluation } from '../../src/commands/input/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
-import type { RuleGroup } from '../../src/commands/rule-groups.ts';
+import type { RuleGroup } from '../../src/commands/config/rule-groups.ts';
 import { evaluationCommands, type RuleOutcome } from '../../src/projections/prometheus/changes.ts';
 import { indexRules } from '../../src/projections/prometheus/definitions.ts';
 import type { State } from '../../src/projections/state.ts';

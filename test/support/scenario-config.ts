@@ -12,9 +12,9 @@ import type {
   Receiver,
   Route,
   TimeInterval,
-} from '../../src/commands/config.ts';
-import type { ExpressionCheck } from '../../src/commands/expression-checks.ts';
-import type { Heartbeat } from '../../src/commands/heartbeats.ts';
+} from '../../src/commands/config/config.ts';
+import type { ExpressionCheck } from '../../src/commands/config/expression-checks.ts';
+import type { Heartbeat } from '../../src/commands/input/heartbeats.ts';
 import { labelsFrom } from '../../src/commands/labels.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
 

@@ -1,16 +1,17 @@
 /** Sketches of `define` commands for scenarios. */
 
-import type { Check, Monitor, Receiver, TimeInterval } from '../../src/commands/config.ts';
+import type { Check, Monitor, Receiver, TimeInterval } from '../../src/commands/config/config.ts';
 import type {
   Define,
   DefinitionChange,
   DefinitionKind,
   Model,
   WrittenRoute,
-} from '../../src/commands/definitions.ts';
-import type { ExpressionCheck } from '../../src/commands/expression-checks.ts';
-import type { Heartbeat } from '../../src/commands/heartbeats.ts';
-import type { EscalationPolicy, OnCallSchedule } from '../../src/commands/on-call.ts';
+} from '../../src/commands/config/definitions.ts';
+import type { ExpressionCheck } from '../../src/commands/config/expression-checks.ts';
+import type { Heartbeat } from '../../src/commands/input/heartbeats.ts';
+import type { EscalationPolicy } from '../../src/commands/on-call/escalations.ts';
+import type { OnCallSchedule } from '../../src/commands/on-call/schedules.ts';
 
 type Item =
   | Check

@@ -5,7 +5,7 @@
  */
 
 import fc from 'fast-check';
-import type { Config } from '../../src/commands/config.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { openAttempts } from '../../src/projections/views.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { check, config, inhibit, receiver, route } from './scenario-config.ts';

@@ -9,15 +9,19 @@
  */
 
 import type { Batch, Command } from '../../src/commands/command.ts';
-import type { Config, StateLimits } from '../../src/commands/config.ts';
-import { NO_TIME, timesField } from '../../src/commands/observe.ts';
-import type { Flush } from '../../src/commands/decisions.ts';
-import { UNREADABLE_STATUS, type Attempt, type Receipt } from '../../src/commands/delivery.ts';
+import type { Config, StateLimits } from '../../src/commands/config/config.ts';
+import { NO_TIME, timesField } from '../../src/commands/input/observe.ts';
+import type { Flush } from '../../src/commands/notifications/decisions.ts';
+import {
+  UNREADABLE_STATUS,
+  type Attempt,
+  type Receipt,
+} from '../../src/commands/notifications/delivery.ts';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { keyOf } from '../../src/projections/notifications/uncertain-deliveries.ts';
-import type { Ping } from '../../src/commands/heartbeats.ts';
+import type { Ping } from '../../src/commands/input/heartbeats.ts';
 import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { checkSources } from '../invariants/state.ts';

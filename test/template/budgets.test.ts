@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
-import type { AlertingRule } from '../../src/commands/rule-groups.ts';
+import type { AlertingRule } from '../../src/commands/config/rule-groups.ts';
 import { RuleAlerts } from '../../src/io/lib/rule-alerts.ts';
 import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import type { Clock } from '../../src/io/ports/system.ts';

@@ -7,8 +7,8 @@
  */
 
 import type { Batch } from '../../src/commands/command.ts';
-import type { ApplyConfig, Config } from '../../src/commands/config.ts';
-import type { Define } from '../../src/commands/definitions.ts';
+import type { ApplyConfig, Config } from '../../src/commands/config/config.ts';
+import type { Define } from '../../src/commands/config/definitions.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';

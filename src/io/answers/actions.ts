@@ -3,7 +3,7 @@
  * what to tell the person afterwards.
  */
 
-import { ACKS_PER_COMMAND, type Acknowledge } from '../../commands/acks.ts';
+import { ACKS_PER_COMMAND, type Acknowledge } from '../../commands/on-call/acks.ts';
 import type { Actor } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Labels } from '../../commands/labels.ts';

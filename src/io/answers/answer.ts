@@ -9,10 +9,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Acknowledge, TakeAnswer } from '../../commands/acks.ts';
+import type { Acknowledge, TakeAnswer } from '../../commands/on-call/acks.ts';
 import { actorOf, type Actor, type AnswerChannel } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
-import { receiptProblem, type Receipt } from '../../commands/delivery.ts';
+import { receiptProblem, type Receipt } from '../../commands/notifications/delivery.ts';
 import { splitIntoEntries } from '../../commands/entry-size.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';

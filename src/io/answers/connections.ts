@@ -3,7 +3,7 @@
  * leader records which connections are down, so that every member can show it.
  */
 
-import { CONNECTIONS_MAX, type ReportConnections } from '../../commands/delivery.ts';
+import { CONNECTIONS_MAX, type ReportConnections } from '../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { InteractiveIntegration } from '../../projections/answers/interactive.ts';
 import type { State } from '../../projections/state.ts';

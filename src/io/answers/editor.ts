@@ -9,7 +9,7 @@
  * - A message whose button was just pressed is edited first, and otherwise the newest message.
  */
 
-import { EDITS_PER_COMMAND, type Edited } from '../../commands/delivery.ts';
+import { EDITS_PER_COMMAND, type Edited } from '../../commands/notifications/delivery.ts';
 import {
   integrationOfMessage,
   interactiveIntegrations,

@@ -9,7 +9,7 @@ import {
   hasIntegrations,
   ON_CALL_KINDS,
   type DefinitionKind,
-} from '../../commands/definitions.ts';
+} from '../../commands/config/definitions.ts';
 import { unknownSchema } from './evaluations.ts';
 import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime } from './common-schemas.ts';

@@ -8,7 +8,7 @@
  * - One call reports all problems of a file, each with its line, its column and a hint.
  */
 
-import { withoutPeople, type ApplyConfig, type Config } from '../../commands/config.ts';
+import { withoutPeople, type ApplyConfig, type Config } from '../../commands/config/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';

@@ -6,8 +6,8 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { Config } from '../../commands/config.ts';
-import type { OnCallSchedule, Rotation } from '../../commands/on-call.ts';
+import type { Config } from '../../commands/config/config.ts';
+import type { OnCallSchedule, Rotation } from '../../commands/on-call/schedules.ts';
 import { offsetAt, peopleOfRotations } from '../../projections/on-call/schedules/schedules.ts';
 import type { LocalTime, LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';

@@ -1,6 +1,6 @@
 /** Writes a warning to the leader's process log for each attempt that failed or has an unknown outcome. */
 
-import { OWN_FAULT_STATUS } from '../../commands/delivery.ts';
+import { OWN_FAULT_STATUS } from '../../commands/notifications/delivery.ts';
 import { REFUSED_DETAIL } from '../notify/email/recipients.ts';
 import type { AppliedEntry } from '../ports/node.ts';
 import type { Logger } from '../ports/system.ts';

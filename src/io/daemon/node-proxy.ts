@@ -6,9 +6,9 @@
  */
 
 import type { Actor } from '../../commands/actor.ts';
-import type { Admin } from '../../commands/admin.ts';
+import type { Admin } from '../../commands/cluster/admin.ts';
 import type { Command } from '../../commands/command.ts';
-import type { Observe } from '../../commands/observe.ts';
+import type { Observe } from '../../commands/input/observe.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';

@@ -6,8 +6,8 @@
 import type { MessageAnswer } from '../api/notifications.ts';
 import type { ReceiverTestAnswer } from '../api/receivers.ts';
 import type { Actor } from '../../commands/actor.ts';
-import type { Receiver } from '../../commands/config.ts';
-import type { DefinitionKind } from '../../commands/definitions.ts';
+import type { Receiver } from '../../commands/config/config.ts';
+import type { DefinitionKind } from '../../commands/config/definitions.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { AppliedConfig, State } from '../../projections/state.ts';

@@ -13,7 +13,7 @@ import {
   outputsOf,
   signalOf,
   type Ping,
-} from '../../commands/heartbeats.ts';
+} from '../../commands/input/heartbeats.ts';
 import { heartbeatsOf, heartbeatWithKey } from '../../projections/heartbeats/definitions.ts';
 import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
 import { ruleRefusal } from '../../projections/rules.ts';

@@ -2,7 +2,7 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import type { Command } from '../../commands/command.ts';
-import type { DefinitionKind } from '../../commands/definitions.ts';
+import type { DefinitionKind } from '../../commands/config/definitions.ts';
 import type { State } from '../../projections/state.ts';
 import {
   definitionWarnings,

@@ -8,7 +8,7 @@
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { isNotice } from '../../commands/decisions.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import { linkKeyOf } from '../../projections/on-call/acks.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { notificationId } from '../../projections/transaction.ts';

@@ -6,7 +6,7 @@
  * pushed alert.
  */
 
-import { RULE_ALERTS_MAX } from '../../commands/evaluation.ts';
+import { RULE_ALERTS_MAX } from '../../commands/input/evaluation.ts';
 import {
   fingerprint,
   labelPairs,
@@ -16,7 +16,7 @@ import {
   type Labels,
 } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import type { AlertingRule } from '../../commands/rule-groups.ts';
+import type { AlertingRule } from '../../commands/config/rule-groups.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { cutName, cutText, fewerPairs, valueLengthFor } from './text/cut-labels.ts';
 import { Budget } from '../template/budget.ts';

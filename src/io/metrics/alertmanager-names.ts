@@ -7,7 +7,7 @@
  */
 
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
-import { withoutPeople, type Route } from '../../commands/config.ts';
+import { withoutPeople, type Route } from '../../commands/config/config.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { readGauges, type ReadGauges } from './read-gauges.ts';

@@ -7,7 +7,7 @@
  */
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { UNREADABLE_STATUS, type Outcome } from '../../commands/delivery.ts';
+import { UNREADABLE_STATUS, type Outcome } from '../../commands/notifications/delivery.ts';
 import { unmatchedChecks } from '../../projections/census/checks.ts';
 import { failingRuleNames } from '../../projections/census/rules.ts';
 import { unknownChecks, type UnknownChecks } from '../../projections/census/unknown.ts';

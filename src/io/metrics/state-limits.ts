@@ -1,7 +1,7 @@
 /** Metrics for the limits of the state, and for the input that was rejected because of them. */
 
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { DEFINITION_KINDS, DEFINITIONS_MAX } from '../../commands/definitions.ts';
+import { DEFINITION_KINDS, DEFINITIONS_MAX } from '../../commands/config/definitions.ts';
 import { definedOfKind } from '../../projections/definitions/lists.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { NodeHandle, StateLimitName } from '../ports/node.ts';

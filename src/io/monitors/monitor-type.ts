@@ -5,7 +5,7 @@
 
 import type { Observable } from 'rxjs';
 import type { z } from 'zod';
-import type { Condition, Monitor } from '../../commands/config.ts';
+import type { Condition, Monitor } from '../../commands/config/config.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Path } from '../schema/tree.ts';

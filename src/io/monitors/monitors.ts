@@ -8,7 +8,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
-import type { Condition, Monitor } from '../../commands/config.ts';
+import type { Condition, Monitor } from '../../commands/config/config.ts';
 import type { Ingest } from '../ports/ingest.ts';
 import type { DroppedOfMonitor, MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';

@@ -9,7 +9,7 @@ import {
   POLL_PROBLEM_LENGTH_MAX,
   POLL_RESULTS_MAX,
   type ReportedPoll,
-} from '../../commands/polls.ts';
+} from '../../commands/input/polls.ts';
 import { pollChange } from '../../projections/monitors/polls.ts';
 import { hasRule } from '../../projections/rules.ts';
 import { get } from '../../projections/store/table.ts';

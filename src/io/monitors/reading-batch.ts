@@ -6,7 +6,7 @@
  * array writes.
  */
 
-import { NO_TIME, timesField, type Observe } from '../../commands/observe.ts';
+import { NO_TIME, timesField, type Observe } from '../../commands/input/observe.ts';
 import type { Ingest, OnReadingsLost } from '../ports/ingest.ts';
 import type { Clock } from '../ports/system.ts';
 import type { IngestCounters } from './ingest-counters.ts';

@@ -7,7 +7,7 @@
  */
 
 import { LIMITS } from '../../commands/limits.ts';
-import { normalizeDots } from '../../commands/series-path.ts';
+import { normalizeDots } from '../../commands/input/series-path.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 
 /** Returns the name without redundant dots and with its tags sorted by key, or null if the name is invalid. */

@@ -9,9 +9,9 @@
  */
 
 import type { Command } from '../../commands/command.ts';
-import type { Outcome } from '../../commands/delivery.ts';
+import type { Outcome } from '../../commands/notifications/delivery.ts';
 import { ENTRY_COMMANDS } from '../../commands/entry-size.ts';
-import type { SetReducers } from '../../commands/membership.ts';
+import type { SetReducers } from '../../commands/cluster/membership.ts';
 import type { FirstAttempts } from '../../projections/next-commands.ts';
 import { readableCommands } from '../../projections/readable-commands.ts';
 import type { Build } from '../../projections/reducers.ts';

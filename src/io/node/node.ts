@@ -12,9 +12,9 @@
  */
 
 import type { Actor } from '../../commands/actor.ts';
-import type { Admin } from '../../commands/admin.ts';
+import type { Admin } from '../../commands/cluster/admin.ts';
 import type { Command } from '../../commands/command.ts';
-import type { Observe } from '../../commands/observe.ts';
+import type { Observe } from '../../commands/input/observe.ts';
 import { isLaterEpoch } from '../../log/epoch.ts';
 import { hasPending } from '../../projections/time/gaps.ts';
 import type { NodeId, RaftStatus } from '../../raft/types.ts';

@@ -1,6 +1,6 @@
 /** Declares the settings of a node and the ports that it uses. */
 
-import type { ApplyConfig } from '../../commands/config.ts';
+import type { ApplyConfig } from '../../commands/config/config.ts';
 import type { Log } from '../../log/log.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { Build } from '../../projections/reducers.ts';

@@ -4,7 +4,7 @@
  * A valid field is not changed. Each change is recorded in `texts.adjustments`.
  */
 
-import { isNotice } from '../../commands/decisions.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import { alertNames } from './alert-list.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { cutText, lostNames, type TextLimit } from './text-limits.ts';

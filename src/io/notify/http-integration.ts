@@ -12,7 +12,7 @@
  * - `unknown`: the request was sent and no readable response came, so only the receiver knows whether it arrived.
  */
 
-import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/delivery.ts';
+import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../commands/notifications/delivery.ts';
 import { Canceller } from '../lib/cancellation.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
 import type { HttpConfig } from '../schema/http-config.ts';

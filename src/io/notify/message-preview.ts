@@ -4,10 +4,10 @@
  * If the state no longer holds the alerts as they were notified, their current state is used, and the preview says so.
  */
 
-import { integrationKey } from '../../commands/config.ts';
+import { integrationKey } from '../../commands/config/config.ts';
 import { notifiedAlert } from '../../projections/notifications/contents.ts';
 import { receiptFor } from '../../projections/notifications/notifications.ts';
-import { senderName } from '../../commands/senders.ts';
+import { senderName } from '../../commands/input/senders.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';

@@ -5,7 +5,7 @@
  * does not prevent the notification: its output is replaced, and the outcome gives the reason.
  */
 
-import { isNotice } from '../../commands/decisions.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { runToCompletion } from '../../projections/store/steps.ts';

@@ -5,7 +5,7 @@
  * its result, and nothing more is sent. The notifiers of a shadow cluster never send or probe.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { Canceller } from '../lib/cancellation.ts';
 import type { Interactive } from '../ports/answers.ts';
 import type { Cancellation } from '../ports/cancellation.ts';

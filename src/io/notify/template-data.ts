@@ -6,7 +6,7 @@
  * whole group can be many times as large as its state.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { byAlertLabels } from '../../projections/alerts/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { runToCompletion, sortInSteps, type Steps } from '../../projections/store/steps.ts';

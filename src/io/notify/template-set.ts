@@ -6,7 +6,7 @@
  * one in the log.
  */
 
-import type { TemplateFile } from '../../commands/config.ts';
+import type { TemplateFile } from '../../commands/config/config.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Definition } from '../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';

@@ -5,10 +5,10 @@
  * An integration with `send_resolved` also gets a resolved notification, so that the test leaves no incident open.
  */
 
-import { integrationKey, type Integration, type Receiver } from '../../commands/config.ts';
-import { UNDELIVERED_DETAIL } from '../../commands/delivery.ts';
+import { integrationKey, type Integration, type Receiver } from '../../commands/config/config.ts';
+import { UNDELIVERED_DETAIL } from '../../commands/notifications/delivery.ts';
 import { fingerprint, labelsFrom, labelsText } from '../../commands/labels.ts';
-import { senderName } from '../../commands/senders.ts';
+import { senderName } from '../../commands/input/senders.ts';
 import { downConnections } from '../../projections/answers/connections.ts';
 import { interactiveIntegrations, isInteractive } from '../../projections/answers/interactive.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';

@@ -1,6 +1,6 @@
 /** Decides whether a notification may call somebody or use the highest priority of its service. */
 
-import { isNotice } from '../../commands/decisions.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { Notification } from '../../projections/state.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Computes the notifications that a configuration would send if some alerts all began to fire at the same time. */
 
-import type { ApplyConfig } from '../../commands/config.ts';
+import type { ApplyConfig } from '../../commands/config/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { routingOf } from '../../projections/match/routing.ts';

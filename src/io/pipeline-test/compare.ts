@@ -5,7 +5,7 @@
  * Each difference has the expected notification, the actual notification, and the reason why they differ.
  */
 
-import { causeFrom } from '../../commands/causes.ts';
+import { causeFrom } from '../../commands/notifications/causes.ts';
 import { durationText } from '../lib/time/durations.ts';
 import { alertsText, isNamed, matchExactly, eachMatchesSome } from './alert-patterns.ts';
 import { ALWAYS, isIn, timeRangeText } from './test-times.ts';

@@ -3,8 +3,8 @@
  * current behaviour, and passes on the same configuration.
  */
 
-import type { Config } from '../../commands/config.ts';
-import { causeFrom } from '../../commands/causes.ts';
+import type { Config } from '../../commands/config/config.ts';
+import { causeFrom } from '../../commands/notifications/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import { SECOND_MS } from '../lib/time/durations.ts';
 import { notificationsTo } from './compare.ts';

@@ -6,12 +6,12 @@
  * If data of the range is missing, the result is an error and no incident.
  */
 
-import type { ApplyConfig } from '../../commands/config.ts';
-import type { Ping } from '../../commands/heartbeats.ts';
-import { definitionKey } from '../../commands/definitions.ts';
+import type { ApplyConfig } from '../../commands/config/config.ts';
+import type { Ping } from '../../commands/input/heartbeats.ts';
+import { definitionKey } from '../../commands/config/definitions.ts';
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { timeOfPoint } from '../../commands/observe.ts';
+import { timeOfPoint } from '../../commands/input/observe.ts';
 import { decodeBatch } from '../../log/codec.ts';
 import { fileCommandOf } from '../../projections/definitions/lists.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';

@@ -1,11 +1,11 @@
 /** Turns the inputs of a test into the commands that a node would append. */
 
-import { ACKS_PER_COMMAND } from '../../commands/acks.ts';
-import type { PushAlerts } from '../../commands/alerts.ts';
+import { ACKS_PER_COMMAND } from '../../commands/on-call/acks.ts';
+import type { PushAlerts } from '../../commands/input/alerts.ts';
 import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
-import { POINT_TIME_MAX, timesField, type Observe } from '../../commands/observe.ts';
-import { OVERRIDE_KEEP_MS } from '../../commands/overrides.ts';
+import { POINT_TIME_MAX, timesField, type Observe } from '../../commands/input/observe.ts';
+import { OVERRIDE_KEEP_MS } from '../../commands/on-call/overrides.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/store/table.ts';

@@ -1,9 +1,9 @@
 /** The model of a test for `tocsin test`: the inputs with their times, and the expected results. */
 
-import type { ApplyConfig } from '../../commands/config.ts';
-import type { CauseKind } from '../../commands/causes.ts';
-import type { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.ts';
-import type { Ping } from '../../commands/heartbeats.ts';
+import type { ApplyConfig } from '../../commands/config/config.ts';
+import type { CauseKind } from '../../commands/notifications/causes.ts';
+import type { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/notifications/decisions.ts';
+import type { Ping } from '../../commands/input/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import type { ConfiguredRule } from '../../projections/prometheus/definitions.ts';

@@ -6,9 +6,9 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import { integrationKey, type Config } from '../../commands/config.ts';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../commands/overrides.ts';
-import { outputsOf } from '../../commands/heartbeats.ts';
+import { integrationKey, type Config } from '../../commands/config/config.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../commands/on-call/overrides.ts';
+import { outputsOf } from '../../commands/input/heartbeats.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
 import { routingOf } from '../../projections/match/routing.ts';

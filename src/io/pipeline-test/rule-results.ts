@@ -4,10 +4,10 @@
  */
 
 import type { Command } from '../../commands/command.ts';
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
+import type { AlertingRule, RuleGroup } from '../../commands/config/rule-groups.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { indexRules, type ConfiguredRule } from '../../projections/prometheus/definitions.ts';
 import type { State } from '../../projections/state.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { Command } from '../../commands/command.ts';
-import type { ApplyConfig, Config } from '../../commands/config.ts';
+import type { ApplyConfig, Config } from '../../commands/config/config.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import { durationReading } from '../../projections/heartbeats/heartbeats.ts';
 import { INITIAL_STATE } from '../../projections/initial.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isAlias, isMap, isSeq, parseDocument } from 'yaml';
-import type { ApplyConfig } from '../../commands/config.ts';
+import type { ApplyConfig } from '../../commands/config/config.ts';
 import { isInFile } from '../../projections/definitions/lists.ts';
 import { sectionsOf, type Put } from '../replay/recording/definitions.ts';
 import { standardYaml } from '../config/compose.ts';

@@ -1,9 +1,9 @@
 /** Writes the rule groups of a recorded configuration back into Prometheus rule files. */
 
 import { isMap, isSeq, stringify, type Document } from 'yaml';
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { labelPairs } from '../../commands/labels.ts';
-import type { RuleGroup } from '../../commands/rule-groups.ts';
+import type { RuleGroup } from '../../commands/config/rule-groups.ts';
 import { durationText } from '../lib/time/durations.ts';
 
 /**

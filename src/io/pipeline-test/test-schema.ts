@@ -4,9 +4,9 @@
  */
 
 import { z } from 'zod';
-import type { CauseKind } from '../../commands/causes.ts';
-import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/decisions.ts';
-import { RUN_ID_LENGTH_MAX, signalOf } from '../../commands/heartbeats.ts';
+import type { CauseKind } from '../../commands/notifications/causes.ts';
+import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/notifications/decisions.ts';
+import { RUN_ID_LENGTH_MAX, signalOf } from '../../commands/input/heartbeats.ts';
 import { labelsFrom, annotationsFrom } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { parseDuration, SECOND_MS } from '../lib/time/durations.ts';

@@ -3,7 +3,7 @@
  * where it arrives: by a button in a chat, by a reply to an SMS, or by a key during a call.
  */
 
-import type { Receipt } from '../../commands/delivery.ts';
+import type { Receipt } from '../../commands/notifications/delivery.ts';
 import type { Cancellation } from './cancellation.ts';
 import type { Logger } from './system.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import type { Actor } from '../../commands/actor.ts';
-import type { Definition, DefinitionKind } from '../../commands/definitions.ts';
+import type { Definition, DefinitionKind } from '../../commands/config/definitions.ts';
 import type { DefinitionRefusal } from '../../projections/definitions/refusals.ts';
 import type { State } from '../../projections/state.ts';
 import type { Proposed } from './ingest.ts';

@@ -1,7 +1,7 @@
 /** Declares the interface through which adapters call the node, and the events that the node reports to them. */
 
 import type { Actor } from '../../commands/actor.ts';
-import type { Admin } from '../../commands/admin.ts';
+import type { Admin } from '../../commands/cluster/admin.ts';
 import type { Batch } from '../../commands/command.ts';
 import type { State } from '../../projections/state.ts';
 import type { Transition } from '../../projections/transitions.ts';

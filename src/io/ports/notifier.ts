@@ -1,9 +1,9 @@
 /** Declares the ports between the node and the notifiers, which send notifications. */
 
 import type { HandOver } from '../../projections/shards/hand-over.ts';
-import type { Config, TemplateFile } from '../../commands/config.ts';
+import type { Config, TemplateFile } from '../../commands/config/config.ts';
 import type { Labels } from '../../commands/labels.ts';
-import type { Receipt } from '../../commands/delivery.ts';
+import type { Receipt } from '../../commands/notifications/delivery.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import type { Interaction, Interactive } from './answers.ts';
 import type { Cancellation } from './cancellation.ts';

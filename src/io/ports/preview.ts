@@ -1,7 +1,7 @@
 /** Declares what the node sends to its history thread to preview a check, and the limits of a preview. */
 
-import type { Config, StateLimits } from '../../commands/config.ts';
-import type { Definition, DefinitionChange } from '../../commands/definitions.ts';
+import type { Config, StateLimits } from '../../commands/config/config.ts';
+import type { Definition, DefinitionChange } from '../../commands/config/definitions.ts';
 import { compileFormula } from '../../projections/conditions/formula.ts';
 import { globOfCheck } from '../../projections/match/exclusions.ts';
 import type { Glob } from '../../projections/match/glob.ts';

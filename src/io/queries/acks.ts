@@ -1,6 +1,6 @@
 /** Queries of acknowledgements and of running escalations. */
 
-import type { Reach } from '../../commands/decisions.ts';
+import type { Reach } from '../../commands/notifications/decisions.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
 import { hasReached } from '../../projections/notifications/followed.ts';

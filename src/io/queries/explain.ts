@@ -6,8 +6,8 @@
  * find it. If data was removed from the state, the answer says that it is unknown, and never that nothing happened.
  */
 
-import { integrationKey } from '../../commands/config.ts';
-import { causesByField, causeText } from '../../commands/causes.ts';
+import { integrationKey } from '../../commands/config/config.ts';
+import { causesByField, causeText } from '../../commands/notifications/causes.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { logTimeOf } from '../../projections/time/client-time.ts';
 import { matchesAll } from '../../projections/match/matching.ts';

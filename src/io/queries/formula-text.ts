@@ -1,6 +1,6 @@
 /** Prints the terms of an expression and the thresholds of a check as they are written in the configuration. */
 
-import type { Condition } from '../../commands/config.ts';
+import type { Condition } from '../../commands/config/config.ts';
 import type { Operator } from '../../projections/conditions/expression.ts';
 import type { Formula, Term } from '../../projections/conditions/formula.ts';
 import type { Limits } from '../api/evaluations.ts';

@@ -1,6 +1,6 @@
 /** Explains in words why the alert of one level of an expression check fires, waits, or does not fire. */
 
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { resultOfLevel } from '../../projections/conditions/levels.ts';
 import { inBreach } from '../../projections/match/checks.ts';
 import type { LevelAlert } from '../../projections/tables/conditions.ts';

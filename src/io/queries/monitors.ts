@@ -1,6 +1,6 @@
 /** The status of a monitor, which is the same on every member. */
 
-import type { Monitor } from '../../commands/config.ts';
+import type { Monitor } from '../../commands/config/config.ts';
 import { membersOf } from '../../projections/monitors/placement.ts';
 import { lacksRules } from '../../projections/prometheus/definitions.ts';
 import { hasRule } from '../../projections/rules.ts';

@@ -4,7 +4,12 @@
  */
 
 import { fingerprint } from '../../commands/labels.ts';
-import { marksOf, senderOf, HAND_OVER_MAX, type MovedSeries } from '../../commands/senders.ts';
+import {
+  marksOf,
+  senderOf,
+  HAND_OVER_MAX,
+  type MovedSeries,
+} from '../../commands/input/senders.ts';
 import { owns } from '../../projections/match/ownership.ts';
 import { isHeld } from '../../projections/alerts/holds.ts';
 import { settledMs } from '../../projections/senders/moves.ts';

@@ -1,7 +1,7 @@
 /** Lists the routes with whom they notify, and finds the routes that an alert with given labels would take. */
 
-import type { Config } from '../../commands/config.ts';
-import { definitionKey } from '../../commands/definitions.ts';
+import type { Config } from '../../commands/config/config.ts';
+import { definitionKey } from '../../commands/config/definitions.ts';
 import { fingerprint, type Labels } from '../../commands/labels.ts';
 import { fileConfigOf } from '../../projections/definitions/lists.ts';
 import { nodesOfOwner } from '../../projections/match/defined-nodes.ts';

@@ -5,7 +5,7 @@
  * a time.
  */
 
-import type { AlertingRule, RuleGroup } from '../../commands/rule-groups.ts';
+import type { AlertingRule, RuleGroup } from '../../commands/config/rule-groups.ts';
 import {
   activeSets,
   awaitsEvaluation,

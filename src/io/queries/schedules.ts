@@ -1,6 +1,6 @@
 /** Presents schedules as the API and the command line show them. All times are wall-clock times, not log times. */
 
-import { peopleInRotations } from '../../commands/on-call.ts';
+import { peopleInRotations } from '../../commands/on-call/schedules.ts';
 import {
   hasSamePeople,
   isOverrideInEffect,

@@ -1,7 +1,7 @@
 /** Lists the senders that announce themselves to this cluster, and explains why an alert is held for a sender. */
 
 import { byCodePoint } from '../../commands/labels.ts';
-import { senderOf } from '../../commands/senders.ts';
+import { senderOf } from '../../commands/input/senders.ts';
 import { isHeld } from '../../projections/alerts/holds.ts';
 import { isMoving } from '../../projections/senders/moves.ts';
 import type { Alert, State } from '../../projections/state.ts';

@@ -5,7 +5,7 @@
  * all could notify anybody.
  */
 
-import type { Route } from '../../commands/config.ts';
+import type { Route } from '../../commands/config/config.ts';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';

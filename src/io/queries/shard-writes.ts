@@ -5,8 +5,8 @@
  * A write that could stop such a notification is never rejected. Each message says where the write belongs.
  */
 
-import type { Config } from '../../commands/config.ts';
-import type { DefinitionKind } from '../../commands/definitions.ts';
+import type { Config } from '../../commands/config/config.ts';
+import type { DefinitionKind } from '../../commands/config/definitions.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { matches } from '../../projections/match/matching.ts';
 import { allRoutes, routeOfGroup, routingOf } from '../../projections/match/routing.ts';

@@ -6,8 +6,8 @@
  * log.
  */
 
-import { isNotice } from '../../commands/decisions.ts';
-import type { Route } from '../../commands/config.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
+import type { Route } from '../../commands/config/config.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import { routesOfLabels, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';

@@ -9,7 +9,7 @@
  * Names that begin with `__` are shared parts. Users call them from their own templates too.
  */
 
-import { PAGE_ALERT_NAME } from '../../commands/on-call.ts';
+import { PAGE_ALERT_NAME } from '../../commands/on-call/pages.ts';
 import type { Source } from './parse/ast.ts';
 import { DEFAULT_EMAIL } from './default-email.ts';
 

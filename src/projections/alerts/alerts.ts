@@ -6,7 +6,7 @@
  * them once its resolution has been notified, or could not be delivered for a day.
  */
 
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../commands/alerts.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../commands/input/alerts.ts';
 import { fingerprint, sameLabels, type Labels } from '../../commands/labels.ts';
 import {
   byClientClock,

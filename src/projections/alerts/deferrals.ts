@@ -6,7 +6,7 @@
  */
 
 import type { Labels } from '../../commands/labels.ts';
-import type { SetCapacity } from '../../commands/capacity.ts';
+import type { SetCapacity } from '../../commands/cluster/capacity.ts';
 import { hasRule } from '../rules.ts';
 import { stateLimitsOf } from '../state-limits.ts';
 import type { Alert, State } from '../state.ts';

@@ -5,8 +5,8 @@
  * its decision is ignored.
  */
 
-import { integrationKey } from '../../commands/config.ts';
-import type { Flush, Verdict } from '../../commands/decisions.ts';
+import { integrationKey } from '../../commands/config/config.ts';
+import type { Flush, Verdict } from '../../commands/notifications/decisions.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { gapsSince } from '../time/gaps.ts';
 import {

@@ -3,8 +3,8 @@
  * oldest first.
  */
 
-import { causeText } from '../../commands/causes.ts';
-import type { Muted } from '../../commands/decisions.ts';
+import { causeText } from '../../commands/notifications/causes.ts';
+import type { Muted } from '../../commands/notifications/decisions.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { firingSuccessors, isOver } from '../life-cycle/successors.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';

@@ -8,7 +8,7 @@
  */
 
 import { castDraft } from 'immer';
-import { integrationKey } from '../../commands/config.ts';
+import { integrationKey } from '../../commands/config/config.ts';
 import { logTimeOf } from '../time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { withUncertain, uncertainWithout } from '../notifications/uncertain-deliveries.ts';

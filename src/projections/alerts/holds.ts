@@ -7,7 +7,7 @@
  * after its last refresh.
  */
 
-import { SENDER_KEEP_MS, senderOf } from '../../commands/senders.ts';
+import { SENDER_KEEP_MS, senderOf } from '../../commands/input/senders.ts';
 import { hasRule } from '../rules.ts';
 import { gapsSince, listeningTime } from '../time/gaps.ts';
 import type { Alert } from '../state.ts';

@@ -9,7 +9,7 @@ import {
   type PushAlerts,
   type PushedAlert,
   type RefreshAlerts,
-} from '../../commands/alerts.ts';
+} from '../../commands/input/alerts.ts';
 import { sameLabels } from '../../commands/labels.ts';
 import { clientTimeOf } from '../time/client-time.ts';
 import type { Alert, State } from '../state.ts';

@@ -10,7 +10,7 @@
  *   is folded, so the new rows share their strings, and an alert that stays in its groups is not copied.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { joinGroup } from './groups.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';

@@ -1,6 +1,6 @@
 /** Folds the command `answer`, which lets an answer from a chat or a phone take effect only once. */
 
-import type { TakeAnswer } from '../../commands/acks.ts';
+import type { TakeAnswer } from '../../commands/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import { addCopy, recordKey } from './messages.ts';
 

@@ -1,6 +1,6 @@
 /** Folds the leader's report of the connections over which answers arrive, and lists the connections that are down. */
 
-import type { ReportConnections } from '../../commands/delivery.ts';
+import type { ReportConnections } from '../../commands/notifications/delivery.ts';
 import type { Transaction } from '../transaction.ts';
 import type { State } from '../state.ts';
 import { entries } from '../store/table.ts';

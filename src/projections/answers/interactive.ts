@@ -1,6 +1,6 @@
 /** Finds the integrations with `interactive: true`. The index is built once for each configuration. */
 
-import { integrationKey, type Config, type Integration } from '../../commands/config.ts';
+import { integrationKey, type Config, type Integration } from '../../commands/config/config.ts';
 import { labelHash } from '../notifications/label-hash.ts';
 import { destinationOf } from '../reload/destinations.ts';
 import type { Message } from '../tables/on-call/answers.ts';

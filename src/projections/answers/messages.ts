@@ -5,8 +5,8 @@
  * sent it died before it could record the outcome.
  */
 
-import { isNotice } from '../../commands/decisions.ts';
-import type { Edited, Outcome, Receipt } from '../../commands/delivery.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
+import type { Edited, Outcome, Receipt } from '../../commands/notifications/delivery.ts';
 import { configOf } from '../match/routing.ts';
 import { isOccurrenceBefore } from '../on-call/acks.ts';
 import type { Notification } from '../state.ts';

@@ -7,7 +7,7 @@
  */
 
 import { actorOf, type Actor } from '../../commands/actor.ts';
-import { auditText, type Admin } from '../../commands/admin.ts';
+import { auditText, type Admin } from '../../commands/cluster/admin.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { rowAt } from '../store/pages.ts';
 import { hasRule } from '../rules.ts';

@@ -6,7 +6,7 @@
  */
 
 import { LIMITS } from '../../commands/limits.ts';
-import type { ForgetMember, SetMember } from '../../commands/membership.ts';
+import type { ForgetMember, SetMember } from '../../commands/cluster/membership.ts';
 import type { Member } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import type { Transaction } from '../transaction.ts';

@@ -8,7 +8,7 @@
  */
 
 import { LIMITS } from '../../commands/limits.ts';
-import type { BeginRequest } from '../../commands/membership.ts';
+import type { BeginRequest } from '../../commands/cluster/membership.ts';
 import type { Requests } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 

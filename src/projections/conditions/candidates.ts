@@ -12,7 +12,7 @@ import { alertLabels, inBreach, type CompiledCheck } from '../match/checks.ts';
 import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
 import { listeningTime } from '../time/gaps.ts';
 import { seriesName } from '../series/series-ids.ts';
-import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/expression-checks.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
 import { breachOf } from '../tables/series.ts';

@@ -3,8 +3,8 @@
  * share a name.
  */
 
-import type { Check, Config } from '../../commands/config.ts';
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Check, Config } from '../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import {
   labelPairs,
   labelsFrom,

@@ -5,8 +5,8 @@
  * path, or if their paths have no wildcards and happen to have the same owner.
  */
 
-import type { Shard } from '../../commands/config.ts';
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Shard } from '../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { ownerOf, owns } from '../match/ownership.ts';
 
 const WILDCARD = /[*?[{]/;

@@ -4,8 +4,8 @@
  * The result depends only on the configuration and on the ids of its checks. The cache never changes a result.
  */
 
-import type { Config } from '../../commands/config.ts';
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Config } from '../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
 import { byIdOf } from '../match/checks.ts';
 import { GlobList } from '../match/glob-list.ts';

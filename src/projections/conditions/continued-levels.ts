@@ -1,7 +1,7 @@
 /** Continues the alerts of expression checks that were firing on the previous shard of a series. */
 
 import { fingerprint } from '../../commands/labels.ts';
-import type { MovedSeries } from '../../commands/senders.ts';
+import type { MovedSeries } from '../../commands/input/senders.ts';
 import { makePending } from '../life-cycle/life-cycle.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';

@@ -5,7 +5,7 @@
  * the real evaluation.
  */
 
-import type { Observe } from '../../commands/observe.ts';
+import type { Observe } from '../../commands/input/observe.ts';
 import { checksOf, checksOfSeries, inBreach } from '../match/checks.ts';
 import { runToCompletion } from '../store/steps.ts';
 import { rowsVisited, visitNodes } from '../store/visited.ts';

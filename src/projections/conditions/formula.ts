@@ -5,7 +5,7 @@
  * accepts.
  */
 
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { withExclusions } from '../match/exclusions.ts';
 import {
   Mistake,

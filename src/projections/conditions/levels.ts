@@ -5,7 +5,7 @@
  * To save memory, a level has a row only while its state differs from the state of a level that was never in breach.
  */
 
-import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/expression-checks.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import type { Labels } from '../../commands/labels.ts';
 import {
   DEFERRED_RETRY_MS,

@@ -3,7 +3,7 @@
  * first poll. Until then it is unknown whether the problem that the old query reported still exists.
  */
 
-import type { Monitor } from '../../commands/config.ts';
+import type { Monitor } from '../../commands/config/config.ts';
 import type { Replacement } from '../life-cycle/life-cycle.ts';
 import { checksOf } from '../match/checks.ts';
 import { textSetting } from '../monitors/settings.ts';

@@ -3,7 +3,7 @@
  * each orphan is either continued by a check of the new configuration, or resolved.
  */
 
-import type { Check, Condition } from '../../commands/config.ts';
+import type { Check, Condition } from '../../commands/config/config.ts';
 import { labelsOfAlert, type SourceAlert } from '../life-cycle/life-cycle.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { hasRule } from '../rules.ts';

@@ -6,7 +6,7 @@
  * a breach.
  */
 
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { withinUntil } from '../legacy/buckets.ts';
 import { hasPointTimes } from '../windows/layout.ts';
 import {

@@ -1,6 +1,6 @@
 /** Lists the thresholds that are compared directly with each reading of a series. */
 
-import type { Condition } from '../../commands/config.ts';
+import type { Condition } from '../../commands/config/config.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
 import { expressionChecksOf, type Configured } from './compiled-checks.ts';
 

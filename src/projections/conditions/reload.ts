@@ -7,8 +7,8 @@
  * alerts are passed to `succession.ts`.
  */
 
-import type { Check } from '../../commands/config.ts';
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Check } from '../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { fingerprint, labelValue, sameLabels } from '../../commands/labels.ts';
 import { endAlert } from '../life-cycle/life-cycle.ts';
 import { alertLabels } from '../match/checks.ts';

@@ -4,7 +4,7 @@
  * Nothing here changes the state or reads a track. The sizes follow from the names of the series and from the checks.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import { forCandidates } from '../series/matching-series.ts';
 import type { State } from '../state.ts';

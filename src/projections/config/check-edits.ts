@@ -11,7 +11,7 @@
  * Recording an edit reads and writes no series.
  */
 
-import type { Condition } from '../../commands/config.ts';
+import type { Condition } from '../../commands/config/config.ts';
 import type { AnyCheck } from '../census/checks.ts';
 import { expressionChecksOf, type Configured } from '../conditions/compiled-checks.ts';
 import { meaningOf } from '../conditions/kept-history.ts';

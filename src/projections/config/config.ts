@@ -6,7 +6,7 @@
  * the new condition.
  */
 
-import type { ApplyConfig, Check, Config } from '../../commands/config.ts';
+import type { ApplyConfig, Check, Config } from '../../commands/config/config.ts';
 import { audit } from '../cluster/audit.ts';
 import {
   compileExpressionChecks,

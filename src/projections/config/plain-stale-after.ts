@@ -4,8 +4,8 @@
  */
 
 import type { Command } from '../../commands/command.ts';
-import type { Check } from '../../commands/config.ts';
-import type { DefinitionChange } from '../../commands/definitions.ts';
+import type { Check } from '../../commands/config/config.ts';
+import type { DefinitionChange } from '../../commands/config/definitions.ts';
 
 export function hasStaleAfter(check: Check | undefined): check is Check {
   return check?.staleAfterMs !== undefined;

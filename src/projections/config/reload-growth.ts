@@ -6,8 +6,8 @@
  * at all for a configuration that keeps all groups and timers and adds or changes no check.
  */
 
-import type { Check, Config, Route } from '../../commands/config.ts';
-import type { DefinitionChange } from '../../commands/definitions.ts';
+import type { Check, Config, Route } from '../../commands/config/config.ts';
+import type { DefinitionChange } from '../../commands/config/definitions.ts';
 import { changedLists, withLists } from '../definitions/lists.ts';
 import { forCandidates } from '../series/matching-series.ts';
 import { listChanges } from '../store/list-changes.ts';

@@ -5,8 +5,8 @@
  * read or written, and the timers of other checks are not touched.
  */
 
-import type { Check } from '../../commands/config.ts';
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { Check } from '../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import {
   compileExpressionChecks,
   expressionCheckKey,

@@ -5,8 +5,8 @@
  * definitions stay with the API, and their routes inherit from the file's new root route.
  */
 
-import type { ApplyConfig, Config } from '../../commands/config.ts';
-import { definitionKey } from '../../commands/definitions.ts';
+import type { ApplyConfig, Config } from '../../commands/config/config.ts';
+import { definitionKey } from '../../commands/config/definitions.ts';
 import { hasRule } from '../rules.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import type { Steps } from '../store/steps.ts';

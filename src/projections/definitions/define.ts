@@ -12,7 +12,7 @@ import {
   type Define,
   type DefinitionChange,
   type DefinitionKind,
-} from '../../commands/definitions.ts';
+} from '../../commands/config/definitions.ts';
 import { audit } from '../cluster/audit.ts';
 import { heartbeatsOf } from '../heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';

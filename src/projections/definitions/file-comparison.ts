@@ -5,13 +5,16 @@
  * expressions, and whether defaults are written out.
  */
 
-import type { ApplyConfig, Config, Receiver, Route } from '../../commands/config.ts';
-import { LISTS_OF, type ListName } from '../../commands/definitions.ts';
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
-import type { Heartbeat } from '../../commands/heartbeats.ts';
+import type { ApplyConfig, Config, Receiver, Route } from '../../commands/config/config.ts';
+import { LISTS_OF, type ListName } from '../../commands/config/definitions.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
+import type { Heartbeat } from '../../commands/input/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { matcherText } from '../../commands/matchers.ts';
-import { RESUME_WITHIN_MS_DEFAULT, type EscalationPolicy } from '../../commands/on-call.ts';
+import {
+  RESUME_WITHIN_MS_DEFAULT,
+  type EscalationPolicy,
+} from '../../commands/on-call/escalations.ts';
 import { isSameData } from '../conditions/compiled-checks.ts';
 import { compileFormula } from '../conditions/formula.ts';
 import { nodeOf, type RouteNode } from '../match/route-nodes.ts';

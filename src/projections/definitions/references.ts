@@ -3,7 +3,7 @@
  * like the key of a definition, such as `receivers/team`.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
@@ -11,7 +11,7 @@ import {
   type Definition,
   type DefinitionKind,
   type WrittenRoute,
-} from '../../commands/definitions.ts';
+} from '../../commands/config/definitions.ts';
 import { hasItem } from './lists.ts';
 
 /** The kinds that a step of an escalation can notify. They share one namespace. */

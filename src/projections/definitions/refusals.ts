@@ -7,7 +7,7 @@
  * Each refusal names what the change conflicts with.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import {
   definitionKey,
   DEFINITIONS_MAX,
@@ -17,7 +17,7 @@ import {
   type Define,
   type DefinitionChange,
   type DefinitionKind,
-} from '../../commands/definitions.ts';
+} from '../../commands/config/definitions.ts';
 import { SPREAD_HINT, whySpread } from '../conditions/check-placement.ts';
 import type { Steps } from '../store/steps.ts';
 import { entries, get } from '../store/table.ts';

@@ -3,7 +3,7 @@
  * towards neither `interval` nor `grace`.
  */
 
-import type { Heartbeat } from '../../commands/heartbeats.ts';
+import type { Heartbeat } from '../../commands/input/heartbeats.ts';
 import { endOfWait, gapsSince } from '../time/gaps.ts';
 import type { Facts } from '../state.ts';
 import type { HeartbeatRow, Instant } from '../tables/heartbeats.ts';

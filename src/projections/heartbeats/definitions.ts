@@ -1,7 +1,7 @@
 /** Looks up the heartbeats of the applied configuration by name, and by the hash of their ping key. */
 
-import type { Config } from '../../commands/config.ts';
-import type { Heartbeat } from '../../commands/heartbeats.ts';
+import type { Config } from '../../commands/config/config.ts';
+import type { Heartbeat } from '../../commands/input/heartbeats.ts';
 import type { State } from '../state.ts';
 
 type Configured = Pick<State, 'config'>;

@@ -6,7 +6,12 @@
  * again. Only a success ping brings it back up.
  */
 
-import { isSameCron, type Heartbeat, type Ping, type Schedule } from '../../commands/heartbeats.ts';
+import {
+  isSameCron,
+  type Heartbeat,
+  type Ping,
+  type Schedule,
+} from '../../commands/input/heartbeats.ts';
 import { annotationsFrom, fingerprint, labelPairs, sameLabels } from '../../commands/labels.ts';
 import {
   DEFERRED_RETRY_MS,

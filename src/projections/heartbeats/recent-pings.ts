@@ -5,7 +5,7 @@
  * many heartbeats only the last characters of an older output are kept.
  */
 
-import { lastCharacters } from '../../commands/heartbeats.ts';
+import { lastCharacters } from '../../commands/input/heartbeats.ts';
 import type { RecentPing } from '../tables/heartbeats.ts';
 
 const RECENT_PINGS_MAX = 20;

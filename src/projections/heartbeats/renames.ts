@@ -1,6 +1,6 @@
 /** Detects renamed heartbeats: it pairs the heartbeats that an edit removes with the heartbeats that it adds. */
 
-import type { Heartbeat } from '../../commands/heartbeats.ts';
+import type { Heartbeat } from '../../commands/input/heartbeats.ts';
 import { labelPairs } from '../../commands/labels.ts';
 import type { Steps } from '../store/steps.ts';
 

@@ -7,7 +7,7 @@
  * id.
  */
 
-import type { Ping } from '../../commands/heartbeats.ts';
+import type { Ping } from '../../commands/input/heartbeats.ts';
 import type { HeartbeatRow, OpenRun } from '../tables/heartbeats.ts';
 
 /**

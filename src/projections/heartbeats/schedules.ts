@@ -3,7 +3,7 @@
  * times in the log.
  */
 
-import type { Cron, Schedule } from '../../commands/heartbeats.ts';
+import type { Cron, Schedule } from '../../commands/input/heartbeats.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { existing } from '../store/table.ts';

@@ -9,7 +9,7 @@
  * breach.
  */
 
-import type { Check } from '../../commands/config.ts';
+import type { Check } from '../../commands/config/config.ts';
 import { fingerprint, sameLabels, type Labels } from '../../commands/labels.ts';
 import { alertLabels } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';

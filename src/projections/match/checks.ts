@@ -6,7 +6,7 @@
  * because two histories that branch from the same state may give the same id to different names.
  */
 
-import type { Check, Condition } from '../../commands/config.ts';
+import type { Check, Condition } from '../../commands/config/config.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
 import { globOfCheck, patternKey } from './exclusions.ts';
 import { GlobList } from './glob-list.ts';

@@ -6,10 +6,10 @@
  * removed route is kept while it has a group, so that its receiver still gets the resolutions.
  */
 
-import type { Route } from '../../commands/config.ts';
-import type { WrittenRoute } from '../../commands/definitions.ts';
+import type { Route } from '../../commands/config/config.ts';
+import type { WrittenRoute } from '../../commands/config/definitions.ts';
 import { matcherText } from '../../commands/matchers.ts';
-import { inheritSettings, type Inherited } from '../../commands/route-inheritance.ts';
+import { inheritSettings, type Inherited } from '../../commands/config/route-inheritance.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';

@@ -3,8 +3,8 @@
  * It has no integrations of its own, and only escalates.
  */
 
-import type { Config, Route } from '../../commands/config.ts';
-import { PAGE_ALERT_NAME } from '../../commands/on-call.ts';
+import type { Config, Route } from '../../commands/config/config.ts';
+import { PAGE_ALERT_NAME } from '../../commands/on-call/pages.ts';
 import type { RouteNode } from './route-nodes.ts';
 
 /** The position that the routes of all pages share. It lies between the routes of the file and the routes of the API. */

@@ -1,6 +1,6 @@
 /** Finds the labels that a notification gets from its route (`labels` of a route in Alertmanager 0.34). */
 
-import type { ApplyConfig } from '../../commands/config.ts';
+import type { ApplyConfig } from '../../commands/config/config.ts';
 import { annotationsFromList, type Labels } from '../../commands/labels.ts';
 import { allRoutes, routeAt, routingOf, type RouteNode } from './routing.ts';
 import type { Notification } from '../state.ts';

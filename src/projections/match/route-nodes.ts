@@ -1,6 +1,6 @@
 /** Builds the nodes of the routing tree. Each node has a route, its position and its key. */
 
-import type { Route } from '../../commands/config.ts';
+import type { Route } from '../../commands/config/config.ts';
 import { matcherText } from '../../commands/matchers.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute } from '../tables/config.ts';

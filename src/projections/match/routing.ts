@@ -5,8 +5,8 @@
  * `continue`. An alert that matches no child stays with the parent.
  */
 
-import type { Config, Integration, Receiver, Route } from '../../commands/config.ts';
-import { definitionKey } from '../../commands/definitions.ts';
+import type { Config, Integration, Receiver, Route } from '../../commands/config/config.ts';
+import { definitionKey } from '../../commands/config/definitions.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import {

@@ -5,8 +5,8 @@
  * A failure keeps its start time when its error changes, or when the monitor moves to another member.
  */
 
-import type { Monitor } from '../../commands/config.ts';
-import type { ReportedPoll, ReportPolls, SetPollers } from '../../commands/polls.ts';
+import type { Monitor } from '../../commands/config/config.ts';
+import type { ReportedPoll, ReportPolls, SetPollers } from '../../commands/input/polls.ts';
 import { hasRule } from '../rules.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';

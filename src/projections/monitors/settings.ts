@@ -3,7 +3,7 @@
  * refuse, so a malformed setting is treated as absent.
  */
 
-import type { Monitor } from '../../commands/config.ts';
+import type { Monitor } from '../../commands/config/config.ts';
 
 function settingOf({ settings }: Pick<Monitor, 'settings'>, key: string): unknown {
   try {

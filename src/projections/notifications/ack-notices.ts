@@ -5,7 +5,7 @@
  * them.
  */
 
-import { integrationKey, type Config, type Receiver } from '../../commands/config.ts';
+import { integrationKey, type Config, type Receiver } from '../../commands/config/config.ts';
 import { labelsFrom } from '../../commands/labels.ts';
 import { routeOfGroup } from '../match/routing.ts';
 import { recordedKeys } from '../on-call/announced.ts';

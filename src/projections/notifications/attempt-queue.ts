@@ -23,8 +23,8 @@
  * the last groups. A new leader starts with the order of the timers.
  */
 
-import type { Flush } from '../../commands/decisions.ts';
-import { UNREADABLE_DETAIL, type Attempt } from '../../commands/delivery.ts';
+import type { Flush } from '../../commands/notifications/decisions.ts';
+import { UNREADABLE_DETAIL, type Attempt } from '../../commands/notifications/delivery.ts';
 import { DueHeap, type Waiting } from '../store/due-heap.ts';
 import type { Failure, Notification, State } from '../state.ts';
 import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';

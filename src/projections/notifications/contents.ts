@@ -3,7 +3,7 @@
  * they may be newer than what the leader saw.
  */
 
-import type { Flush, Reason, Verdict } from '../../commands/decisions.ts';
+import type { Flush, Reason, Verdict } from '../../commands/notifications/decisions.ts';
 import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
 import { byClientClock } from '../time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';

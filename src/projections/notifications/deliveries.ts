@@ -6,7 +6,7 @@
  * alert storm all pages change between two calls, so the computation also yields to the event loop.
  */
 
-import { integrationKey } from '../../commands/config.ts';
+import { integrationKey } from '../../commands/config/config.ts';
 import { pausedUntil } from './attempt-queue.ts';
 import type { RowPage } from '../store/row-page.ts';
 import type { Notification, State } from '../state.ts';

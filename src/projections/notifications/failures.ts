@@ -7,8 +7,8 @@
  * integration also moves or removes the row.
  */
 
-import { integrationKey, type Config } from '../../commands/config.ts';
-import { UNDELIVERED_DETAIL, type Outcome } from '../../commands/delivery.ts';
+import { integrationKey, type Config } from '../../commands/config/config.ts';
+import { UNDELIVERED_DETAIL, type Outcome } from '../../commands/notifications/delivery.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { checksOf, checksOfSeries } from '../match/checks.ts';
 import type { Pairing } from '../reload/pairing.ts';

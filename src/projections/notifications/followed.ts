@@ -7,7 +7,11 @@
  * nobody, it counts as rejected.
  */
 
-import { OWN_FAULT_STATUS, type FinalOutcome, type Receipt } from '../../commands/delivery.ts';
+import {
+  OWN_FAULT_STATUS,
+  type FinalOutcome,
+  type Receipt,
+} from '../../commands/notifications/delivery.ts';
 import { recordRejection } from '../on-call/escalations.ts';
 import { expireDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
 import type { Alert, Group, LastNotified, Notification } from '../state.ts';

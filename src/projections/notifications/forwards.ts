@@ -7,7 +7,7 @@ import {
   type Config,
   type Integration,
   type Route,
-} from '../../commands/config.ts';
+} from '../../commands/config/config.ts';
 import { allRoutes, routingOf } from '../match/routing.ts';
 
 export const FORWARD = 'forward';

@@ -6,7 +6,7 @@
  * themselves arrive. When an alert joins its group and the import lists its hash, the alert counts as notified.
  */
 
-import type { Imported } from '../../commands/imported.ts';
+import type { Imported } from '../../commands/notifications/imported.ts';
 import { labelHash } from './label-hash.ts';
 import { hasRule } from '../rules.ts';
 import { groupKeyOf, routingOf } from '../match/routing.ts';

@@ -6,7 +6,7 @@
  * digest, and moves no timer of a group. It is given up when its `expiresAt` has passed.
  */
 
-import type { Integration } from '../../commands/config.ts';
+import type { Integration } from '../../commands/config/config.ts';
 import { configOf } from '../match/routing.ts';
 import { INCIDENT_TYPES } from '../reload/destinations.ts';
 import type { Transaction } from '../transaction.ts';

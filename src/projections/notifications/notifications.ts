@@ -8,8 +8,8 @@
  * A notification has at most one running attempt, and each attempt number is used once.
  */
 
-import { integrationKey } from '../../commands/config.ts';
-import { isNotice } from '../../commands/decisions.ts';
+import { integrationKey } from '../../commands/config/config.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import {
   isFinalOutcome,
   OWN_FAULT_STATUS,
@@ -18,7 +18,7 @@ import {
   type FinalOutcome,
   type Outcome,
   type Receipt,
-} from '../../commands/delivery.ts';
+} from '../../commands/notifications/delivery.ts';
 import { attemptResult } from '../tables/notifications.ts';
 import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';

@@ -6,7 +6,7 @@
  * that an urgent notification is waiting for.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import type { Failure, Notification } from '../state.ts';
 

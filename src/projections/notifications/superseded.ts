@@ -1,6 +1,6 @@
 /** Decides whether a notification is still worth an attempt. */
 
-import { isNotice } from '../../commands/decisions.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { Notification } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';

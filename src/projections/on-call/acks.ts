@@ -6,7 +6,7 @@
  * log wins, and only that author can change the acknowledgement.
  */
 
-import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/acks.ts';
+import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/on-call/acks.ts';
 import { labelsText } from '../../commands/labels.ts';
 import { interactiveIntegrations } from '../answers/interactive.ts';
 import { audit } from '../cluster/audit.ts';

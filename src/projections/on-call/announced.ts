@@ -6,8 +6,8 @@
  * The leader and the fold both compute this here, so a decision does not have to list alerts for each integration.
  */
 
-import type { Config, Receiver } from '../../commands/config.ts';
-import type { Reach } from '../../commands/decisions.ts';
+import type { Config, Receiver } from '../../commands/config/config.ts';
+import type { Reach } from '../../commands/notifications/decisions.ts';
 import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
 import { keepsIncidents } from '../reload/destinations.ts';
 import type { Group, LastNotified } from '../state.ts';

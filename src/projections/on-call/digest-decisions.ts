@@ -6,7 +6,11 @@
  * stay held, and go into another digest as soon as this one is delivered.
  */
 
-import { DIGEST_ALERTS_MAX, DIGEST_GROUPS_MAX, type Digest } from '../../commands/decisions.ts';
+import {
+  DIGEST_ALERTS_MAX,
+  DIGEST_GROUPS_MAX,
+  type Digest,
+} from '../../commands/notifications/decisions.ts';
 import { digestPartBytes, ENTRY_BYTES } from '../../commands/entry-size.ts';
 import { alertsNow } from '../alerts/group-alerts.ts';
 import type { DecideOptions } from '../decide.ts';

@@ -1,6 +1,6 @@
 /** Applies the outcome of sending a digest to the groups in it. The digest counts as a notification of each group. */
 
-import type { Outcome } from '../../commands/delivery.ts';
+import type { Outcome } from '../../commands/notifications/delivery.ts';
 import { markNotified, markUncertain } from '../alerts/groups.ts';
 import { asUnconfirmed } from '../notifications/followed.ts';
 import type { Group, Notification } from '../state.ts';

@@ -1,7 +1,7 @@
 /** Decides, on the leader, which notifications are sent now and which are held back for a digest. */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import type { Reason, Verdict } from '../../commands/decisions.ts';
+import type { Reason, Verdict } from '../../commands/notifications/decisions.ts';
 import { matchesAll } from '../match/matching.ts';
 import { configOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';

@@ -6,7 +6,7 @@
  * So no held group is forgotten.
  */
 
-import type { Flush } from '../../commands/decisions.ts';
+import type { Flush } from '../../commands/notifications/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';

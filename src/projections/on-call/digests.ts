@@ -5,7 +5,7 @@
  * its alerts is delivered. So a failed digest loses nothing: it is replaced at the end of the next window.
  */
 
-import type { Digest } from '../../commands/decisions.ts';
+import type { Digest } from '../../commands/notifications/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import { alertsOf } from '../notifications/contents.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';

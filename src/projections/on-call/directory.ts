@@ -8,8 +8,9 @@ import {
   type Config,
   type Integration,
   type Receiver,
-} from '../../commands/config.ts';
-import type { EscalationPolicy, OnCallSchedule } from '../../commands/on-call.ts';
+} from '../../commands/config/config.ts';
+import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
+import type { OnCallSchedule } from '../../commands/on-call/schedules.ts';
 import { routingOf } from '../match/routing.ts';
 import type { State } from '../state.ts';
 

@@ -2,7 +2,7 @@
  * Folds the part of a decision that changes the group's escalation: it starts, takes a step, pauses, resumes or ends.
  */
 
-import type { Flush } from '../../commands/decisions.ts';
+import type { Flush } from '../../commands/notifications/decisions.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import type { Group } from '../state.ts';

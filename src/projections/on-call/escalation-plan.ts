@@ -6,15 +6,15 @@
  * unacknowledged) alert. One decision takes at most one step that notifies somebody, however late the decision is.
  */
 
-import { integrationKey, type Route } from '../../commands/config.ts';
+import { integrationKey, type Route } from '../../commands/config/config.ts';
 import {
   REACHED_MAX,
   type EscalationChange,
   type Muted,
   type Reach,
   type Reason,
-} from '../../commands/decisions.ts';
-import type { EscalationPolicy } from '../../commands/on-call.ts';
+} from '../../commands/notifications/decisions.ts';
+import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { configOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Group, State } from '../state.ts';

@@ -9,7 +9,7 @@ import {
   type Reach,
   type Reason,
   type Verdict,
-} from '../../commands/decisions.ts';
+} from '../../commands/notifications/decisions.ts';
 import { STILL_SENDING } from '../alerts/missed-ticks.ts';
 import { configOf } from '../match/routing.ts';
 import type { Group, State } from '../state.ts';

@@ -6,7 +6,7 @@
  * open alert.
  */
 
-import type { Flush } from '../../commands/decisions.ts';
+import type { Flush } from '../../commands/notifications/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Group, Notification } from '../state.ts';

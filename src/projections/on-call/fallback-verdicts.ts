@@ -3,7 +3,11 @@
  * receivers are sent.
  */
 
-import { isNotifyReason, type Reason, type Verdict } from '../../commands/decisions.ts';
+import {
+  isNotifyReason,
+  type Reason,
+  type Verdict,
+} from '../../commands/notifications/decisions.ts';
 import { STILL_SENDING } from '../alerts/missed-ticks.ts';
 import { configOf } from '../match/routing.ts';
 import type { Steps } from '../store/steps.ts';

@@ -7,8 +7,8 @@
  * recipient of the group. A deadline is paused while no alert fires, so that several short occurrences add up.
  */
 
-import { integrationKey, type Config } from '../../commands/config.ts';
-import type { Flush, Reach } from '../../commands/decisions.ts';
+import { integrationKey, type Config } from '../../commands/config/config.ts';
+import type { Flush, Reach } from '../../commands/notifications/decisions.ts';
 import { logTimeOf } from '../time/client-time.ts';
 import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';

@@ -3,7 +3,7 @@
  * groups that use no on-call feature do not change.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import type { Group } from '../state.ts';
 import { isEmpty } from '../store/pages.ts';
 import { directoryOf } from './directory.ts';

@@ -3,8 +3,8 @@
  * acknowledged its alerts, and which integration it is the fallback for.
  */
 
-import type { Receiver } from '../../commands/config.ts';
-import type { Verdict } from '../../commands/decisions.ts';
+import type { Receiver } from '../../commands/config/config.ts';
+import type { Verdict } from '../../commands/notifications/decisions.ts';
 import { routeOfGroup } from '../match/routing.ts';
 import type { Group } from '../state.ts';
 import type { OnCallContext } from '../tables/notifications.ts';

@@ -4,7 +4,7 @@
  */
 
 import { annotationsFrom, fingerprint } from '../../commands/labels.ts';
-import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '../../commands/on-call.ts';
+import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '../../commands/on-call/pages.ts';
 import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
 import type { Alert } from '../state.ts';

@@ -5,9 +5,9 @@
  * are muted and who is on call. So the fold wakes an escalation whenever one of its alerts may need attention again.
  */
 
-import { causeFrom } from '../../commands/causes.ts';
-import type { Muted } from '../../commands/decisions.ts';
-import { RESUME_WITHIN_MS_DEFAULT } from '../../commands/on-call.ts';
+import { causeFrom } from '../../commands/notifications/causes.ts';
+import type { Muted } from '../../commands/notifications/decisions.ts';
+import { RESUME_WITHIN_MS_DEFAULT } from '../../commands/on-call/escalations.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';

@@ -8,7 +8,7 @@
  * A request for an alert in a dip is stored in the alert's row, and makes the step due when the alert fires again.
  */
 
-import type { Escalate } from '../../commands/acks.ts';
+import type { Escalate } from '../../commands/on-call/acks.ts';
 import { audit } from '../cluster/audit.ts';
 import {
   configOf,

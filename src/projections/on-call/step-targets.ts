@@ -1,7 +1,7 @@
 /** Determines which step of an escalation policy comes next, and whom a step notifies at the moment. */
 
-import type { Receiver } from '../../commands/config.ts';
-import type { EscalationPolicy } from '../../commands/on-call.ts';
+import type { Receiver } from '../../commands/config/config.ts';
+import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { configOf, routingOf } from '../match/routing.ts';
 import type { State } from '../state.ts';
 import { directoryOf } from './directory.ts';

@@ -6,7 +6,7 @@
  * {@link COMMAND_LENGTH}.
  */
 
-import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
+import type { Evaluation, RuleResult } from '../../commands/input/evaluation.ts';
 import { sameLabels, type Labels } from '../../commands/labels.ts';
 import { hasRule } from '../rules.ts';
 import { awaitsScrape } from './alerts-series.ts';

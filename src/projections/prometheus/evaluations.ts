@@ -6,7 +6,7 @@
  * even if no further evaluation arrives.
  */
 
-import type { Evaluation, RuleResult } from '../../commands/evaluation.ts';
+import type { Evaluation, RuleResult } from '../../commands/input/evaluation.ts';
 import { duringEdit } from '../life-cycle/successors.ts';
 import { alertsPerYield } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';

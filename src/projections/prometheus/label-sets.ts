@@ -6,7 +6,7 @@
  * rules stops firing it.
  */
 
-import type { RuleResult } from '../../commands/evaluation.ts';
+import type { RuleResult } from '../../commands/input/evaluation.ts';
 import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
 import {
   endAlert,

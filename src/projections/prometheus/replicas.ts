@@ -6,7 +6,7 @@
  * replicas before reducer version 9.
  */
 
-import type { ReplicaStatus } from '../../commands/evaluation.ts';
+import type { ReplicaStatus } from '../../commands/input/evaluation.ts';
 import type { RuleAlert, RuleRow } from '../tables/prometheus.ts';
 
 /**

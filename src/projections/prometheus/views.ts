@@ -1,6 +1,6 @@
 /** Read-only views of the state of Prometheus rules, for the member that evaluates them and for queries. */
 
-import type { Evaluation } from '../../commands/evaluation.ts';
+import type { Evaluation } from '../../commands/input/evaluation.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../commands/labels.ts';
 import type { State } from '../state.ts';
 import { itemsOf } from '../store/sorted-list.ts';

@@ -3,7 +3,7 @@
  * on-call is configured.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { removeUnlessPaused } from '../alerts/groups.ts';
 import {

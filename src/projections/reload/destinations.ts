@@ -6,7 +6,7 @@
  * The fold depends on these lists. Changing the list of a released integration type needs a new fold rule.
  */
 
-import type { Integration } from '../../commands/config.ts';
+import type { Integration } from '../../commands/config/config.ts';
 import { phoneNumber } from './phone-number.ts';
 
 /** For each integration type, the settings that make up the destination. Each setting includes its `_file` variant. */

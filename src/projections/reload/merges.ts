@@ -7,7 +7,7 @@
  * under that key. Each other open incident stays with a leftover row of its old group, which closes it later.
  */
 
-import { REACHED_MAX } from '../../commands/decisions.ts';
+import { REACHED_MAX } from '../../commands/notifications/decisions.ts';
 import { confirmedAlerts, UNCONFIRMED_KEPT } from '../notifications/followed.ts';
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { recordedKeys } from '../on-call/announced.ts';

@@ -9,7 +9,7 @@
  * a new group, as in Alertmanager.
  */
 
-import type { Route } from '../../commands/config.ts';
+import type { Route } from '../../commands/config/config.ts';
 import { firingSuccessors } from '../life-cycle/successors.ts';
 import { configOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import { receiverOfKey } from '../on-call/directory.ts';

@@ -12,12 +12,9 @@ import {
   type Integration,
   type Receiver,
   type Route,
-} from '../../commands/config.ts';
-import {
-  peopleOfTurn,
-  type EscalationPolicy,
-  type OnCallSchedule,
-} from '../../commands/on-call.ts';
+} from '../../commands/config/config.ts';
+import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
+import { peopleOfTurn, type OnCallSchedule } from '../../commands/on-call/schedules.ts';
 import { fileConfigOf } from '../definitions/lists.ts';
 import type { Steps } from '../store/steps.ts';
 import { destinationOf } from './destinations.ts';

@@ -1,6 +1,6 @@
 /** Keeps pages by hand on their way after a reload or a definition has renamed, removed or restored the paged name. */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { configOf, routingOf } from '../match/routing.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { hasRule } from '../rules.ts';

@@ -6,8 +6,8 @@
  * configured. Otherwise an integration is identified by its receiver's name and its position, as in Alertmanager.
  */
 
-import type { Config } from '../../commands/config.ts';
-import type { Reach, Verdict } from '../../commands/decisions.ts';
+import type { Config } from '../../commands/config/config.ts';
+import type { Reach, Verdict } from '../../commands/notifications/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { digestTimer } from '../on-call/digest-windows.ts';

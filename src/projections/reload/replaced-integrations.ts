@@ -3,8 +3,8 @@
  * The integrations that it has not reached yet take over, as if the removed integration had got a new destination.
  */
 
-import { integrationKey } from '../../commands/config.ts';
-import { REACHED_MAX, type Reach } from '../../commands/decisions.ts';
+import { integrationKey } from '../../commands/config/config.ts';
+import { REACHED_MAX, type Reach } from '../../commands/notifications/decisions.ts';
 import { configOf, routingOf } from '../match/routing.ts';
 import { receiverOfKey } from '../on-call/directory.ts';
 import type { Group } from '../state.ts';

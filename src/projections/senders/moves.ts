@@ -6,7 +6,7 @@
  * number of shards changes.
  */
 
-import { marksOf } from '../../commands/senders.ts';
+import { marksOf } from '../../commands/input/senders.ts';
 import type { Alert } from '../state.ts';
 import { get, type Table } from '../store/table.ts';
 import type { ForwardingShard } from '../tables/senders.ts';

@@ -8,8 +8,8 @@
  */
 
 import { annotationsFrom, labelsFrom, type Labels } from '../../commands/labels.ts';
-import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../commands/senders.ts';
-import type { SenderSignal, SenderTerms } from '../../commands/senders.ts';
+import { SENDER_KEEP_MS, senderOf, SENDERS_MAX } from '../../commands/input/senders.ts';
+import type { SenderSignal, SenderTerms } from '../../commands/input/senders.ts';
 import { audit } from '../cluster/audit.ts';
 import { asTemplate } from '../heartbeats/heartbeats.ts';
 import {

@@ -2,7 +2,7 @@
  * Maintains the breaches of plain checks and their timers, from the first reading in breach until the alert resolves.
  */
 
-import type { Check } from '../../commands/config.ts';
+import type { Check } from '../../commands/config/config.ts';
 import {
   endAlert,
   fireAlert,

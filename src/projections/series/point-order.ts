@@ -6,7 +6,7 @@
  * as new. A healthy series has no row here, so its readings cost nothing.
  */
 
-import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/observe.ts';
+import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/input/observe.ts';
 import { inBreach, type CompiledCheck } from '../match/checks.ts';
 import type { NewestPoint } from '../tables/newest-points.ts';
 import { breachOf, type SeriesBreaches } from '../tables/series.ts';

@@ -6,9 +6,9 @@
  * costs only the test of one bit in a cache. The cache never affects a result.
  */
 
-import type { Check } from '../../commands/config.ts';
-import { STALE_AFTER_MS } from '../../commands/expression-checks.ts';
-import type { Observe } from '../../commands/observe.ts';
+import type { Check } from '../../commands/config/config.ts';
+import { STALE_AFTER_MS } from '../../commands/config/expression-checks.ts';
+import type { Observe } from '../../commands/input/observe.ts';
 import { checksOf, type Checks } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import type { State } from '../state.ts';

@@ -5,7 +5,7 @@
  * that a `missing` check names without wildcards is required to exist, and is never removed.
  */
 
-import type { ForgetSeries } from '../../commands/series.ts';
+import type { ForgetSeries } from '../../commands/input/series.ts';
 import {
   expressionChecksOf,
   requiredSeries,

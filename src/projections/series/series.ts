@@ -5,7 +5,7 @@
  * timestamp during a breach, and the approximate time of the last reading (see also `read-times.ts`).
  */
 
-import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/observe.ts';
+import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '../../commands/input/observe.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { trackReading, trackSeries } from '../conditions/tracks.ts';
 import {

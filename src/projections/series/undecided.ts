@@ -6,7 +6,7 @@
  * A check is undecided from the creation of the series until the first reading outside that range, and never again.
  */
 
-import type { Condition } from '../../commands/config.ts';
+import type { Condition } from '../../commands/config/config.ts';
 import { inBreach, type CompiledCheck } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { shardOf } from '../match/ownership.ts';

@@ -5,7 +5,7 @@
  */
 
 import { fingerprint } from '../../commands/labels.ts';
-import type { MovedSeries, HandOverSeries } from '../../commands/senders.ts';
+import type { MovedSeries, HandOverSeries } from '../../commands/input/senders.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { continueLevels } from '../conditions/continued-levels.ts';
 import { alertLabels, checksOf, checksOfSeries } from '../match/checks.ts';

@@ -3,7 +3,7 @@
  * long the target must hold each alert, and the name of its series.
  */
 
-import type { Config } from '../../commands/config.ts';
+import type { Config } from '../../commands/config/config.ts';
 import { labelValue } from '../../commands/labels.ts';
 import {
   expressionChecksOf,

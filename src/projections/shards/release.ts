@@ -5,7 +5,7 @@
  * still be firing on their new shard. For whatever moves here, the wait for readings or pings starts at the reload.
  */
 
-import type { Shard } from '../../commands/config.ts';
+import type { Shard } from '../../commands/config/config.ts';
 import { withoutMembers } from '../alerts/groups.ts';
 import { expressionChecksOf, requiredSeries } from '../conditions/compiled-checks.ts';
 import { ensureInstance, instanceKey, removeInstance } from '../conditions/instance-rows.ts';

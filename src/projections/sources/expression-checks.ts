@@ -1,6 +1,6 @@
 /** Implements `AlertSource` for expression checks, which have one alert for each level of each instance. */
 
-import type { ExpressionCheck } from '../../commands/expression-checks.ts';
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { expressionCheckKey, labelsOfLevel } from '../conditions/compiled-checks.ts';

@@ -1,6 +1,6 @@
 /** Implements `AlertSource` for plain checks, which have one alert for each breach. */
 
-import type { Check } from '../../commands/config.ts';
+import type { Check } from '../../commands/config/config.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { alertLabels, checkKey, checksOf } from '../match/checks.ts';
 import { phaseOfBreach } from '../series/breaches.ts';

@@ -1,6 +1,6 @@
 /** Indexes the inhibition rules of a configuration by their source and target matchers. */
 
-import type { Config, InhibitRule } from '../../commands/config.ts';
+import type { Config, InhibitRule } from '../../commands/config/config.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { IndexPart, MatcherIndex } from '../match/matcher-index.ts';

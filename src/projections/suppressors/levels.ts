@@ -3,9 +3,9 @@
  * without an inhibition rule.
  */
 
-import { LEVELS_MAX } from '../../commands/expression-checks.ts';
+import { LEVELS_MAX } from '../../commands/config/expression-checks.ts';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../commands/labels.ts';
-import { marksOf } from '../../commands/senders.ts';
+import { marksOf } from '../../commands/input/senders.ts';
 import type { State } from '../state.ts';
 import { get } from '../store/table.ts';
 

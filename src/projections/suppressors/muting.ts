@@ -5,7 +5,7 @@
  * used for decisions, but never in the fold.
  */
 
-import type { Config, IntervalPart, TimeInterval } from '../../commands/config.ts';
+import type { Config, IntervalPart, TimeInterval } from '../../commands/config/config.ts';
 import type { RouteNode } from '../match/routing.ts';
 
 /** An instant, expressed in the local time of a time zone. */

@@ -5,7 +5,7 @@
 
 import type { Draft } from 'immer';
 import type { Actor } from '../../commands/actor.ts';
-import type { ExpireSilence, SetSilence } from '../../commands/silences.ts';
+import type { ExpireSilence, SetSilence } from '../../commands/notifications/silences.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
 import { audit } from '../cluster/audit.ts';
 import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '../time/client-time.ts';

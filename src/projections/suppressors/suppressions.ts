@@ -5,7 +5,7 @@
  * names its subject, such as the id of a silence.
  */
 
-import type { Cause } from '../../commands/causes.ts';
+import type { Cause } from '../../commands/notifications/causes.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { inhibitionSuppressor } from './inhibition.ts';
 import { intervalSuppressor } from './interval.ts';

@@ -6,7 +6,7 @@
  * differ between builds.
  */
 
-import type { CauseKind } from '../../commands/causes.ts';
+import type { CauseKind } from '../../commands/notifications/causes.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { LocalTimeIn } from './muting.ts';
 import type { State } from '../state.ts';

@@ -5,8 +5,8 @@
  * A row lasts as long as its silence, lists a limited number of alerts, and is written once per decision.
  */
 
-import { causeFrom } from '../../commands/causes.ts';
-import type { Flush, Muted } from '../../commands/decisions.ts';
+import { causeFrom } from '../../commands/notifications/causes.ts';
+import type { Flush, Muted } from '../../commands/notifications/decisions.ts';
 import { labelsText } from '../../commands/labels.ts';
 import { hasRule } from '../rules.ts';
 import { routeOfGroup } from '../match/routing.ts';

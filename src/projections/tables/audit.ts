@@ -1,7 +1,7 @@
 /** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
 import { actorText, type Actor } from '../../commands/actor.ts';
-import type { AdminAction } from '../../commands/admin.ts';
+import type { AdminAction } from '../../commands/cluster/admin.ts';
 import { rowsOf, type Pages } from '../store/pages.ts';
 import { numbered, section } from './layout.ts';
 

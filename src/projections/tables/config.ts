@@ -1,7 +1,7 @@
 /** The table that holds the applied configuration: the configuration file merged with the definitions of the API. */
 
-import type { ApplyConfig, Config, Route } from '../../commands/config.ts';
-import type { ListName } from '../../commands/definitions.ts';
+import type { ApplyConfig, Config, Route } from '../../commands/config/config.ts';
+import type { ListName } from '../../commands/config/definitions.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { section, type TimeText, type WholeLayout } from './layout.ts';
 

@@ -3,8 +3,8 @@
  * integration last received.
  */
 
-import type { EscalationChange, Muted, Reason } from '../../commands/decisions.ts';
-import type { Receipt } from '../../commands/delivery.ts';
+import type { EscalationChange, Muted, Reason } from '../../commands/notifications/decisions.ts';
+import type { Receipt } from '../../commands/notifications/delivery.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps } from '../store/steps.ts';

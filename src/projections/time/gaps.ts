@@ -7,7 +7,7 @@
  * can make a deadline later but never earlier.
  */
 
-import type { Lead } from '../../commands/leadership.ts';
+import type { Lead } from '../../commands/cluster/leadership.ts';
 import type { Breach, Facts, Gap, State } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { LeaderBegan } from '../transitions.ts';

@@ -6,7 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { senderOf } from '../../../src/commands/senders.ts';
+import { senderOf } from '../../../src/commands/input/senders.ts';
 import { freePorts } from '../../support/ports.ts';
 import { hasTool } from '../../support/tools.ts';
 import { leaderOf, Receiver, together, until, type Daemon } from '../program.ts';

@@ -1,7 +1,7 @@
 /** Acknowledging over HTTP: the API, the list of escalations, and the links in messages. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/lib/ack-links.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';

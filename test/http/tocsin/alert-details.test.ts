@@ -1,8 +1,8 @@
 /** `GET /tocsin/v1/alerts/details`, and the failing integrations in `GET /tocsin/v1/attention`. */
 
 import { expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
-import type { Outcome } from '../../../src/commands/delivery.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
+import type { Outcome } from '../../../src/commands/notifications/delivery.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import type { AlertDetails } from '../../../src/io/api/alert-details.ts';
 import { status } from '../../../src/io/cli/client/status.ts';

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it, vi } from 'vitest';
-import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call.ts';
+import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call/schedules.ts';
 import type { CreatedCalendarLink } from '../../../src/io/api/calendar-links.ts';
 import { OPEN, type Scope } from '../../../src/io/http/auth/web-settings.ts';
 import { calendarLinkId } from '../../../src/io/lib/calendar-tokens.ts';

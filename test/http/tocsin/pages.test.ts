@@ -1,7 +1,7 @@
 /** Escalating and paging by hand over HTTP. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { PAGES_MAX, type OpenedPage } from '../../../src/io/api/pages.ts';
 import { onCall } from '../../projections/on-call/desk.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Rotation } from '../../../src/commands/on-call.ts';
+import type { Rotation } from '../../../src/commands/on-call/schedules.ts';
 import type { ListedShift, OnCallAnswer } from '../../../src/io/api/schedules.ts';
 import { oncallCommand } from '../../../src/io/cli/client/oncall.ts';
 import { FUTURE_SHIFTS_MAX } from '../../../src/io/queries/calendar-shifts.ts';

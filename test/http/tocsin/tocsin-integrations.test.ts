@@ -1,7 +1,7 @@
 /** `GET /tocsin/v1/integrations` and the attempts of `GET notifications`: how deliveries went. */
 
 import { expect, it } from 'vitest';
-import type { Outcome } from '../../../src/commands/delivery.ts';
+import type { Outcome } from '../../../src/commands/notifications/delivery.ts';
 import { openDesk, type Desk } from '../harness.ts';
 
 /** An attempt with this duration. */

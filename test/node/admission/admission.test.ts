@@ -6,10 +6,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { StateLimits } from '../../../src/commands/config.ts';
-import type { Imported } from '../../../src/commands/imported.ts';
+import type { StateLimits } from '../../../src/commands/config/config.ts';
+import type { Imported } from '../../../src/commands/notifications/imported.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import type { MemoryPressure } from '../../../src/io/node/admission/memory-pressure.ts';
 import { Admission } from '../../../src/io/node/admission/admission.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';

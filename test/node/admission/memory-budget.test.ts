@@ -1,7 +1,7 @@
 /** A node accepts new series only while the heap has room for the breaches of all series. */
 
 import { expect, it } from 'vitest';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { neededBytes } from '../../../src/io/node/admission/memory-budget.ts';
 import { SHORT_PERCENT } from '../../../src/io/node/admission/memory-pressure.ts';
 import { NAMES_PER_ENTRY_MAX } from '../../../src/io/node/proposals/reading-parts.ts';

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Define, DefinitionChange } from '../../../src/commands/definitions.ts';
-import type { ApplyConfig, Config, StateLimits } from '../../../src/commands/config.ts';
+import type { Define, DefinitionChange } from '../../../src/commands/config/definitions.ts';
+import type { ApplyConfig, Config, StateLimits } from '../../../src/commands/config/config.ts';
 import { Admission, type AdmissionModules } from '../../../src/io/node/admission/admission.ts';
 import type { MemoryBudget } from '../../../src/io/node/admission/memory-budget.ts';
 import { requireFoldable } from '../../../src/io/node/proposals/foldable.ts';

@@ -1,7 +1,7 @@
 /** A whole node at the limits of its state, with requests that cross a limit or arrive together. */
 
 import { describe, expect, it } from 'vitest';
-import type { StateLimits } from '../../../src/commands/config.ts';
+import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { proposeInTurn } from '../../../src/io/lib/proposals.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../src/projections/state-limits.ts';

@@ -3,9 +3,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../src/projections/store/table.ts';
-import { withMark, withSender, withVia } from '../../../src/commands/senders.ts';
+import { withMark, withSender, withVia } from '../../../src/commands/input/senders.ts';
 import { owns } from '../../../src/projections/match/ownership.ts';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { announcementText, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import { SenderAnnouncer } from '../../../src/io/node/delivery/sender-announcer.ts';
 import type { Notifier } from '../../../src/io/ports/notifier.ts';

@@ -1,7 +1,7 @@
 /** A message that a service has only accepted is followed to its end, and only a confirmed one counts as delivered. */
 
 import { describe, expect, test } from 'vitest';
-import type { Config, Receiver } from '../../../src/commands/config.ts';
+import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import type { MessageStatus } from '../../../src/io/ports/notifier.ts';
 import { FOLLOWED_TYPE } from '../../simulator/receivers.ts';

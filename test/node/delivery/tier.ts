@@ -1,8 +1,8 @@
 /** Shards and their notifying cluster as real nodes. Each has its own virtual time, and all advance in step. */
 
-import type { PushedAlert } from '../../../src/commands/alerts.ts';
+import type { PushedAlert } from '../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { batchesOf, bodyOf } from '../../../src/io/notify/forward/bodies.ts';
 import { announcementSchema, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';

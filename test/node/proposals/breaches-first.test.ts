@@ -1,7 +1,7 @@
 /** New series in breach among many other new names, on three members. Time is virtual, and each message takes 5 ms. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
 import { namesInBreach } from '../../../src/projections/conditions/first-readings.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/disk/digest.ts';
 import type { LostReadings } from '../../../src/io/ports/ingest.ts';

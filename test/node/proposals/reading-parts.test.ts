@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';
 import {
   inParts,

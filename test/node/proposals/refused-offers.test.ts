@@ -1,7 +1,7 @@
 /** What a follower does with the answers to readings that it forwarded. */
 
 import { expect, test } from 'vitest';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { GapDetector } from '../../../src/io/node/time/gap-detector.ts';
 import type { LogClock } from '../../../src/io/node/time/log-clock.ts';
 import { ProposalQueue } from '../../../src/io/node/proposals/proposals.ts';

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { inParts } from '../../../src/io/node/proposals/reading-parts.ts';
 import { LATER_READINGS_MAX, WaitingNames } from '../../../src/io/node/proposals/waiting-names.ts';
 

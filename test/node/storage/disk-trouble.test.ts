@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import type { Proposed } from '../../../src/io/ports/ingest.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { check, config } from '../../support/scenario-config.ts';

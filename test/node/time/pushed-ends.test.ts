@@ -1,7 +1,7 @@
 /** The end of a pushed alert, from a client whose clock is a little ahead of log time. */
 
 import { expect, test } from 'vitest';
-import type { PushAlerts } from '../../../src/commands/alerts.ts';
+import type { PushAlerts } from '../../../src/commands/input/alerts.ts';
 import { withPassedEnds } from '../../../src/io/http/alertmanager/posted-alerts.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import { entries } from '../../../src/projections/store/table.ts';

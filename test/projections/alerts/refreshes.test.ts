@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../src/commands/alerts.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../src/commands/command.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { COPY_MS, EntryPushes, type EntryInFlight } from '../../../src/io/node/proposals/copies.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Actor } from '../../../src/commands/actor.ts';
 import { batchToWire, type Batch, type Command } from '../../../src/commands/command.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
-import type { SetSilence } from '../../../src/commands/silences.ts';
+import type { SetSilence } from '../../../src/commands/notifications/silences.ts';
 import { auditEvents, oldestAudited } from '../../../src/projections/cluster/audit.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';

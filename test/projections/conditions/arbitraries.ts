@@ -1,8 +1,8 @@
 /** Random expression checks, each with the trees that its texts were printed from, and what can happen to their series. */
 
 import fc from 'fast-check';
-import type { Condition } from '../../../src/commands/config.ts';
-import type { ExpressionCheck } from '../../../src/commands/expression-checks.ts';
+import type { Condition } from '../../../src/commands/config/config.ts';
+import type { ExpressionCheck } from '../../../src/commands/config/expression-checks.ts';
 import { expressionCheck } from '../../support/scenario-config.ts';
 import type { Sketch, Tree } from './naive-check.ts';
 

@@ -3,8 +3,8 @@
  * judged at every tick. Times are listening times unless they say otherwise.
  */
 
-import type { Condition } from '../../../src/commands/config.ts';
-import type { ExpressionCheck } from '../../../src/commands/expression-checks.ts';
+import type { Condition } from '../../../src/commands/config/config.ts';
+import type { ExpressionCheck } from '../../../src/commands/config/expression-checks.ts';
 
 type Aggregate = 'avg' | 'min' | 'max' | 'median' | 'sum' | 'count';
 

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Config } from '../../../src/commands/config.ts';
-import type { DefinitionChange } from '../../../src/commands/definitions.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
+import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import { checkStatuses } from '../../../src/io/queries/check-status.ts';
 import {
   alertCountOf,

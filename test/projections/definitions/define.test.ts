@@ -1,7 +1,7 @@
 /** Definitions of the API in the fold: what they change, and what they leave alone. */
 
 import { expect, it } from 'vitest';
-import type { WrittenRoute } from '../../../src/commands/definitions.ts';
+import type { WrittenRoute } from '../../../src/commands/config/definitions.ts';
 import { fileConfigOf } from '../../../src/projections/definitions/lists.ts';
 import { routeLabelsOf } from '../../../src/projections/match/route-labels.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';

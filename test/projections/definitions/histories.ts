@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Config, Receiver } from '../../../src/commands/config.ts';
+import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import type {
   DefinitionChange,
   DefinitionKind,
   WrittenRoute,
-} from '../../../src/commands/definitions.ts';
+} from '../../../src/commands/config/definitions.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import {

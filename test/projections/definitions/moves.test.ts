@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { Command } from '../../../src/commands/command.ts';
-import type { DefinitionKind } from '../../../src/commands/definitions.ts';
+import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { configOf as appliedIn } from '../../../src/projections/match/routing.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { DefinitionKind } from '../../../src/commands/definitions.ts';
+import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import { comingOf, readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { planRename } from '../../../src/io/http/tocsin/renaming.ts';
 import { fileConfigOf } from '../../../src/projections/definitions/lists.ts';

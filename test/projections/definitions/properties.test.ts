@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Config, Route } from '../../../src/commands/config.ts';
-import type { Define } from '../../../src/commands/definitions.ts';
+import type { Config, Route } from '../../../src/commands/config/config.ts';
+import type { Define } from '../../../src/commands/config/definitions.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { alertCounts, seriesCounts } from '../../../src/projections/census/checks.ts';

@@ -1,7 +1,7 @@
 /** Overlapping runs of one job, and the last pings that a heartbeat keeps. */
 
 import { describe, expect, it } from 'vitest';
-import { outputsOf, type Ping } from '../../../src/commands/heartbeats.ts';
+import { outputsOf, type Ping } from '../../../src/commands/input/heartbeats.ts';
 import { heartbeatStatus, recentPingsOf } from '../../../src/io/queries/heartbeats.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { durationReading } from '../../../src/projections/heartbeats/heartbeats.ts';

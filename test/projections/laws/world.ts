@@ -1,7 +1,7 @@
 /** A cluster with one source of alerts, and all that can happen to both. Definitions go through the real readers. */
 
 import { stringify } from 'yaml';
-import type { DefinitionChange } from '../../../src/commands/definitions.ts';
+import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import { labelsText } from '../../../src/commands/labels.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';

@@ -1,7 +1,7 @@
 /** Names for which thousands of globs have to be followed at once. */
 
 import { expect, it } from 'vitest';
-import type { Observe } from '../../../src/commands/observe.ts';
+import type { Observe } from '../../../src/commands/input/observe.ts';
 import { GlobIndex } from '../../../src/projections/match/glob-index.ts';
 import { parseGlob } from '../../../src/projections/match/glob.ts';
 import { Projection } from '../../../src/projections/projection.ts';

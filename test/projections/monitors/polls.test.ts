@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Monitor } from '../../../src/commands/config.ts';
-import type { RuleGroup } from '../../../src/commands/rule-groups.ts';
+import type { Monitor } from '../../../src/commands/config/config.ts';
+import type { RuleGroup } from '../../../src/commands/config/rule-groups.ts';
 import { monitorStatus } from '../../../src/io/queries/monitors.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { membersOf, shareOf } from '../../../src/projections/monitors/placement.ts';

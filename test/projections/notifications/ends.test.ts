@@ -1,8 +1,8 @@
 /** Rows that a failing receiver or a large group would keep in the state, and the rules that end them. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { PushAlerts } from '../../../src/commands/alerts.ts';
-import type { Config } from '../../../src/commands/config.ts';
+import type { PushAlerts } from '../../../src/commands/input/alerts.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { notificationsKnownSince } from '../../../src/projections/notifications/notifications.ts';

@@ -1,7 +1,7 @@
 /** The state of integrations that fail, and the notifications about them. */
 
 import { describe, expect, it } from 'vitest';
-import { OWN_FAULT_STATUS } from '../../../src/commands/delivery.ts';
+import { OWN_FAULT_STATUS } from '../../../src/commands/notifications/delivery.ts';
 import { deliveries } from '../../../src/projections/notifications/deliveries.ts';
 import { mayForget } from '../../../src/projections/series/series-forgetting.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';

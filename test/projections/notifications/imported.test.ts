@@ -1,7 +1,7 @@
 /** A new cluster imports what Alertmanager has notified, and continues from there. */
 
 import { describe, expect, it } from 'vitest';
-import type { Imported } from '../../../src/commands/imported.ts';
+import type { Imported } from '../../../src/commands/notifications/imported.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { labelHash } from '../../../src/projections/notifications/label-hash.ts';
 import { entries } from '../../../src/projections/store/table.ts';

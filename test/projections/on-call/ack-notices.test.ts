@@ -1,7 +1,7 @@
 /** `send_acknowledged`: who is told of an acknowledgement, and that the notice is no page. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config, Receiver } from '../../../src/commands/config.ts';
+import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { ackUrlOf } from '../../../src/io/lib/ack-links.ts';
 import { GROUPS_APART_MAX } from '../../../src/projections/notifications/ack-notices.ts';
 import { existing } from '../../../src/projections/store/table.ts';

@@ -1,7 +1,7 @@
 /** Secret links to calendars in the fold. */
 
 import { expect, it } from 'vitest';
-import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call.ts';
+import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call/schedules.ts';
 import { auditEvents } from '../../../src/projections/cluster/audit.ts';
 import { readableCommands } from '../../../src/projections/readable-commands.ts';
 import { entries } from '../../../src/projections/store/table.ts';

@@ -1,6 +1,6 @@
 /** A desk with three people, a schedule and a policy, and what people do at it. */
 
-import type { Config, Receiver } from '../../../src/commands/config.ts';
+import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

@@ -1,7 +1,7 @@
 /** Escalations, acknowledgements and deadlines of delivery while alerts flap and shifts change. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';

@@ -1,7 +1,7 @@
 /** Overrides in the fold and in decisions. */
 
 import { describe, expect, it } from 'vitest';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/overrides.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { auditEvents } from '../../../src/projections/cluster/audit.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';

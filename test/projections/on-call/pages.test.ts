@@ -1,7 +1,7 @@
 /** A person pages a person, a schedule or an escalation policy by hand. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { lacksLinkKey } from '../../../src/projections/on-call/acks.ts';
 import { longIt } from '../../support/long.ts';

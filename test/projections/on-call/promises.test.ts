@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Config, Receiver, Route } from '../../../src/commands/config.ts';
+import type { Config, Receiver, Route } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { entries, existing } from '../../../src/projections/store/table.ts';
 import { openAttempts } from '../../../src/projections/views.ts';

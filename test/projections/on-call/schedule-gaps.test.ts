@@ -1,9 +1,9 @@
 /** The alert `TocsinScheduleGap`: when it fires, and what resolves it. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
-import type { OnCallSchedule } from '../../../src/commands/on-call.ts';
+import type { OnCallSchedule } from '../../../src/commands/on-call/schedules.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import type { Desk } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';

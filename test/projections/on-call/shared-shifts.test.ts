@@ -1,8 +1,8 @@
 /** Shifts that several people share: who is paged, and what hand-overs, overrides and renames do. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
-import type { Turn } from '../../../src/commands/on-call.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
+import type { Turn } from '../../../src/commands/on-call/schedules.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { override, rotation } from '../../support/schedules.ts';
 import { A, deskOf, MINUTE, onCall, person, START, toPeople } from './desk.ts';

@@ -1,8 +1,8 @@
 /** Shift notices: when they are sent, that each is sent once, and that none is a page. */
 
 import { describe, expect, it } from 'vitest';
-import type { Config, Receiver } from '../../../src/commands/config.ts';
-import type { Rotation } from '../../../src/commands/on-call.ts';
+import type { Config, Receiver } from '../../../src/commands/config/config.ts';
+import type { Rotation } from '../../../src/commands/on-call/schedules.ts';
 import { noticeText } from '../../../src/projections/on-call/schedules/notice-text.ts';
 import { periodText } from '../../../src/projections/on-call/schedules/period-text.ts';
 import { get } from '../../../src/projections/store/table.ts';

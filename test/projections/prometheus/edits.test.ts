@@ -1,8 +1,8 @@
 /** An edit of a Prometheus rule is no recovery. */
 
 import { describe, expect, it } from 'vitest';
-import type { Monitor } from '../../../src/commands/config.ts';
-import type { ReplicaStatus } from '../../../src/commands/evaluation.ts';
+import type { Monitor } from '../../../src/commands/config/config.ts';
+import type { ReplicaStatus } from '../../../src/commands/input/evaluation.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { checkState } from '../../invariants/state.ts';
 import { isOver } from '../../../src/projections/life-cycle/successors.ts';

@@ -1,7 +1,7 @@
 /** Prometheus rules in the fold: `for`, `keep_firing_for`, failures, gaps, reloads, shared labels and capacity. */
 
 import { describe, expect, it } from 'vitest';
-import type { StateLimits } from '../../../src/commands/config.ts';
+import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';

@@ -1,7 +1,7 @@
 /** Alerts of rules that have had no result for four intervals. */
 
 import { expect, it } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { evaluationOf, ruleMonitors, type RuleResultSketch } from '../../support/rule-groups.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

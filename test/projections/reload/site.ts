@@ -1,6 +1,6 @@
 /** A desk with the on-call file of a small site. It records who got what by destination, since names and positions change. */
 
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { configOf } from '../../../src/projections/match/routing.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';

@@ -1,8 +1,8 @@
 /** Senders in the fold: a dead shard raises an alert, its alerts are held, and every row ends. */
 
 import { describe, expect, it } from 'vitest';
-import { senderOf, withMark, withSender } from '../../../src/commands/senders.ts';
-import type { SenderSignal, SenderTerms } from '../../../src/commands/senders.ts';
+import { senderOf, withMark, withSender } from '../../../src/commands/input/senders.ts';
+import type { SenderSignal, SenderTerms } from '../../../src/commands/input/senders.ts';
 import { heldText, senderRows } from '../../../src/io/queries/senders.ts';
 import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';

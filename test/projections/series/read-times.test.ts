@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { ApplyConfig } from '../../../src/commands/config.ts';
+import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { commandFor, configHash } from '../../../src/io/daemon/config/configuration.ts';
 import { checksByName } from '../../../src/projections/census/checks.ts';

@@ -1,7 +1,7 @@
 /** The `$value` of the alerts of checks: the newest reading in breach. */
 
 import { describe, expect, it } from 'vitest';
-import type { Check } from '../../../src/commands/config.ts';
+import type { Check } from '../../../src/commands/config/config.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
 import { pendingAlerts } from '../../../src/projections/views.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';

@@ -7,7 +7,7 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Shard } from '../../../src/commands/config.ts';
+import type { Shard } from '../../../src/commands/config/config.ts';
 import { normalSeriesName } from '../../../src/io/monitors/series-name.ts';
 import { ownerOf } from '../../../src/projections/match/ownership.ts';
 import { BASE, configOf } from '../../config/reading.ts';

@@ -1,7 +1,7 @@
 /** A shard keeps its own series only, and a reload releases those that move. */
 
 import { describe, expect, test } from 'vitest';
-import type { Config } from '../../../src/commands/config.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { unmatchedChecks } from '../../../src/projections/census/checks.ts';
 import { owns } from '../../../src/projections/match/ownership.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import type { StateLimits } from '../../../src/commands/config.ts';
+import type { StateLimits } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { rowsOf } from '../../../src/projections/store/pages.ts';
 import { BASE, configOf } from '../../config/reading.ts';

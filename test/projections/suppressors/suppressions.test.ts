@@ -1,7 +1,12 @@
 /** One list of causes: a decision records the causes that the API shows for the same alert. */
 
 import { expect, test } from 'vitest';
-import { causeText, causeWords, causesByField, type Cause } from '../../../src/commands/causes.ts';
+import {
+  causeText,
+  causeWords,
+  causesByField,
+  type Cause,
+} from '../../../src/commands/notifications/causes.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { decideGroups } from '../../../src/projections/decide.ts';

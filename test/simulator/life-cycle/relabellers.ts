@@ -7,10 +7,10 @@
  * breach is shown as `ok`.
  */
 
-import type { PushedAlert } from '../../../src/commands/alerts.ts';
+import type { PushedAlert } from '../../../src/commands/input/alerts.ts';
 import type { Command } from '../../../src/commands/command.ts';
-import type { Check, Config } from '../../../src/commands/config.ts';
-import type { DefinitionChange, Model } from '../../../src/commands/definitions.ts';
+import type { Check, Config } from '../../../src/commands/config/config.ts';
+import type { DefinitionChange, Model } from '../../../src/commands/config/definitions.ts';
 import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { checksNamed } from '../../../src/projections/census/checks.ts';
 import { InstanceStatuses } from '../../../src/projections/census/unknown.ts';

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../src/commands/on-call.ts';
+import { PAGE_ALERT_NAME } from '../../../src/commands/on-call/pages.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import type { NodeHandle } from '../../../src/io/ports/node.ts';
 import { interactiveIntegrations } from '../../../src/projections/answers/interactive.ts';

@@ -6,7 +6,7 @@
  * which is a short time in which the alert is resolved.
  */
 
-import type { Flush } from '../../../src/commands/decisions.ts';
+import type { Flush } from '../../../src/commands/notifications/decisions.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { get } from '../../../src/projections/store/table.ts';

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { OVERRIDE_KEEP_MS } from '../../../src/commands/overrides.ts';
+import { OVERRIDE_KEEP_MS } from '../../../src/commands/on-call/overrides.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';

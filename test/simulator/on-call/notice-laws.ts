@@ -1,6 +1,6 @@
 /** Checks that the notices of shifts and of acknowledgements are true, and that none is created twice. */
 
-import { isNotice } from '../../../src/commands/decisions.ts';
+import { isNotice } from '../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
 import type { Notification, State } from '../../../src/projections/state.ts';

@@ -6,8 +6,8 @@
  * escalation.
  */
 
-import { isNotice } from '../../../src/commands/decisions.ts';
-import type { Config } from '../../../src/commands/config.ts';
+import { isNotice } from '../../../src/commands/notifications/decisions.ts';
+import type { Config } from '../../../src/commands/config/config.ts';
 import { configOf, routingOf } from '../../../src/projections/match/routing.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
 import { peopleOnCall } from '../../../src/projections/on-call/schedules/schedules.ts';

@@ -7,7 +7,7 @@
  * carrying data over to the other cluster is not simulated.
  */
 
-import type { ApplyConfig } from '../../../src/commands/config.ts';
+import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import type { Digest } from '../../../src/log/disk.ts';
 import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';
 import { FRAMES_LEVEL } from '../../../src/io/node/consensus/wire.ts';

@@ -1,7 +1,7 @@
 /** `tocsin check owner FILE NAME…` shows which shard owns a series or a heartbeat. It needs no running node. */
 
 import { Command, Option } from 'commander';
-import { normalizeDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/input/series-path.ts';
 import { ownerOf } from '../../../projections/match/ownership.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';

@@ -6,7 +6,7 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { labelsFrom, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import {

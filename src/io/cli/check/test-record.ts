@@ -8,7 +8,7 @@
 
 import { open } from 'node:fs/promises';
 import path from 'node:path';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
 import { isOverrideInEffect } from '../../../projections/on-call/schedules/schedules.ts';
 import { readConfigFile } from '../../config/files/file.ts';

@@ -7,7 +7,7 @@
  */
 
 import { z } from 'zod';
-import { definitionKey, singular } from '../../../commands/definitions.ts';
+import { definitionKey, singular } from '../../../commands/config/definitions.ts';
 import { pathsOfKind, type DefinitionKind } from '../../api/definitions.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { jsonOf } from '../../config/files/json.ts';

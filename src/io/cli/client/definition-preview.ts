@@ -21,7 +21,7 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import { readDefinitionFile } from './definition-file.ts';
-import { ASSUMED_KINDS } from '../../../commands/definitions.ts';
+import { ASSUMED_KINDS } from '../../../commands/config/definitions.ts';
 
 export interface PreviewFlags extends NodeFlags {
   readonly from: string;

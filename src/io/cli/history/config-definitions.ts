@@ -1,7 +1,7 @@
 /** Formats and compares the definitions that the API owns, for `tocsin config show` and `tocsin config diff`. */
 
 import { stringify } from 'yaml';
-import { definitionKey, singular } from '../../../commands/definitions.ts';
+import { definitionKey, singular } from '../../../commands/config/definitions.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import { redactSecrets } from '../../config/redact.ts';
 import {

@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto';
 import { Command } from 'commander';
 import { createTwoFilesPatch } from 'diff';
-import { integrationKey, type Config } from '../../../commands/config.ts';
+import { integrationKey, type Config } from '../../../commands/config/config.ts';
 import { routesOf, routingOf } from '../../../projections/match/routing.ts';
 import type { Alert } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';

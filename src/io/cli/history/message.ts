@@ -6,7 +6,7 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { definitionKey } from '../../../commands/definitions.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';

@@ -2,7 +2,7 @@
  * Validates a receiver name from the command line. Otherwise a misspelt name would look like a receiver without events.
  */
 
-import { integrationKey } from '../../../commands/config.ts';
+import { integrationKey } from '../../../commands/config/config.ts';
 import type { State } from '../../../projections/state.ts';
 
 /**

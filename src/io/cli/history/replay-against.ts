@@ -6,7 +6,7 @@
  * only if both logs are complete and have the same notifications.
  */
 
-import type { Muted } from '../../../commands/decisions.ts';
+import type { Muted } from '../../../commands/notifications/decisions.ts';
 import { labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { labelsObject } from '../../../projections/views.ts';

@@ -5,7 +5,7 @@
  */
 
 import { Command } from 'commander';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import {
   differencesBetween,
   withDifferences,

@@ -5,7 +5,7 @@ import {
   type Definition,
   type DefinitionKind,
   type WrittenRoute,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import { targetsOf, usesOf } from '../../../projections/definitions/references.ts';
 import type { AppliedConfig } from '../../../projections/state.ts';

@@ -4,8 +4,8 @@
  */
 
 import { Command, Option } from 'commander';
-import type { Condition } from '../../../commands/config.ts';
-import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
+import type { Condition } from '../../../commands/config/config.ts';
+import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';

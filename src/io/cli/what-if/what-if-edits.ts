@@ -1,6 +1,6 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
-import type { ApplyConfig, Config, Route } from '../../../commands/config.ts';
+import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
 import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';

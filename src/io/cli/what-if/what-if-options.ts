@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { parseMatchers } from '../../config/matcher-text.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';

@@ -3,12 +3,12 @@
  * flapping and absent data.
  */
 
-import type { Check } from '../../../commands/config.ts';
+import type { Check } from '../../../commands/config/config.ts';
 import {
   INPUTS_MAX,
   STALE_AFTER_MS,
   type ExpressionCheck,
-} from '../../../commands/expression-checks.ts';
+} from '../../../commands/config/expression-checks.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { compileFormula, type Formula } from '../../../projections/conditions/formula.ts';

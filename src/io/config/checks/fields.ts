@@ -4,9 +4,9 @@ import type { z } from 'zod';
 import {
   COUNTED_READINGS_MAX,
   EXPRESSION_LENGTH_MAX,
-} from '../../../commands/expression-checks.ts';
+} from '../../../commands/config/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { normalizeDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/input/series-path.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseDuration, YEAR_MS } from '../../lib/time/durations.ts';
 import {

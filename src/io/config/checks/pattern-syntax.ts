@@ -3,9 +3,9 @@
  * a Graphite function or a tag operator gets a warning, because it would silently match nothing.
  */
 
-import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/expression-checks.ts';
+import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/config/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { normalizeDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/input/series-path.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { globMatches, globProblem, parseGlob } from '../../../projections/match/glob.ts';
 import {

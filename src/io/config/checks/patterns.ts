@@ -1,6 +1,6 @@
 /** Reads `exclude` of a check, and enforces the size limit that all patterns of a check share. */
 
-import { EXCLUSIONS_MAX } from '../../../commands/expression-checks.ts';
+import { EXCLUSIONS_MAX } from '../../../commands/config/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import {
   EXPANSION_HINT,

@@ -3,7 +3,7 @@
  * definitions. It is only a warning, because earlier releases accepted such files.
  */
 
-import type { DefinitionKind } from '../../../commands/definitions.ts';
+import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { isMasked } from './written.ts';
 import { pathText, type Problem } from '../problems.ts';

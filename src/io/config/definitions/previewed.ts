@@ -9,7 +9,7 @@ import {
   singular,
   type DefinitionChange,
   type DefinitionKind,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { keysOfUse, referenceTestOf, usesOf } from '../../../projections/definitions/references.ts';
 import type { ReadPreviewed, WrittenPreview } from '../../ports/preview.ts';
 import { pathText } from '../problems.ts';

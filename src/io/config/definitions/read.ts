@@ -5,7 +5,7 @@
  * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
-import type { ApplyConfig, Config, Receiver } from '../../../commands/config.ts';
+import type { ApplyConfig, Config, Receiver } from '../../../commands/config/config.ts';
 import {
   DEFINITION_TEXT_MAX,
   defineSchema,
@@ -15,7 +15,7 @@ import {
   type DefinitionKind,
   type Model,
   type WrittenRoute,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';

@@ -6,7 +6,7 @@
  * its secret. A plain `<secret>` takes the secret of the list item that it probably came from.
  */
 
-import type { DefinitionKind } from '../../../commands/definitions.ts';
+import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import { asObject } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
 import { hiddenValue, isMasked } from './written.ts';

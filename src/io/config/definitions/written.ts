@@ -6,7 +6,7 @@
  * expects one, or if it would print exactly as it was written. So no label or token is altered.
  */
 
-import { hasIntegrations, type DefinitionKind } from '../../../commands/definitions.ts';
+import { hasIntegrations, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
 import { asObject } from '../../schema/fields.ts';

@@ -6,7 +6,7 @@
 
 import { open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { TemplateFile } from '../../../commands/config.ts';
+import type { TemplateFile } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { decodeText } from '../../lib/text/text.ts';
 import { forgetZones } from '../../lib/time/zone-database.ts';

@@ -4,7 +4,7 @@
  */
 
 import { dirname } from 'node:path';
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import { readSecretFile, UnusableSetting } from '../../lib/secret-files.ts';
 import { isFields, Scalar } from '../../schema/tree.ts';
 import { pathText, type Problem } from '../problems.ts';

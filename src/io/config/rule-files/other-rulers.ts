@@ -5,7 +5,7 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import type { RuleGroup } from '../../../commands/rule-groups.ts';
+import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { duration, goDuration } from '../../schema/fields.ts';
 import { scalarText, isFields, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';

@@ -12,7 +12,7 @@ import {
   GROUP_RULES_MAX,
   type AlertingRule,
   type RuleGroup,
-} from '../../../commands/rule-groups.ts';
+} from '../../../commands/config/rule-groups.ts';
 import { alertsSeriesIn } from '../../../projections/prometheus/alerts-series.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { duration, fields, integer, maybe, name, text, textTree } from '../../schema/fields.ts';

@@ -5,8 +5,11 @@
  * becomes a plain check, and any other becomes an expression check.
  */
 
-import type { Check, Config, Shard } from '../../../commands/config.ts';
-import { STALE_AFTER_MS, type ExpressionCheck } from '../../../commands/expression-checks.ts';
+import type { Check, Config, Shard } from '../../../commands/config/config.ts';
+import {
+  STALE_AFTER_MS,
+  type ExpressionCheck,
+} from '../../../commands/config/expression-checks.ts';
 import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { SPREAD_HINT, whySpread } from '../../../projections/conditions/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';

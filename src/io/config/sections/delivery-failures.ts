@@ -5,7 +5,7 @@
  * for other alerts. The fold generates the readings for that check.
  */
 
-import type { Check, Config } from '../../../commands/config.ts';
+import type { Check, Config } from '../../../commands/config/config.ts';
 import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { isForward } from '../../../projections/notifications/forwards.ts';

@@ -2,7 +2,7 @@
  * Reads the delivery keys of a receiver or a person: `deliver_within`, `fallback`, `resolved_contract` and `digest`.
  */
 
-import type { Integration, Receiver } from '../../../commands/config.ts';
+import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { isForward } from '../../../projections/notifications/forwards.ts';
 import { INCIDENT_TYPES } from '../../../projections/reload/destinations.ts';
 import type { Fields, Path } from '../../schema/tree.ts';

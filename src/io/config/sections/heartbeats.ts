@@ -6,13 +6,13 @@
  */
 
 import type { z } from 'zod';
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import {
   CRON_LENGTH_MAX,
   HEARTBEAT_NAME_MAX,
   KEY_LENGTH_MIN,
   type Heartbeat,
-} from '../../../commands/heartbeats.ts';
+} from '../../../commands/input/heartbeats.ts';
 import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';

@@ -7,7 +7,7 @@
  */
 
 import { dirname } from 'node:path';
-import type { Config, MetricPrefix } from '../../../commands/config.ts';
+import type { Config, MetricPrefix } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';

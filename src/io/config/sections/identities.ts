@@ -3,7 +3,7 @@
  * in, or presses a button in Slack or Telegram.
  */
 
-import type { Receiver } from '../../../commands/config.ts';
+import type { Receiver } from '../../../commands/config/config.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { leaf, maybe } from '../../schema/fields.ts';
 import { matching } from '../../schema/json-schema.ts';

@@ -5,7 +5,7 @@
  * causes an unnecessary notification; no alert is muted that the file does not mute.
  */
 
-import type { InhibitRule } from '../../../commands/config.ts';
+import type { InhibitRule } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { fields, list, maybe, text, refuse } from '../../schema/fields.ts';
 import type { LabelFields } from '../label-fields.ts';

@@ -7,7 +7,7 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import type { IntervalPart, TimeInterval } from '../../../commands/config.ts';
+import type { IntervalPart, TimeInterval } from '../../../commands/config/config.ts';
 import { fields, leaf, list, maybe, name, refuse } from '../../schema/fields.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Path } from '../../schema/tree.ts';

@@ -5,7 +5,7 @@
 
 import { posix } from 'node:path';
 import type { z } from 'zod';
-import type { Monitor } from '../../../commands/config.ts';
+import type { Monitor } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import { DAY_MS, durationText, SECOND_MS } from '../../lib/time/durations.ts';

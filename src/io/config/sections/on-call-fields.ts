@@ -2,12 +2,8 @@
 
 import type { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
-import {
-  NAMES_PER_STEP_MAX,
-  PEOPLE_PER_SHIFT_MAX,
-  ROTATIONS_MAX,
-  STEPS_MAX,
-} from '../../../commands/on-call.ts';
+import { NAMES_PER_STEP_MAX, STEPS_MAX } from '../../../commands/on-call/escalations.ts';
+import { PEOPLE_PER_SHIFT_MAX, ROTATIONS_MAX } from '../../../commands/on-call/schedules.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import {

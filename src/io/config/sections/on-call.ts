@@ -2,14 +2,13 @@
  * Reads `schedules`, `escalations` and `ack_timeout`. If the file omits one of these keys, the model omits its field.
  */
 
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import { ESCALATIONS_MAX, type EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import {
-  ESCALATIONS_MAX,
   SCHEDULES_MAX,
-  type EscalationPolicy,
   type OnCallSchedule,
   type Turn,
-} from '../../../commands/on-call.ts';
+} from '../../../commands/on-call/schedules.ts';
 import { maybe } from '../../schema/fields.ts';
 import type { Path, Value } from '../../schema/tree.ts';
 import { pathText } from '../problems.ts';

@@ -6,7 +6,7 @@
  * alerts and the alerts of Prometheus rules out of these routes.
  */
 
-import type { Route } from '../../../commands/config.ts';
+import type { Route } from '../../../commands/config/config.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { Path, Value } from '../../schema/tree.ts';

@@ -7,7 +7,7 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config.ts';
+import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { IntegrationSchema } from '../../notify/integration.ts';

@@ -7,15 +7,15 @@
 
 import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
-import type { Route, RouteLabels } from '../../../commands/config.ts';
-import type { WrittenRoute } from '../../../commands/definitions.ts';
+import type { Route, RouteLabels } from '../../../commands/config/config.ts';
+import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import {
   inheritSettings,
   type Inherited,
   type OwnSettings,
-} from '../../../commands/route-inheritance.ts';
+} from '../../../commands/config/route-inheritance.ts';
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { duration, fields, flag, list, maybe, text } from '../../schema/fields.ts';
 import { isFields, type Path, type Value } from '../../schema/tree.ts';

@@ -5,7 +5,7 @@
  * has no definite order are rejected.
  */
 
-import { SHARDS_MAX, type Config } from '../../../commands/config.ts';
+import { SHARDS_MAX, type Config } from '../../../commands/config/config.ts';
 import { ownerOf } from '../../../projections/match/ownership.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';

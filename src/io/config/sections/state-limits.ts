@@ -4,7 +4,7 @@
  * If a file has none of these keys, its command stores no limits. So a later release can change the defaults.
  */
 
-import type { Config, StateLimits } from '../../../commands/config.ts';
+import type { Config, StateLimits } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';

@@ -7,7 +7,7 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { TemplateFile } from '../../../commands/config.ts';
+import type { TemplateFile } from '../../../commands/config/config.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { DEFAULTS } from '../../template/defaults.ts';

@@ -9,7 +9,7 @@
  * it is, even if this code keeps more checks on the notifying cluster than necessary.
  */
 
-import type { Monitor } from '../../../commands/config.ts';
+import type { Monitor } from '../../../commands/config/config.ts';
 import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { scalarText, isFields, type Fields } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';

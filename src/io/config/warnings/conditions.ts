@@ -4,7 +4,7 @@
  * A condition that depends on its inputs and uses its operators in the usual way never gets a warning.
  */
 
-import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import type { Operator } from '../../../projections/conditions/expression.ts';
 import type { Formula, Term } from '../../../projections/conditions/formula.ts';
 import type { Path } from '../../schema/tree.ts';

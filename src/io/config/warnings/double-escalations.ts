@@ -6,7 +6,7 @@
  * and routes beyond the limit get no warning.
  */
 
-import type { Config, Route } from '../../../commands/config.ts';
+import type { Config, Route } from '../../../commands/config/config.ts';
 import { labelPairs, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matches } from '../../../projections/match/matching.ts';

@@ -3,9 +3,9 @@
  * author intended.
  */
 
-import type { Config, Route } from '../../../commands/config.ts';
+import type { Config, Route } from '../../../commands/config/config.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import type { OnCallSchedule } from '../../../commands/on-call.ts';
+import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import { pathText } from '../problems.ts';

@@ -3,7 +3,7 @@
  * a destination, such as a phone number.
  */
 
-import type { Integration, Receiver } from '../../../commands/config.ts';
+import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { destinationOf } from '../../../projections/reload/destinations.ts';

@@ -6,12 +6,12 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import {
   peopleInRotations,
   type OnCallSchedule,
   type Rotation,
-} from '../../../commands/on-call.ts';
+} from '../../../commands/on-call/schedules.ts';
 import { partsOf } from '../../../projections/on-call/schedules/shifts.ts';
 import { durationText, HOUR_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
-import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config.ts';
+import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
 import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
 import { REPLACED_NAMED_MAX } from '../../../projections/definitions/claims.ts';

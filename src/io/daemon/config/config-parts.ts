@@ -7,7 +7,7 @@
  */
 
 import { deserialize, serialize } from 'node:v8';
-import type { ApplyConfig, Config, Route } from '../../../commands/config.ts';
+import type { ApplyConfig, Config, Route } from '../../../commands/config/config.ts';
 import { encodeConfig, keepEncoded, type EncodedConfig } from '../../../log/codec.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { labelPairs, labelsFrom } from '../../../commands/labels.ts';
 import { encodeBatch } from '../../../log/codec.ts';
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
-import type { Receiver } from '../../../commands/config.ts';
+import type { Receiver } from '../../../commands/config/config.ts';
 import {
   definitionKey,
   hasIntegrations,
@@ -15,7 +15,7 @@ import {
   singular,
   type Define,
   type DefinitionChange,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { wasDefined } from '../../../projections/definitions/define.ts';
 import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
 import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';

@@ -3,8 +3,8 @@
  * the node that read the file has the details.
  */
 
-import type { ApplyConfig } from '../../../commands/config.ts';
-import { definitionKey, singular } from '../../../commands/definitions.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
+import { definitionKey, singular } from '../../../commands/config/definitions.ts';
 import { definedRecipients, isInFile } from '../../../projections/definitions/lists.ts';
 import { withRemaining } from '../../../projections/definitions/refusals.ts';
 import type { State } from '../../../projections/state.ts';

@@ -5,7 +5,7 @@
  */
 
 import { actorOf } from '../../../commands/actor.ts';
-import { definitionKey } from '../../../commands/definitions.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { definedRecipients } from '../../../projections/definitions/lists.ts';
 import type { DefinitionName } from '../../../projections/definitions/references.ts';
 import type { State } from '../../../projections/state.ts';

@@ -3,7 +3,7 @@
  * them, and stop working while that member is down.
  */
 
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';

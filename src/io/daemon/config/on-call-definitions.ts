@@ -3,7 +3,7 @@
  * the clock and the time zones.
  */
 
-import type { DefinitionChange } from '../../../commands/definitions.ts';
+import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { changedLists, withLists } from '../../../projections/definitions/lists.ts';
 import { titleOf } from '../../../projections/definitions/references.ts';
 import { configOf } from '../../../projections/match/routing.ts';

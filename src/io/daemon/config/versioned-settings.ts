@@ -6,8 +6,8 @@
  * earlier release ignored the setting, a file that has it keeps working without it.
  */
 
-import type { ApplyConfig } from '../../../commands/config.ts';
-import type { DefinitionChange } from '../../../commands/definitions.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
+import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { changedLists, withLists } from '../../../projections/definitions/lists.ts';
 import { withoutRule } from '../../../projections/readable-commands.ts';
 import { REDUCERS_MAX } from '../../../projections/reducers.ts';

@@ -4,7 +4,7 @@ import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import type { MembershipAnswer } from '../../ports/membership.ts';
 import type { NodeHandle, View } from '../../ports/node.ts';
 import type { NodeStatus } from '../../ports/status.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import type { Observe } from '../../../commands/input/observe.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { Present } from './protocol.ts';
 

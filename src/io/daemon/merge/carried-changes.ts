@@ -6,20 +6,20 @@
  * leaves no trace in its table, so the audit is used as evidence of the removal.
  */
 
-import type { Acknowledge } from '../../../commands/acks.ts';
+import type { Acknowledge } from '../../../commands/on-call/acks.ts';
 import type { Actor } from '../../../commands/actor.ts';
-import { auditText } from '../../../commands/admin.ts';
+import { auditText } from '../../../commands/cluster/admin.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
   LISTS_OF,
   type DefinitionChange,
   type Model,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import type { CreateCalendarLink } from '../../../commands/on-call.ts';
-import type { SetOverride } from '../../../commands/overrides.ts';
+import type { CreateCalendarLink } from '../../../commands/on-call/schedules.ts';
+import type { SetOverride } from '../../../commands/on-call/overrides.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
 import { definedIn } from '../../../projections/definitions/lists.ts';

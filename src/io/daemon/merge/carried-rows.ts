@@ -7,11 +7,11 @@
  */
 
 import type { Actor } from '../../../commands/actor.ts';
-import type { PushedAlert } from '../../../commands/alerts.ts';
+import type { PushedAlert } from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
-import type { Imported } from '../../../commands/imported.ts';
+import type { Imported } from '../../../commands/notifications/imported.ts';
 import { labelValue } from '../../../commands/labels.ts';
-import type { OpenPage } from '../../../commands/on-call.ts';
+import type { OpenPage } from '../../../commands/on-call/pages.ts';
 import { RESOLVED_KEEP_MS } from '../../../projections/alerts/alerts.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';

@@ -9,13 +9,13 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { actorOf, type Actor } from '../../../commands/actor.ts';
-import { auditText } from '../../../commands/admin.ts';
-import type { PushedAlert } from '../../../commands/alerts.ts';
+import { auditText } from '../../../commands/cluster/admin.ts';
+import type { PushedAlert } from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { CALENDAR_LINKS_MAX } from '../../../commands/on-call.ts';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/overrides.ts';
+import { CALENDAR_LINKS_MAX } from '../../../commands/on-call/schedules.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
 import { wasDefined } from '../../../projections/definitions/define.ts';

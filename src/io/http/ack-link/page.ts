@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { ACK_COMMENT_MAX } from '../../../commands/acks.ts';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import type { Alert, State } from '../../../projections/state.ts';

@@ -5,7 +5,7 @@
  * shows one state at one time. Arrays are never null.
  */
 
-import { causesByField } from '../../../commands/causes.ts';
+import { causesByField } from '../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { byAlertLabels, byLabelSet } from '../../../projections/alerts/alert-order.ts';
 import type { Alert, Group, State } from '../../../projections/state.ts';

@@ -5,7 +5,7 @@
  * them in, because only the fold knows the time of the log entry (docs/adr/0002).
  */
 
-import type { PushAlerts, PushedAlert } from '../../../commands/alerts.ts';
+import type { PushAlerts, PushedAlert } from '../../../commands/input/alerts.ts';
 import { END_AHEAD_MS } from '../../../projections/alerts/pushed-ends.ts';
 import { Problems } from '../body/answers.ts';
 import { Oversized } from '../body/json-slices.ts';

@@ -2,7 +2,7 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import type { SetSilence } from '../../../commands/silences.ts';
+import type { SetSilence } from '../../../commands/notifications/silences.ts';
 import { regexpFault, listFault } from '../../../projections/match/regexps.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { cutMatcher } from '../../lib/text/cut-labels.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Context } from 'hono';
-import type { Cause, CauseKind } from '../../../commands/causes.ts';
+import type { Cause, CauseKind } from '../../../commands/notifications/causes.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import {

@@ -7,10 +7,10 @@
  */
 
 import { Hono, type Context } from 'hono';
-import { withoutPeople } from '../../../commands/config.ts';
+import { withoutPeople } from '../../../commands/config/config.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Command } from '../../../commands/command.ts';
-import { withoutReturned } from '../../../commands/senders.ts';
+import { withoutReturned } from '../../../commands/input/senders.ts';
 import { isPushedEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';

@@ -1,7 +1,7 @@
 /** Serves `/alerts` of the Hosted Graphite API: creating, searching, updating and deleting alerts. */
 
 import type { Context, Hono } from 'hono';
-import { definitionKey } from '../../../commands/definitions.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { checksByName } from '../../../projections/census/checks.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Context } from 'hono';
-import { definitionKey } from '../../../commands/definitions.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { keysOfUse } from '../../../projections/definitions/references.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';

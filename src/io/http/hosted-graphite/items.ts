@@ -5,7 +5,7 @@
  * So this API never describes a definition wrongly, and never overwrites somebody else's change.
  */
 
-import { definitionKey, type DefinitionKind } from '../../../commands/definitions.ts';
+import { definitionKey, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import type { State } from '../../../projections/state.ts';
 import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';

@@ -3,7 +3,7 @@
  * optional data view such as `:max`.
  */
 
-import { normalizeDots } from '../../../commands/series-path.ts';
+import { normalizeDots } from '../../../commands/input/series-path.ts';
 import { globProblem } from '../../../projections/match/glob.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 

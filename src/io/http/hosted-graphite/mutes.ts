@@ -6,7 +6,7 @@
 import type { Context, Hono } from 'hono';
 import { actorText } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
-import { definitionKey, DEFINITIONS_MAX } from '../../../commands/definitions.ts';
+import { definitionKey, DEFINITIONS_MAX } from '../../../commands/config/definitions.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { clientTimeOf } from '../../../projections/time/client-time.ts';
 import type { Silence, State } from '../../../projections/state.ts';

@@ -7,7 +7,11 @@
 
 import type { Context, Hono } from 'hono';
 import type { ZodType } from 'zod';
-import { ACK_COMMENT_MAX, ACKS_PER_COMMAND, type Acknowledge } from '../../../commands/acks.ts';
+import {
+  ACK_COMMENT_MAX,
+  ACKS_PER_COMMAND,
+  type Acknowledge,
+} from '../../../commands/on-call/acks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';

@@ -10,7 +10,7 @@ import {
   CALENDAR_LINK_COMMENT_MAX,
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
-} from '../../../commands/on-call.ts';
+} from '../../../commands/on-call/schedules.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';

@@ -12,7 +12,7 @@ import {
   singular,
   type DefinitionKind,
   type Model,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
 import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import type { State } from '../../../projections/state.ts';

@@ -11,7 +11,7 @@ import {
   definitionKey,
   singular,
   type DefinitionKind,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { checksByName, checksNamed, type AnyCheck } from '../../../projections/census/checks.ts';
 import { definedOfKind } from '../../../projections/definitions/lists.ts';
 import { checkKey } from '../../../projections/match/checks.ts';

@@ -1,7 +1,7 @@
 /** Serves `POST /escalations/next`, by which a person asks for the next escalation step of some alerts. */
 
 import type { Context } from 'hono';
-import { ACKS_PER_COMMAND, type Escalate } from '../../../commands/acks.ts';
+import { ACKS_PER_COMMAND, type Escalate } from '../../../commands/on-call/acks.ts';
 import { get } from '../../../projections/store/table.ts';
 import { escalateRequestSchema } from '../../api/acks.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';

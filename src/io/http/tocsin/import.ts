@@ -7,7 +7,7 @@
 
 import type { Context } from 'hono';
 import type { Command } from '../../../commands/command.ts';
-import type { Imported } from '../../../commands/imported.ts';
+import type { Imported } from '../../../commands/notifications/imported.ts';
 import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';

@@ -7,7 +7,7 @@
  */
 
 import { hash } from 'node:crypto';
-import { causeText } from '../../../commands/causes.ts';
+import { causeText } from '../../../commands/notifications/causes.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { Suppressions } from '../../../projections/suppressors/suppressions.ts';

@@ -10,7 +10,7 @@
  * sender's order is meaningful.
  */
 
-import { NO_TIME, timesField, type Observe } from '../../../commands/observe.ts';
+import { NO_TIME, timesField, type Observe } from '../../../commands/input/observe.ts';
 import { foreignText, owns, shardOf } from '../../../projections/match/ownership.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import { printable } from '../../lib/text/characters.ts';

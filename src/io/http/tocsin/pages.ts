@@ -3,7 +3,7 @@
 import type { Context, Hono } from 'hono';
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call.ts';
+import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call/pages.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import {
   pageRequestSchema,

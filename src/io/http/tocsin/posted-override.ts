@@ -6,7 +6,7 @@ import {
   OVERRIDE_COMMENT_MAX,
   OVERRIDE_KEEP_MS,
   type SetOverride,
-} from '../../../commands/overrides.ts';
+} from '../../../commands/on-call/overrides.ts';
 import { postedOverrideSchema } from '../../api/schedules.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';

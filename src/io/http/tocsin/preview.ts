@@ -12,7 +12,7 @@ import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { askHistory } from '../history.ts';
-import { ASSUMED_KINDS } from '../../../commands/definitions.ts';
+import { ASSUMED_KINDS } from '../../../commands/config/definitions.ts';
 
 /** The maximum number of JSON values in the body, as many as the longest definition can have. */
 const VALUES_MAX = 65_536;

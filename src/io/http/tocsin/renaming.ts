@@ -5,7 +5,7 @@
  * reference. With separate requests, a running escalation would take the new name for somebody else, and page again.
  */
 
-import { definitionKey, type DefinitionKind } from '../../../commands/definitions.ts';
+import { definitionKey, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import { hasItem } from '../../../projections/definitions/lists.ts';
 import { keysOfUse, titleOf } from '../../../projections/definitions/references.ts';
 import type { State } from '../../../projections/state.ts';

@@ -6,7 +6,10 @@
  */
 
 import type { Context, Hono } from 'hono';
-import { OVERRIDE_KEEP_MS, OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/overrides.ts';
+import {
+  OVERRIDE_KEEP_MS,
+  OVERRIDES_PER_SCHEDULE_MAX,
+} from '../../../commands/on-call/overrides.ts';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import type { Roster, Shift } from '../../../projections/on-call/schedules/shifts.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';

@@ -3,7 +3,7 @@
  */
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
-import { SENDERS_MAX, type SenderSignal } from '../../../commands/senders.ts';
+import { SENDERS_MAX, type SenderSignal } from '../../../commands/input/senders.ts';
 import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
 import { announcementSchema, SENDER_HEADER, type MovedAnswer } from '../../ports/announcement.ts';

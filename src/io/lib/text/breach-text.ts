@@ -3,7 +3,7 @@
  * list of alerts and the default messages show this sentence when the check has no `summary`.
  */
 
-import type { Condition, Config } from '../../../commands/config.ts';
+import type { Condition, Config } from '../../../commands/config/config.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { checkOfAlert, isPlain, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
 import { inBreach } from '../../../projections/match/checks.ts';

@@ -6,7 +6,7 @@
  * keeps its own timestamp, and is dropped if it arrives too late (docs/adr/0014).
  */
 
-import type { Shard } from '../../../commands/config.ts';
+import type { Shard } from '../../../commands/config/config.ts';
 import { foreignText, owns } from '../../../projections/match/ownership.ts';
 import { hasMarkAt } from '../../lib/text/text.ts';
 import type { Clock } from '../../ports/system.ts';

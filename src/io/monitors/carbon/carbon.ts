@@ -11,7 +11,7 @@
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Server, type Socket } from 'node:net';
-import type { MetricPrefix, Shard } from '../../../commands/config.ts';
+import type { MetricPrefix, Shard } from '../../../commands/config/config.ts';
 import { toUtf8Stream } from '../../lib/text/text.ts';
 import type { Ingest } from '../../ports/ingest.ts';
 import type { Clock, Logger } from '../../ports/system.ts';

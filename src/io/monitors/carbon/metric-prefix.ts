@@ -6,7 +6,7 @@
  * pass through here, so a known series costs nothing extra.
  */
 
-import type { MetricPrefix } from '../../../commands/config.ts';
+import type { MetricPrefix } from '../../../commands/config/config.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
 
 /** How many characters of a sample are redacted and kept. A log line shows fewer. */

@@ -13,7 +13,7 @@
 
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
-import type { Monitor } from '../../../commands/config.ts';
+import type { Monitor } from '../../../commands/config/config.ts';
 import { expressionChecksOf, type Feed } from '../../../projections/conditions/compiled-checks.ts';
 import { asOnePart } from '../../../projections/match/one-part.ts';
 import { hasRule } from '../../../projections/rules.ts';

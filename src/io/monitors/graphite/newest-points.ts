@@ -8,7 +8,7 @@
  * Series do not affect each other. Memory is bounded by the size of the answers, even if series come and go.
  */
 
-import type { Condition } from '../../../commands/config.ts';
+import type { Condition } from '../../../commands/config/config.ts';
 import type { DropReason } from '../ingest-counters.ts';
 import { lateBeforeSeconds } from '../../lib/time/point-time.ts';
 import type { Fault, Reading } from '../polling.ts';

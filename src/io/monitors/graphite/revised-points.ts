@@ -6,7 +6,7 @@
  * is notified (docs/adr/0014). This is not done if the revised point would end a breach that the newest point shows.
  */
 
-import type { Condition } from '../../../commands/config.ts';
+import type { Condition } from '../../../commands/config/config.ts';
 import { inBreach } from '../../../projections/match/checks.ts';
 
 export interface GoodPoint {

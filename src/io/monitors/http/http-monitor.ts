@@ -9,7 +9,7 @@
  */
 
 import type { Observable } from 'rxjs';
-import type { Monitor } from '../../../commands/config.ts';
+import type { Monitor } from '../../../commands/config/config.ts';
 import type { ServerCertificates } from '../../http-client/connection.ts';
 import { certDaysReadings } from '../cert-days.ts';
 import { sendPoll, type HttpAnswer } from '../http-poll.ts';

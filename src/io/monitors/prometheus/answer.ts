@@ -5,7 +5,7 @@
  * One invalid sample makes the whole answer invalid, because dropping just that sample would resolve its alert.
  */
 
-import { RULE_ALERTS_MAX } from '../../../commands/evaluation.ts';
+import { RULE_ALERTS_MAX } from '../../../commands/input/evaluation.ts';
 import { labelsFromList } from '../../../commands/labels.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';

@@ -5,7 +5,7 @@
 
 import type { Labels } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import type { AlertingRule, RuleGroup } from '../../../commands/rule-groups.ts';
+import type { AlertingRule, RuleGroup } from '../../../commands/config/rule-groups.ts';
 import type { RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import { RuleAlerts } from '../../lib/rule-alerts.ts';
 import { timeZones } from '../../lib/time/template-zones.ts';

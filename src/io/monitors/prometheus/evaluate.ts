@@ -6,8 +6,8 @@
  * answers still count if they arrive before the next evaluation.
  */
 
-import type { ReplicaStatus } from '../../../commands/evaluation.ts';
-import type { AlertingRule } from '../../../commands/rule-groups.ts';
+import type { ReplicaStatus } from '../../../commands/input/evaluation.ts';
+import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
 import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import { runInTurns } from '../../lib/turns.ts';

@@ -2,7 +2,7 @@
  * Merges the replicas' replies for a Prometheus rule into one outcome, which has every alert that any replica returned.
  */
 
-import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../commands/evaluation.ts';
+import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../commands/input/evaluation.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { RuleAlert, RuleOutcome } from '../../../projections/prometheus/changes.ts';
 import { withLacking } from '../../../projections/prometheus/replicas.ts';

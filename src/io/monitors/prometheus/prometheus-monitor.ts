@@ -9,9 +9,9 @@
  */
 
 import { merge, Observable } from 'rxjs';
-import type { Monitor } from '../../../commands/config.ts';
-import type { ReplicaStatus } from '../../../commands/evaluation.ts';
-import type { RuleGroup } from '../../../commands/rule-groups.ts';
+import type { Monitor } from '../../../commands/config/config.ts';
+import type { ReplicaStatus } from '../../../commands/input/evaluation.ts';
+import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
 import {
   activeSets,
   alertOfRule,

@@ -5,7 +5,7 @@
  * marks as incomplete is an error, unless the group allows partial responses.
  */
 
-import type { RuleGroup } from '../../../commands/rule-groups.ts';
+import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import { linkOf, pathOf, urlsById } from '../../lib/replica-urls.ts';

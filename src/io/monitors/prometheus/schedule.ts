@@ -6,7 +6,7 @@
  * after a restart.
  */
 
-import type { RuleGroup } from '../../../commands/rule-groups.ts';
+import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
 import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 
 /** A group's slots: the times that are `offsetMs` after a multiple of `intervalMs`. */

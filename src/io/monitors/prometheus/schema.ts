@@ -1,7 +1,7 @@
 /** The settings of a `prometheus` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
-import { REPLICAS_MAX } from '../../../commands/evaluation.ts';
+import { REPLICAS_MAX } from '../../../commands/input/evaluation.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';

@@ -11,7 +11,7 @@
 import type { Socket } from 'node:net';
 import type { Observable } from 'rxjs';
 import type { z } from 'zod';
-import type { Monitor } from '../../../commands/config.ts';
+import type { Monitor } from '../../../commands/config/config.ts';
 import { connectTcp, handshake, type ServerCertificates } from '../../http-client/connection.ts';
 import { problemOf, unlessAborted } from '../../http-client/errors.ts';
 import { readTls } from '../../http-client/settings.ts';

@@ -10,9 +10,9 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config.ts';
-import type { Define } from '../../../commands/definitions.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
+import type { Define } from '../../../commands/config/definitions.ts';
+import type { Observe } from '../../../commands/input/observe.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import { inParts } from '../proposals/reading-parts.ts';

@@ -3,9 +3,13 @@
  * change must pass the same memory check as a reload.
  */
 
-import type { Check } from '../../../commands/config.ts';
-import { definitionKey, type Define, type Definition } from '../../../commands/definitions.ts';
-import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import type { Check } from '../../../commands/config/config.ts';
+import {
+  definitionKey,
+  type Define,
+  type Definition,
+} from '../../../commands/config/definitions.ts';
+import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import { growthByDefine } from '../../../projections/config/reload-growth.ts';
 import { fileConfigOf } from '../../../projections/definitions/lists.ts';
 import { configOf } from '../../../projections/match/routing.ts';

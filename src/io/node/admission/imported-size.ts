@@ -3,7 +3,7 @@
  * does each alert that it names. The sum is cached per page, so a later call reads only the pages that changed.
  */
 
-import type { Imported } from '../../../commands/imported.ts';
+import type { Imported } from '../../../commands/notifications/imported.ts';
 import { importedKey } from '../../../projections/notifications/imported.ts';
 import type { RowPage } from '../../../projections/store/row-page.ts';
 import type { State } from '../../../projections/state.ts';

@@ -5,7 +5,7 @@
  * if an alert can match several routes.
  */
 
-import type { PushedAlert } from '../../../commands/alerts.ts';
+import type { PushedAlert } from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import { groupOf, routesOf, routingOf, type Routing } from '../../../projections/match/routing.ts';

@@ -6,7 +6,7 @@
  * reported like any other refusal.
  */
 
-import type { Observe } from '../../../commands/observe.ts';
+import type { Observe } from '../../../commands/input/observe.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { seriesTotal } from '../../../projections/series/series-ids.ts';
 import { stateLimitsOf } from '../../../projections/state-limits.ts';

@@ -7,7 +7,7 @@
  * timers, and adds or changes no check.
  */
 
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { growthBy, type Growth } from '../../../projections/config/reload-growth.ts';
 import {
   definitionsIn,

@@ -8,8 +8,8 @@
 
 import { actorOf } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config.ts';
-import type { SetMember } from '../../../commands/membership.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
+import type { SetMember } from '../../../commands/cluster/membership.ts';
 import type { Build } from '../../../projections/reducers.ts';
 import type { Member, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Pollers } from '../../../commands/polls.ts';
+import type { Pollers } from '../../../commands/input/polls.ts';
 import { needsPollers } from '../../../projections/monitors/placement.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';

@@ -10,7 +10,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Attempt } from '../../../commands/delivery.ts';
+import type { Attempt } from '../../../commands/notifications/delivery.ts';
 import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
 import type { NextCronTime } from '../../../projections/heartbeats/schedules.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';

@@ -14,7 +14,7 @@ import {
   receiptProblem,
   type Attempt,
   type Outcome,
-} from '../../../commands/delivery.ts';
+} from '../../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { receiptFor } from '../../../projections/notifications/notifications.ts';
 import { isDetached } from '../../../projections/notifications/superseded.ts';

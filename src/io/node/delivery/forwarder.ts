@@ -7,8 +7,8 @@
  * process leads.
  */
 
-import { OWN_FAULT_STATUS } from '../../../commands/delivery.ts';
-import { senderName } from '../../../commands/senders.ts';
+import { OWN_FAULT_STATUS } from '../../../commands/notifications/delivery.ts';
+import { senderName } from '../../../commands/input/senders.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import { FORWARD, forwardsOf, type Forward } from '../../../projections/notifications/forwards.ts';
 import { Canceller } from '../../lib/cancellation.ts';

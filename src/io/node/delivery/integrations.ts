@@ -1,6 +1,6 @@
 /** Finds an integration of the applied configuration by its key. */
 
-import { integrationKey, type Integration } from '../../../commands/config.ts';
+import { integrationKey, type Integration } from '../../../commands/config/config.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 

@@ -5,7 +5,7 @@
  * other attempt is in progress, so that a single notification does not wait.
  */
 
-import type { Outcome } from '../../../commands/delivery.ts';
+import type { Outcome } from '../../../commands/notifications/delivery.ts';
 import type { Clock } from '../../ports/system.ts';
 
 /**

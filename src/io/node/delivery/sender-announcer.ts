@@ -11,8 +11,12 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Config } from '../../../commands/config.ts';
-import { CLUSTER_MARK_LENGTH, SENDER_KEEP_MS, senderName } from '../../../commands/senders.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import {
+  CLUSTER_MARK_LENGTH,
+  SENDER_KEEP_MS,
+  senderName,
+} from '../../../commands/input/senders.ts';
 import { expressionChecksOf } from '../../../projections/conditions/compiled-checks.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';

@@ -5,7 +5,7 @@
  * stopped. Polls have separate limits, so they do not delay attempts, and one slow service does not delay another.
  */
 
-import { UNDELIVERED_DETAIL, type FinalOutcome } from '../../../commands/delivery.ts';
+import { UNDELIVERED_DETAIL, type FinalOutcome } from '../../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { awaitingGroups, type Rows } from '../../../projections/notifications/followed.ts';
 import type { Notification, State } from '../../../projections/state.ts';

@@ -4,7 +4,7 @@
  */
 
 import { actorText } from '../../../commands/actor.ts';
-import { auditText, type Admin } from '../../../commands/admin.ts';
+import { auditText, type Admin } from '../../../commands/cluster/admin.ts';
 import type { Command } from '../../../commands/command.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';

@@ -12,10 +12,10 @@ import {
   type PushAlerts,
   type PushedAlert,
   type RefreshAlerts,
-} from '../../../commands/alerts.ts';
+} from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint, sameLabels } from '../../../commands/labels.ts';
-import type { BeginRequest } from '../../../commands/membership.ts';
+import type { BeginRequest } from '../../../commands/cluster/membership.ts';
 import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { isRefreshOf } from '../../../projections/alerts/refreshes.ts';
 import { isDone } from '../../../projections/cluster/requests.ts';

@@ -8,14 +8,14 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Config, Route } from '../../../commands/config.ts';
+import type { Config, Route } from '../../../commands/config/config.ts';
 import {
   definitionKey,
   LISTS_OF,
   OWN_ROUTES_MAX,
   type DefinitionChange,
   type WrittenRoute,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';

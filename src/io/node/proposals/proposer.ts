@@ -10,7 +10,7 @@
 
 import type { Batch, Command } from '../../../commands/command.ts';
 import { ENTRY_BYTES } from '../../../commands/entry-size.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import type { Observe } from '../../../commands/input/observe.ts';
 import { MalformedCommand } from '../../../commands/schema.ts';
 import { decodeCommands, encodeBatch, encodeCommands, joinBatch } from '../../../log/codec.ts';
 import type { FirstAttempts } from '../../../projections/next-commands.ts';

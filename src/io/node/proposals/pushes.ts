@@ -10,7 +10,7 @@
  * state are pushed in full first.
  */
 
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/alerts.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../commands/input/alerts.ts';
 import type { Command } from '../../../commands/command.ts';
 import { fingerprint } from '../../../commands/labels.ts';
 import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';

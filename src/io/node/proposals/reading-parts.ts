@@ -6,7 +6,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { timesAt, type Observe } from '../../../commands/observe.ts';
+import { timesAt, type Observe } from '../../../commands/input/observe.ts';
 
 /**
  * The most new names in one command, and the least that an entry may take. Folding them takes each member a few

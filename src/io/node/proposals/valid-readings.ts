@@ -4,7 +4,7 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import { timesAt, type Observe } from '../../../commands/observe.ts';
+import { timesAt, type Observe } from '../../../commands/input/observe.ts';
 
 export interface SeparatedReadings {
   /** The valid readings, as commands that pass every check that is possible before encoding. */

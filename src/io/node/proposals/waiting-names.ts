@@ -11,7 +11,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { NO_TIME, sentTimes, timesField, type Observe } from '../../../commands/observe.ts';
+import { NO_TIME, sentTimes, timesField, type Observe } from '../../../commands/input/observe.ts';
 import type { OnReadingsLost, Proposed } from '../../ports/ingest.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';

@@ -5,7 +5,7 @@
  * a body is built, so a retry never sends an `endsAt` that has already passed.
  */
 
-import { withMark, withSender, withVia } from '../../../commands/senders.ts';
+import { withMark, withSender, withVia } from '../../../commands/input/senders.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { alertLink } from '../../lib/alert-link.ts';

@@ -5,7 +5,7 @@
  * for test notifications and previews.
  */
 
-import { senderName } from '../../../commands/senders.ts';
+import { senderName } from '../../../commands/input/senders.ts';
 import { LEASE_MS_MAX } from '../../../projections/notifications/forwards.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import { runInSlices } from '../../lib/long-work.ts';

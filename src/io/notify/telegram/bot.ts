@@ -1,6 +1,6 @@
 /** What sending and polling share: the URL of a method of the Bot API, and the receipt of a message. */
 
-import type { Receipt } from '../../../commands/delivery.ts';
+import type { Receipt } from '../../../commands/notifications/delivery.ts';
 import { fieldsOf, textOf } from '../chat-buttons.ts';
 import { readUrl } from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';

@@ -5,11 +5,11 @@
  * For each new kind of blocker, the compiler requires a row in {@link STAGES} and a text.
  */
 
-import { causeFrom } from '../../../commands/causes.ts';
-import type { Reason } from '../../../commands/decisions.ts';
+import { causeFrom } from '../../../commands/notifications/causes.ts';
+import type { Reason } from '../../../commands/notifications/decisions.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import type { LastNotified, Notification, State } from '../../../projections/state.ts';
-import { UNDELIVERED_DETAIL } from '../../../commands/delivery.ts';
+import { UNDELIVERED_DETAIL } from '../../../commands/notifications/delivery.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { WaitsFor } from '../../api/stories.ts';

@@ -11,7 +11,7 @@ import {
   sameLabels,
   type Labels,
 } from '../../../commands/labels.ts';
-import { integrationKey } from '../../../commands/config.ts';
+import { integrationKey } from '../../../commands/config/config.ts';
 import {
   configOf,
   integrationsOf,

@@ -3,8 +3,8 @@
  * serves both a single state and the history of an alert.
  */
 
-import type { Config, Route } from '../../../commands/config.ts';
-import type { Reach } from '../../../commands/decisions.ts';
+import type { Config, Route } from '../../../commands/config/config.ts';
+import type { Reach } from '../../../commands/notifications/decisions.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import {
   directoryOf,

@@ -1,7 +1,7 @@
 /** Turns ids into names that people can read: alerts, silences, causes of muting, escalation steps and integrations. */
 
-import { integrationKey } from '../../../commands/config.ts';
-import type { Verdict } from '../../../commands/decisions.ts';
+import { integrationKey } from '../../../commands/config/config.ts';
+import type { Verdict } from '../../../commands/notifications/decisions.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';

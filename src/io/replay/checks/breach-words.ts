@@ -1,7 +1,7 @@
 /** Describes a breach in words, for every kind of check. */
 
-import type { Condition } from '../../../commands/config.ts';
-import type { ExpressionCheck } from '../../../commands/expression-checks.ts';
+import type { Condition } from '../../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import { numbersIn, numberText } from '../../lib/text/evaluation-text.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { isPlain, type CheckOfAlert } from '../../../projections/conditions/check-of-alert.ts';

@@ -1,6 +1,6 @@
 /** Converts the transitions of pending and deferred alerts to one form, whichever source raises the alert. */
 
-import type { Check } from '../../../commands/config.ts';
+import type { Check } from '../../../commands/config/config.ts';
 import { alertLabels } from '../../../projections/match/checks.ts';
 import type { PendingChanged, Transition } from '../../../projections/transitions.ts';
 

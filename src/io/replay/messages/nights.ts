@@ -1,6 +1,6 @@
 /** Decides whether a notification came at night, for `noise` and what-if. */
 
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import { offsetAt } from '../../lib/time/zone.ts';
 
 const NIGHT = { from: 22, to: 7 } as const;

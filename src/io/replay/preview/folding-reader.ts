@@ -4,7 +4,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import { sentTimes } from '../../../commands/observe.ts';
+import { sentTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { rowAt, rowsOf } from '../../../projections/store/pages.ts';

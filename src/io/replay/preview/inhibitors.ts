@@ -1,6 +1,6 @@
 /** Finds the recorded alerts that can inhibit the alerts of a previewed check. */
 
-import { definitionKey } from '../../../commands/definitions.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { ownerOf } from '../../../projections/match/routing.ts';

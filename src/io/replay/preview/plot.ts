@@ -3,7 +3,7 @@
  * compares with its thresholds.
  */
 
-import type { Condition } from '../../../commands/config.ts';
+import type { Condition } from '../../../commands/config/config.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { compileFormula, type Formula } from '../../../projections/conditions/formula.ts';
 import { capturedIn } from '../../../projections/conditions/input-patterns.ts';

@@ -6,8 +6,8 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { Labels } from '../../../commands/labels.ts';
-import type { Lead } from '../../../commands/leadership.ts';
-import { timesField, type Observe } from '../../../commands/observe.ts';
+import type { Lead } from '../../../commands/cluster/leadership.ts';
+import { timesField, type Observe } from '../../../commands/input/observe.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import { Projection, seriesIdsOf } from '../../../projections/projection.ts';
 import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/reducers.ts';

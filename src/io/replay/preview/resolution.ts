@@ -3,7 +3,7 @@
  * readings that this would take more than a few seconds.
  */
 
-import type { Model } from '../../../commands/definitions.ts';
+import type { Model } from '../../../commands/config/definitions.ts';
 import { compileFormula } from '../../../projections/conditions/formula.ts';
 import type { Inputs } from './inputs.ts';
 

@@ -8,7 +8,7 @@
 
 import { tagOf, type Command } from '../../../commands/command.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { unpackTimes } from '../../../commands/observe.ts';
+import { unpackTimes } from '../../../commands/input/observe.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
 import { rowsOf } from '../../../projections/store/pages.ts';

@@ -1,7 +1,7 @@
 /** Reads the readings in one entry of the log. Plots and previews both read the log through this file. */
 
 import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/observe.ts';
+import type { Observe } from '../../../commands/input/observe.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { takeEncoded } from '../../../log/encoded-readings.ts';
 import type { LogEntry } from '../../../log/entry.ts';

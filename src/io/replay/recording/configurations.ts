@@ -6,8 +6,8 @@
  */
 
 import { actorText, type Actor } from '../../../commands/actor.ts';
-import type { ApplyConfig } from '../../../commands/config.ts';
-import type { Define } from '../../../commands/definitions.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
+import type { Define } from '../../../commands/config/definitions.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import type { State } from '../../../projections/state.ts';

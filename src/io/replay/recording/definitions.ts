@@ -9,7 +9,7 @@ import {
   type Definition,
   type DefinitionChange,
   type Model,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { definedOfKind, itemsIn } from '../../../projections/definitions/lists.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';

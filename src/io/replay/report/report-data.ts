@@ -5,7 +5,7 @@
  * result. Every list has a limit.
  */
 
-import type { ApplyConfig, TimeInterval } from '../../../commands/config.ts';
+import type { ApplyConfig, TimeInterval } from '../../../commands/config/config.ts';
 import { actorText } from '../../../commands/actor.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';

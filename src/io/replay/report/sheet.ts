@@ -1,6 +1,6 @@
 /** Arranges the results of a report as tables and sentences, the most important first. */
 
-import { causeFrom } from '../../../commands/causes.ts';
+import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import type { Labels } from '../../../commands/labels.ts';

@@ -4,7 +4,7 @@
  * The input is the events of the timeline in order, each with the state after the event.
  */
 
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { Story } from '../../api/stories.ts';
 import { labelPairs, type Labels } from '../../../commands/labels.ts';

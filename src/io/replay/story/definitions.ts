@@ -1,8 +1,8 @@
 /** Selects the changes of definitions that belong in the history of an alert. */
 
-import { singular } from '../../../commands/definitions.ts';
+import { singular } from '../../../commands/config/definitions.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { peopleInRotations } from '../../../commands/on-call.ts';
+import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
 import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
 import { hasRule } from '../../../projections/rules.ts';

@@ -3,7 +3,7 @@
  * explains why a person was not reached.
  */
 
-import type { Config, Route } from '../../../commands/config.ts';
+import type { Config, Route } from '../../../commands/config/config.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import { newKey, newName, type Pairing } from '../../../projections/reload/pairing.ts';
 import type { State } from '../../../projections/state.ts';

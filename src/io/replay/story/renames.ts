@@ -3,7 +3,7 @@
  * time, while `--why-not` matches lines by the latest name.
  */
 
-import { integrationKey, type Config } from '../../../commands/config.ts';
+import { integrationKey, type Config } from '../../../commands/config/config.ts';
 import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
 import {
   newKey,

@@ -3,7 +3,7 @@
  * API and reports show them.
  */
 
-import { isNotice } from '../../../commands/decisions.ts';
+import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { fingerprint, labelsFrom, labelsText, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/alerts/deferrals.ts';
 import type { State } from '../../../projections/state.ts';

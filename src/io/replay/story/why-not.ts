@@ -6,7 +6,7 @@
  * the log.
  */
 
-import { causeText } from '../../../commands/causes.ts';
+import { causeText } from '../../../commands/notifications/causes.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { State } from '../../../projections/state.ts';

@@ -3,14 +3,20 @@
  * instead of lines of the file.
  */
 
-import type { Condition, Config, Monitor, Route, StateLimits } from '../../../commands/config.ts';
+import type {
+  Condition,
+  Config,
+  Monitor,
+  Route,
+  StateLimits,
+} from '../../../commands/config/config.ts';
 import {
   singular,
   type Definition,
   type DefinitionChange,
   type WrittenRoute,
-} from '../../../commands/definitions.ts';
-import { STALE_AFTER_MS } from '../../../commands/expression-checks.ts';
+} from '../../../commands/config/definitions.ts';
+import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { fileConfigOf } from '../../../projections/definitions/lists.ts';

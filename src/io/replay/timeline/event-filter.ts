@@ -4,7 +4,7 @@
  * Events that mark an unknown part of the log are always shown, so that a filter never hides a gap.
  */
 
-import { hasIntegrations } from '../../../commands/definitions.ts';
+import { hasIntegrations } from '../../../commands/config/definitions.ts';
 import { labelPairs } from '../../../commands/labels.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Replay } from '../recording/run.ts';

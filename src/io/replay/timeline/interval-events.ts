@@ -5,7 +5,7 @@
  * that have muted the alert are shown.
  */
 
-import type { Config } from '../../../commands/config.ts';
+import type { Config } from '../../../commands/config/config.ts';
 import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Range } from '../recording/point.ts';

@@ -5,7 +5,7 @@
  * At most {@link RUNS_MAX} runs are tracked at once.
  */
 
-import type { Muted } from '../../../commands/decisions.ts';
+import type { Muted } from '../../../commands/notifications/decisions.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
 /**

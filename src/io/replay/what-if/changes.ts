@@ -6,7 +6,7 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { fileCommandOf } from '../../../projections/definitions/lists.ts';

@@ -6,12 +6,12 @@
  */
 
 import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config.ts';
+import type { ApplyConfig } from '../../../commands/config/config.ts';
 import {
   definitionKey,
   type Define,
   type DefinitionChange,
-} from '../../../commands/definitions.ts';
+} from '../../../commands/config/definitions.ts';
 import { wasDefined } from '../../../projections/definitions/define.ts';
 import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
 import { withRemaining } from '../../../projections/definitions/refusals.ts';

@@ -5,7 +5,7 @@
  * The same attempt always gets the same outcome.
  */
 
-import type { Outcome } from '../../../commands/delivery.ts';
+import type { Outcome } from '../../../commands/notifications/delivery.ts';
 import type { Notification } from '../../../projections/state.ts';
 
 /** An attempt that has begun. */

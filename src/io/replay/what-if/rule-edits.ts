@@ -3,8 +3,8 @@
  * files.
  */
 
-import type { Config } from '../../../commands/config.ts';
-import type { AlertingRule } from '../../../commands/rule-groups.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 

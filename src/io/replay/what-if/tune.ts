@@ -1,7 +1,7 @@
 /** The analysis of `tocsin tune`: runs one what-if for each value of a setting, and counts what one check did in each. */
 
-import type { Config } from '../../../commands/config.ts';
-import { definitionKey } from '../../../commands/definitions.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
 import { allChecks, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
 import type { State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';

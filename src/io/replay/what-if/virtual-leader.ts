@@ -18,7 +18,11 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { splitIntoEntries } from '../../../commands/entry-size.ts';
-import { OWN_FAULT_STATUS, type Attempt, type Outcome } from '../../../commands/delivery.ts';
+import {
+  OWN_FAULT_STATUS,
+  type Attempt,
+  type Outcome,
+} from '../../../commands/notifications/delivery.ts';
 import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { nextCommands, nextWakeAt, type NextOptions } from '../../../projections/next-commands.ts';

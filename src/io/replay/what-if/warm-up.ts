@@ -3,11 +3,11 @@
  * must have begun in both folds.
  */
 
-import type { Config, Route } from '../../../commands/config.ts';
+import type { Config, Route } from '../../../commands/config/config.ts';
 import {
   expressionCheckSchema,
   type ExpressionCheck,
-} from '../../../commands/expression-checks.ts';
+} from '../../../commands/config/expression-checks.ts';
 import { parseExpression, type Expression } from '../../../projections/conditions/expression.ts';
 import { changedLists, fileCommandOf, withLists } from '../../../projections/definitions/lists.ts';
 import type { State } from '../../../projections/state.ts';

@@ -3,7 +3,7 @@
  * become alerts.
  */
 
-import { causeWords } from '../../../commands/causes.ts';
+import { causeWords } from '../../../commands/notifications/causes.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';

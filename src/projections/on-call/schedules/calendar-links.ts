@@ -8,7 +8,7 @@ import {
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
   type RevokeCalendarLink,
-} from '../../../commands/on-call.ts';
+} from '../../../commands/on-call/schedules.ts';
 import { audit } from '../../cluster/audit.ts';
 import type { CalendarLink } from '../../tables/on-call/calendar-links.ts';
 import type { Transaction } from '../../transaction.ts';

@@ -1,7 +1,7 @@
 /** Raises and resolves the alert `TocsinScheduleGap`, which warns of a near gap in a schedule. */
 
 import { annotationsFrom, fingerprint, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import type { Period } from '../../../commands/on-call.ts';
+import type { Period } from '../../../commands/on-call/schedules.ts';
 import { asTemplate } from '../../heartbeats/heartbeats.ts';
 import {
   endAlert,

@@ -9,7 +9,7 @@ import {
   OVERRIDES_PER_SCHEDULE_MAX,
   type CancelOverride,
   type SetOverride,
-} from '../../../commands/overrides.ts';
+} from '../../../commands/on-call/overrides.ts';
 import { audit } from '../../cluster/audit.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
 import { hasRule } from '../../rules.ts';

@@ -13,7 +13,7 @@ import {
   type OnCallSchedule,
   type Period,
   type ScheduleReview,
-} from '../../../commands/on-call.ts';
+} from '../../../commands/on-call/schedules.ts';
 import { configOf, routingOf } from '../../match/routing.ts';
 import type { State } from '../../state.ts';
 import type { Steps } from '../../store/steps.ts';

@@ -5,9 +5,9 @@
  * A review names the version of the row that it was made from, so it takes effect only once.
  */
 
-import { integrationKey } from '../../../commands/config.ts';
+import { integrationKey } from '../../../commands/config/config.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '../../../commands/on-call.ts';
+import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '../../../commands/on-call/schedules.ts';
 import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
 import { configOf, routingOf } from '../../match/routing.ts';
 import { oweNotice, takesNotices, withdrawNotice } from '../../notifications/notices.ts';

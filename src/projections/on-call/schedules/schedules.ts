@@ -6,8 +6,12 @@
  * zone rules, which may differ between nodes, so the fold itself must not use this file.
  */
 
-import type { Config } from '../../../commands/config.ts';
-import { peopleOfTurn, type OnCallSchedule, type Rotation } from '../../../commands/on-call.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import {
+  peopleOfTurn,
+  type OnCallSchedule,
+  type Rotation,
+} from '../../../commands/on-call/schedules.ts';
 import type { State } from '../../state.ts';
 import { configOf, routingOf } from '../../match/routing.ts';
 import { intervalHolds, type LocalTimeIn } from '../../suppressors/muting.ts';

@@ -6,8 +6,8 @@
  * boundaries, not on the length of the range.
  */
 
-import type { Config, IntervalPart } from '../../../commands/config.ts';
-import type { OnCallSchedule, Rotation } from '../../../commands/on-call.ts';
+import type { Config, IntervalPart } from '../../../commands/config/config.ts';
+import type { OnCallSchedule, Rotation } from '../../../commands/on-call/schedules.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';

@@ -5,8 +5,8 @@
  * follows from the change: see `review-decisions.ts`.
  */
 
-import type { Config, Receiver } from '../../../commands/config.ts';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/overrides.ts';
+import type { Config, Receiver } from '../../../commands/config/config.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.ts';
 import { configOf } from '../../match/routing.ts';
 import { withdrawNotice } from '../../notifications/notices.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';

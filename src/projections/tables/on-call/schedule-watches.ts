@@ -3,7 +3,7 @@
  * if any person has `shift_notice`. The row records which shifts were announced, and whether a gap is near.
  */
 
-import type { Period } from '../../../commands/on-call.ts';
+import type { Period } from '../../../commands/on-call/schedules.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 

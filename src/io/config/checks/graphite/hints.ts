@@ -6,7 +6,7 @@
  * in the hint say.
  */
 
-import { INPUTS_MAX } from '../../../../commands/expression-checks.ts';
+import { INPUTS_MAX } from '../../../../commands/config/expression-checks.ts';
 import { compileFormula } from '../../../../projections/conditions/formula.ts';
 import { globProblem } from '../../../../projections/match/glob.ts';
 import { scalarText, isFields, type Fields } from '../../../schema/tree.ts';

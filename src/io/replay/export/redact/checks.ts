@@ -3,8 +3,8 @@
  * names.
  */
 
-import type { Condition } from '../../../../commands/config.ts';
-import type { ExpressionCheck } from '../../../../commands/expression-checks.ts';
+import type { Condition } from '../../../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';

@@ -1,7 +1,7 @@
 /** Redacts the commands of a log entry. The commands keep their order, and only three kinds are left out. */
 
 import type { Command, CommandKind } from '../../../../commands/command.ts';
-import type { Define } from '../../../../commands/definitions.ts';
+import type { Define } from '../../../../commands/config/definitions.ts';
 import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
 import { redactChanges } from './definitions.ts';
 import * as field from './fields.ts';

@@ -13,11 +13,11 @@ import type {
   Receiver,
   Route,
   TimeInterval,
-} from '../../../../commands/config.ts';
-import type { Heartbeat } from '../../../../commands/heartbeats.ts';
+} from '../../../../commands/config/config.ts';
+import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import type { RuleGroup } from '../../../../commands/rule-groups.ts';
+import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts';
 import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';

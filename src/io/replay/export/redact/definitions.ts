@@ -6,7 +6,7 @@
  */
 
 import { stringify } from 'yaml';
-import type { Config } from '../../../../commands/config.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import {
   definitionKey,
   singular,
@@ -16,7 +16,7 @@ import {
   type ListName,
   type Model,
   type WrittenRoute,
-} from '../../../../commands/definitions.ts';
+} from '../../../../commands/config/definitions.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import {
   changedLists,

@@ -1,12 +1,9 @@
 /** Writes schedules, escalation policies and the delivery settings of receivers as redacted items of a file. */
 
-import type { Receiver } from '../../../../commands/config.ts';
+import type { Receiver } from '../../../../commands/config/config.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
-import {
-  renamedTurn,
-  type EscalationPolicy,
-  type OnCallSchedule,
-} from '../../../../commands/on-call.ts';
+import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
+import { renamedTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import type { Context } from './context.ts';

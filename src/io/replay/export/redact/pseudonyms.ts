@@ -8,8 +8,8 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call.ts';
-import { marksOf, senderOf, withMark, withSender } from '../../../../commands/senders.ts';
+import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
+import { marksOf, senderOf, withMark, withSender } from '../../../../commands/input/senders.ts';
 import { SCHEDULE_GAP } from '../../../../projections/on-call/schedules/gap-alert.ts';
 import { PAGE_RECEIVER } from '../../../../projections/match/page-routes.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';

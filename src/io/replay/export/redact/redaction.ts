@@ -7,8 +7,8 @@
  */
 
 import type { Batch } from '../../../../commands/command.ts';
-import type { Config } from '../../../../commands/config.ts';
-import type { Define } from '../../../../commands/definitions.ts';
+import type { Config } from '../../../../commands/config/config.ts';
+import type { Define } from '../../../../commands/config/definitions.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
 import type { LogEntry } from '../../../../log/entry.ts';

@@ -3,7 +3,7 @@
  * shards than the real names.
  */
 
-import type { Config } from '../../../../commands/config.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import { isElsewhere } from '../../../../projections/conditions/check-placement.ts';
 
 /**

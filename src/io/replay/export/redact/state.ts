@@ -4,7 +4,7 @@
  */
 
 import { MANY_GROUPS_TEXT } from '../../../../projections/notifications/ack-notices.ts';
-import type { Config } from '../../../../commands/config.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
 import { checkKey } from '../../../../projections/match/checks.ts';
 import { digestTimer, integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';

@@ -1,7 +1,7 @@
 /** The timeline events for a breach that begins, that ends before its alert fires, or whose alert is deferred. */
 
 import { z } from 'zod';
-import type { Check } from '../../../../commands/config.ts';
+import type { Check } from '../../../../commands/config/config.ts';
 import { labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { PendingChanged } from '../../../../projections/transitions.ts';
 import { alertLabels } from '../../../../projections/match/checks.ts';

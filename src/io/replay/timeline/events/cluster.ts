@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
-import type { AdminAction } from '../../../../commands/admin.ts';
+import type { AdminAction } from '../../../../commands/cluster/admin.ts';
 import { leaderBegan, longGapBefore } from '../../../../projections/time/gaps.ts';
 import { counted } from '../../../lib/text/counted.ts';
 import { spanText } from '../../../lib/time/time-text.ts';

@@ -4,13 +4,13 @@
  */
 
 import { z } from 'zod';
-import { withoutPeople, type Config, type Route } from '../../../../commands/config.ts';
+import { withoutPeople, type Config, type Route } from '../../../../commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
   singular,
   type DefinitionKind,
-} from '../../../../commands/definitions.ts';
+} from '../../../../commands/config/definitions.ts';
 import type { Renames } from '../../../../projections/reload/pairing.ts';
 import { pairingSince } from '../../../../projections/reload/renames.ts';
 import { runToCompletion } from '../../../../projections/store/steps.ts';

@@ -1,7 +1,7 @@
 /** The timeline events of heartbeats: a job pings, or does not ping in time. */
 
 import { z } from 'zod';
-import { lastCharacters, PING_SIGNALS } from '../../../../commands/heartbeats.ts';
+import { lastCharacters, PING_SIGNALS } from '../../../../commands/input/heartbeats.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';

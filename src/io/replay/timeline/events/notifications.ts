@@ -1,8 +1,13 @@
 /** The timeline events of notifications: the decision, each attempt and its outcome, and giving up. */
 
 import { z } from 'zod';
-import { isNotice, type Flush, type Reason, type Verdict } from '../../../../commands/decisions.ts';
-import { isFinalOutcome, type FinalOutcome } from '../../../../commands/delivery.ts';
+import {
+  isNotice,
+  type Flush,
+  type Reason,
+  type Verdict,
+} from '../../../../commands/notifications/decisions.ts';
+import { isFinalOutcome, type FinalOutcome } from '../../../../commands/notifications/delivery.ts';
 import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
 import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { get } from '../../../../projections/store/table.ts';
-import type { EscalationChange } from '../../../../commands/decisions.ts';
+import type { EscalationChange } from '../../../../commands/notifications/decisions.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { DIP_MS_MAX } from '../../../../projections/on-call/dips.ts';
 import type { Pause } from '../../../../projections/tables/groups.ts';

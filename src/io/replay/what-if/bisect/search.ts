@@ -1,6 +1,6 @@
 /** The search of `tocsin bisect`: finds the edits of a configuration that decide whether a notification is sent. */
 
-import { integrationKey, type ApplyConfig } from '../../../../commands/config.ts';
+import { integrationKey, type ApplyConfig } from '../../../../commands/config/config.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/match/matching.ts';
 import { integrationsOf, routesOf, routingOf } from '../../../../projections/match/routing.ts';

@@ -5,7 +5,7 @@
  * The input is the transitions of the fold.
  */
 
-import { isNotice } from '../../../../commands/decisions.ts';
+import { isNotice } from '../../../../commands/notifications/decisions.ts';
 import { labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state.ts';
 import { entries } from '../../../../projections/store/table.ts';

@@ -1,6 +1,6 @@
 /** Counts how often each person was notified on each side of a what-if, and how often at night. */
 
-import type { Config } from '../../../../commands/config.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import { compareStrings } from '../../../../projections/store/compare-strings.ts';
 import type { WhatIfDocument } from '../../../api/what-if.ts';
 import { isNight, zoneOfPerson } from '../../messages/nights.ts';

@@ -3,7 +3,7 @@
  * have begun to fire at a different time.
  */
 
-import type { Acknowledge, Escalate } from '../../../../commands/acks.ts';
+import type { Acknowledge, Escalate } from '../../../../commands/on-call/acks.ts';
 import { isOccurrenceBefore } from '../../../../projections/on-call/acks.ts';
 import type { State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';

@@ -8,7 +8,11 @@
  * As long as the states of A and B are equal, every decision is kept as it was recorded.
  */
 
-import type { EscalationChange, Flush, Verdict } from '../../../../commands/decisions.ts';
+import type {
+  EscalationChange,
+  Flush,
+  Verdict,
+} from '../../../../commands/notifications/decisions.ts';
 import { decideGroups, type DecideOptions } from '../../../../projections/decide.ts';
 import { integrationOfTimer } from '../../../../projections/on-call/digest-windows.ts';
 import {

@@ -3,7 +3,7 @@
  * folds are equal, it is kept as it was recorded.
  */
 
-import type { Digest } from '../../../../commands/decisions.ts';
+import type { Digest } from '../../../../commands/notifications/decisions.ts';
 import { decideDigests } from '../../../../projections/on-call/digest-decisions.ts';
 import { digestTimer } from '../../../../projections/on-call/digest-windows.ts';
 import type { State } from '../../../../projections/state.ts';

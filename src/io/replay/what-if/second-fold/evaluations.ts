@@ -7,8 +7,8 @@
  * it is used unchanged.
  */
 
-import type { Config } from '../../../../commands/config.ts';
-import type { Evaluation, RuleResult } from '../../../../commands/evaluation.ts';
+import type { Config } from '../../../../commands/config/config.ts';
+import type { Evaluation, RuleResult } from '../../../../commands/input/evaluation.ts';
 import { fingerprint } from '../../../../commands/labels.ts';
 import { indexRules, type ConfiguredRule } from '../../../../projections/prometheus/definitions.ts';
 import { withLacking } from '../../../../projections/prometheus/replicas.ts';

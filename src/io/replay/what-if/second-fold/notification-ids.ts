@@ -3,7 +3,7 @@
  * applied to both.
  */
 
-import { isNotice, type Flush } from '../../../../commands/decisions.ts';
+import { isNotice, type Flush } from '../../../../commands/notifications/decisions.ts';
 import type { State } from '../../../../projections/state.ts';
 import { entries, get } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';

@@ -1,7 +1,7 @@
 /** Translates a recorded review of a schedule for the second fold. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ScheduleReview } from '../../../../commands/on-call.ts';
+import type { ScheduleReview } from '../../../../commands/on-call/schedules.ts';
 import { reviewOf } from '../../../../projections/on-call/schedules/review-decisions.ts';
 import type { State } from '../../../../projections/state.ts';
 import { runToCompletion } from '../../../../projections/store/steps.ts';

@@ -6,7 +6,7 @@
  * configurations are.
  */
 
-import type { Config } from '../../../../commands/config.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import { PAGE_ROUTE } from '../../../../projections/match/page-routes.ts';
 import {
   allRoutes,

@@ -8,9 +8,9 @@
  */
 
 import type { Batch, Command } from '../../../../commands/command.ts';
-import type { Digest, Flush } from '../../../../commands/decisions.ts';
-import type { Attempt, Outcome } from '../../../../commands/delivery.ts';
-import { isSameCron } from '../../../../commands/heartbeats.ts';
+import type { Digest, Flush } from '../../../../commands/notifications/decisions.ts';
+import type { Attempt, Outcome } from '../../../../commands/notifications/delivery.ts';
+import { isSameCron } from '../../../../commands/input/heartbeats.ts';
 import { heartbeatsOf } from '../../../../projections/heartbeats/definitions.ts';
 import type { LocalTimeIn } from '../../../../projections/suppressors/muting.ts';
 import { Projection } from '../../../../projections/projection.ts';

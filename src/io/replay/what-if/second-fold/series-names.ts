@@ -6,8 +6,8 @@
  * applies to no series in either fold.
  */
 
-import { timesAt, type Observe } from '../../../../commands/observe.ts';
-import type { ForgetSeries } from '../../../../commands/series.ts';
+import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
+import type { ForgetSeries } from '../../../../commands/input/series.ts';
 import { rowAt } from '../../../../projections/store/pages.ts';
 import type { Projection } from '../../../../projections/projection.ts';
 import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';

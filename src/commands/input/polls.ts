@@ -6,8 +6,8 @@
  * poll.
  */
 
-import { LIMITS } from './limits.ts';
-import { list, optional, record, text, type TypeOf } from './schema.ts';
+import { LIMITS } from '../limits.ts';
+import { list, optional, record, text, type TypeOf } from '../schema.ts';
 
 /** This limit is far above the number of members that a cluster can have. */
 const POLLERS_MAX = 1_024;

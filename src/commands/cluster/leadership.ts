@@ -8,8 +8,8 @@
  * suspended or log time was set forward. The fold then does not count the gap as time with missing readings.
  */
 
-import { LIMITS } from './limits.ts';
-import { offset, record, text, time, type WithOptional } from './schema.ts';
+import { LIMITS } from '../limits.ts';
+import { offset, record, text, time, type WithOptional } from '../schema.ts';
 
 export const clockSchema = record({});
 

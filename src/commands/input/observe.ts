@@ -8,8 +8,8 @@
  * usual traffic, the time that the sender gave a point adds at most one byte (docs/adr/0014).
  */
 
-import { LIMITS } from './limits.ts';
-import { MalformedCommand, flag, list, omittable, text, whole, type Schema } from './schema.ts';
+import { LIMITS } from '../limits.ts';
+import { MalformedCommand, flag, list, omittable, text, whole, type Schema } from '../schema.ts';
 
 export interface Observe {
   readonly kind: 'observe';

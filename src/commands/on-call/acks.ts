@@ -3,9 +3,9 @@
  * acknowledgement, or asks for the next escalation step. The member that receives the request appends the command.
  */
 
-import { actorField } from './actor.ts';
-import { receiptSchema } from './delivery.ts';
-import { LIMITS } from './limits.ts';
+import { actorField } from '../actor.ts';
+import { receiptSchema } from '../notifications/delivery.ts';
+import { LIMITS } from '../limits.ts';
 import {
   flag,
   list,
@@ -17,7 +17,7 @@ import {
   whole,
   type WithOptional,
   type TypeOf,
-} from './schema.ts';
+} from '../schema.ts';
 
 /** The maximum number of alerts in one `ack`, `unack` or `escalate` command. */
 export const ACKS_PER_COMMAND = 4_096;

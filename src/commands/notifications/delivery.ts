@@ -10,7 +10,7 @@
  * The commands `edited` and `connections` record what the leader does for interactive integrations.
  */
 
-import { LIMITS } from './limits.ts';
+import { LIMITS } from '../limits.ts';
 import {
   list,
   MalformedCommand,
@@ -23,7 +23,7 @@ import {
   type Schema,
   type WithOptional,
   type TypeOf,
-} from './schema.ts';
+} from '../schema.ts';
 
 const tryNumber = whole(1, 1_000_000);
 

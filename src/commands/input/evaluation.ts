@@ -7,9 +7,9 @@
  * that is too large for one command continues in further commands with the same `at`.
  */
 
-import { annotationsSchema, labelsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
-import { GROUP_RULES_MAX, ruleId } from './rule-groups.ts';
+import { annotationsSchema, labelsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { GROUP_RULES_MAX, ruleId } from '../config/rule-groups.ts';
 import {
   flag,
   hexText,
@@ -21,7 +21,7 @@ import {
   time,
   whole,
   type TypeOf,
-} from './schema.ts';
+} from '../schema.ts';
 
 /** The maximum number of label sets in the result of one rule. With a larger result, the rule fails with an error. */
 export const RULE_ALERTS_MAX = 50_000;

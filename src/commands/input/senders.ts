@@ -5,11 +5,11 @@
  * to the fragment of the generator URL. Browsers do not send the fragment, and Alertmanager preserves it.
  */
 
-import type { Config } from './config.ts';
-import { actorField } from './actor.ts';
-import { LIMITS } from './limits.ts';
-import { finite, hexText, list, oneOf, optional, record, text, whole } from './schema.ts';
-import type { WithOptional, TypeOf } from './schema.ts';
+import type { Config } from '../config/config.ts';
+import { actorField } from '../actor.ts';
+import { LIMITS } from '../limits.ts';
+import { finite, hexText, list, oneOf, optional, record, text, whole } from '../schema.ts';
+import type { WithOptional, TypeOf } from '../schema.ts';
 
 /**
  * The marks that a generator URL can have:

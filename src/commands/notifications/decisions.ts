@@ -6,8 +6,8 @@
  * group's next tick. So two successive leaders cannot both decide the same tick.
  */
 
-import { LIMITS } from './limits.ts';
-import { flag, list, oneOf, optional, record, text, time, whole, type TypeOf } from './schema.ts';
+import { LIMITS } from '../limits.ts';
+import { flag, list, oneOf, optional, record, text, time, whole, type TypeOf } from '../schema.ts';
 
 /**
  * The reasons for notifying an integration. The first five are the strings that Alertmanager 0.33 puts into a webhook.

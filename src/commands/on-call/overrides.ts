@@ -3,9 +3,9 @@
  * member that receives the request appends the command.
  */
 
-import { actorField } from './actor.ts';
-import { LIMITS } from './limits.ts';
-import { record, text, time, type WithOptional } from './schema.ts';
+import { actorField } from '../actor.ts';
+import { LIMITS } from '../limits.ts';
+import { record, text, time, type WithOptional } from '../schema.ts';
 
 export const OVERRIDE_COMMENT_MAX = 1_024;
 /** The maximum number of overrides of one schedule, including ended overrides that are still kept. */

@@ -3,10 +3,10 @@
  * records the next due time that the leader has computed from a cron expression.
  */
 
-import { annotationsSchema, labelsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
-import { hexText, oneOf, optional, record, span, text, time, whole } from './schema.ts';
-import type { TypeOf } from './schema.ts';
+import { annotationsSchema, labelsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { hexText, oneOf, optional, record, span, text, time, whole } from '../schema.ts';
+import type { TypeOf } from '../schema.ts';
 
 export const HEARTBEATS_MAX = 65_536;
 export const HEARTBEAT_NAME_MAX = 200;

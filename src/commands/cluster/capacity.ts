@@ -3,7 +3,7 @@
  * so the leader appends this command whenever the capacity in the state is much too high or too low.
  */
 
-import { record, whole, type TypeOf } from './schema.ts';
+import { record, whole, type TypeOf } from '../schema.ts';
 
 export const setCapacitySchema = record({
   /**

@@ -7,19 +7,15 @@
  * log (docs/adr/0005).
  */
 
-import { actorField } from './actor.ts';
+import { actorField } from '../actor.ts';
 import { conditionSchema } from './conditions.ts';
 import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
-import { heartbeatSchema, HEARTBEATS_MAX } from './heartbeats.ts';
-import { annotationsSchema, labelsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
-import {
-  escalationPolicySchema,
-  ESCALATIONS_MAX,
-  onCallScheduleSchema,
-  SCHEDULES_MAX,
-} from './on-call.ts';
-import { matchersSchema, type Matcher } from './matchers.ts';
+import { heartbeatSchema, HEARTBEATS_MAX } from '../input/heartbeats.ts';
+import { annotationsSchema, labelsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { escalationPolicySchema, ESCALATIONS_MAX } from '../on-call/escalations.ts';
+import { onCallScheduleSchema, SCHEDULES_MAX } from '../on-call/schedules.ts';
+import { matchersSchema, type Matcher } from '../matchers.ts';
 import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
 import {
   MalformedCommand,
@@ -37,7 +33,7 @@ import {
   type WithOptional,
   type TypeOf,
   type Wire,
-} from './schema.ts';
+} from '../schema.ts';
 
 const name = text(LIMITS.name);
 const names = list(name, 4_096);

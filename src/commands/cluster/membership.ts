@@ -9,8 +9,8 @@
  * These commands do not say which nodes are voters. Raft keeps the voters itself, by node id.
  */
 
-import { LIMITS } from './limits.ts';
-import { hexText, mintedId, record, text, whole, type TypeOf } from './schema.ts';
+import { LIMITS } from '../limits.ts';
+import { hexText, mintedId, record, text, whole, type TypeOf } from '../schema.ts';
 
 /** A counter has 48 bits, like a time. */
 const counter = whole(0, 281_474_976_710_655);

@@ -6,11 +6,11 @@
  * that, because two users may edit the silence at once.
  */
 
-import { actorField } from './actor.ts';
-import { annotationsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
-import { matchersSchema } from './matchers.ts';
-import { mintedId, offset, omittable, record, text, time, type WithOptional } from './schema.ts';
+import { actorField } from '../actor.ts';
+import { annotationsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { matchersSchema } from '../matchers.ts';
+import { mintedId, offset, omittable, record, text, time, type WithOptional } from '../schema.ts';
 
 export const setSilenceSchema = record({
   /** The id of the silence to edit, or the empty string to create a silence. */

@@ -3,8 +3,8 @@
  * was missing. Each member appends at most one such command a minute.
  */
 
-import { LIMITS } from './limits.ts';
-import { list, record, span, text, whole, type TypeOf } from './schema.ts';
+import { LIMITS } from '../limits.ts';
+import { list, record, span, text, whole, type TypeOf } from '../schema.ts';
 
 const lossSchema = record({
   /** Why the readings were lost, spelled as in the metrics, such as `queue-full` or `late`. */

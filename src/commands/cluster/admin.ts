@@ -6,9 +6,9 @@
  * whether the action succeeded.
  */
 
-import { actorField } from './actor.ts';
-import { LIMITS } from './limits.ts';
-import { oneOf, record, text, type WithOptional } from './schema.ts';
+import { actorField } from '../actor.ts';
+import { LIMITS } from '../limits.ts';
+import { oneOf, record, text, type WithOptional } from '../schema.ts';
 
 export const ADMIN_ACTIONS = [
   'addMember',

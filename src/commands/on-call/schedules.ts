@@ -1,12 +1,10 @@
 /**
- * Defines the models of on-call schedules and escalation policies. Also defines the commands that create and revoke a
- * secret link to the calendar of a schedule, the command with which the leader reviews a schedule, and the commands
- * that open and close a page by hand.
+ * Defines the model of an on-call schedule. Also defines the commands that create and revoke a secret link to the
+ * calendar of a schedule, and the command with which the leader reviews a schedule.
  */
 
-import { actorField } from './actor.ts';
-import { labelsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
+import { actorField } from '../actor.ts';
+import { LIMITS } from '../limits.ts';
 import {
   list,
   optional,
@@ -18,16 +16,12 @@ import {
   type Schema,
   type WithOptional,
   type TypeOf,
-} from './schema.ts';
+} from '../schema.ts';
 
 export const SCHEDULES_MAX = 4_096;
 export const ROTATIONS_MAX = 256;
 /** The maximum number of people who share one shift. A step pages all of them at once. */
 export const PEOPLE_PER_SHIFT_MAX = 16;
-export const ESCALATIONS_MAX = 4_096;
-export const STEPS_MAX = 64;
-/** The maximum number of schedules, people and receivers that one escalation step names. */
-export const NAMES_PER_STEP_MAX = 64;
 
 const name = text(LIMITS.name);
 const names = list(name, 4_096);
@@ -166,50 +160,5 @@ export const revokeCalendarLinkSchema = record({ id: calendarLinkId, actor: acto
 
 export type RevokeCalendarLink = { readonly kind: 'revokeCalendarLink' } & WithOptional<
   typeof revokeCalendarLinkSchema,
-  'actor'
->;
-
-const stepSchema = record({
-  /** The names of the schedules, people and receivers that the step notifies. */
-  notify: list(name, NAMES_PER_STEP_MAX),
-  /** How long to wait before the next step. Null means the `repeat_interval` of the route. */
-  waitMs: optional(span),
-});
-
-export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
-
-export const escalationPolicySchema = record(
-  { name, steps: list(stepSchema, STEPS_MAX) },
-  {
-    /** How long a paused escalation can still resume. If absent, {@link RESUME_WITHIN_MS_DEFAULT} applies. */
-    resumeWithinMs: span,
-  },
-);
-
-export type EscalationPolicy = TypeOf<typeof escalationPolicySchema>;
-
-/** The `alertname` of a page by hand. */
-export const PAGE_ALERT_NAME = 'TocsinPage';
-export const PAGE_SUMMARY_MAX = 1_024;
-/** A page by hand that nobody closes resolves after this time. */
-export const PAGE_LASTS_MS = 86_400_000;
-
-export const pageSchema = record({
-  /** The labels of the page's alert. They include a random id, so that each page is a new alert. */
-  labels: labelsSchema,
-  /** The name of the escalation policy, schedule or person to page. */
-  to: name,
-  summary: text(PAGE_SUMMARY_MAX),
-  author: name,
-  actor: actorField,
-});
-
-/** Pages somebody by hand. The member that receives the request appends this command, and also {@link ClosePage}. */
-export type OpenPage = { readonly kind: 'page' } & WithOptional<typeof pageSchema, 'actor'>;
-
-export const closePageSchema = record({ fingerprint: text(16), actor: actorField });
-
-export type ClosePage = { readonly kind: 'closePage' } & WithOptional<
-  typeof closePageSchema,
   'actor'
 >;

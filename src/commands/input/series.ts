@@ -4,9 +4,9 @@
  * The leader finds these series and appends the command, so that all members free the same ids at the same entry.
  */
 
-import { LIMITS } from './limits.ts';
+import { LIMITS } from '../limits.ts';
 import { bytesOf, column } from './observe.ts';
-import { MalformedCommand, time, type Schema } from './schema.ts';
+import { MalformedCommand, time, type Schema } from '../schema.ts';
 
 export interface ForgetSeries {
   readonly kind: 'forgetSeries';

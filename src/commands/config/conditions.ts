@@ -1,6 +1,6 @@
 /** The threshold condition of a check, as the `config` command stores it. */
 
-import { finite, oneOf, record, span } from './schema.ts';
+import { finite, oneOf, record, span } from '../schema.ts';
 
 /**
  * Says when a series is in breach of a check. Values are compared as they were received. If `recover` is set, a breach

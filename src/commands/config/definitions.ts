@@ -4,14 +4,15 @@
  * the command.
  */
 
-import { actorField } from './actor.ts';
+import { actorField } from '../actor.ts';
 import { checkSchema, monitorSchema, receiverSchema, timeIntervalSchema } from './config.ts';
 import { expressionCheckSchema } from './expression-checks.ts';
-import { heartbeatSchema } from './heartbeats.ts';
-import { annotationsSchema, type Labels } from './labels.ts';
-import { LIMITS } from './limits.ts';
-import { matchersSchema, type Matcher } from './matchers.ts';
-import { escalationPolicySchema, onCallScheduleSchema } from './on-call.ts';
+import { heartbeatSchema } from '../input/heartbeats.ts';
+import { annotationsSchema, type Labels } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { matchersSchema, type Matcher } from '../matchers.ts';
+import { escalationPolicySchema } from '../on-call/escalations.ts';
+import { onCallScheduleSchema } from '../on-call/schedules.ts';
 import {
   flag,
   list,
@@ -26,7 +27,7 @@ import {
   type Schema,
   type WithOptional,
   type TypeOf,
-} from './schema.ts';
+} from '../schema.ts';
 
 /** The kinds of definitions that the preview of a check may bring along, because the check may need them. */
 export const ASSUMED_KINDS = [

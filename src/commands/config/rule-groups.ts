@@ -3,9 +3,9 @@
  * monitor.
  */
 
-import { annotationsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
-import { flag, hexText, list, record, span, text, whole, type TypeOf } from './schema.ts';
+import { annotationsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { flag, hexText, list, record, span, text, whole, type TypeOf } from '../schema.ts';
 
 /** The maximum number of rule groups in one monitor, and of alerting rules in one group. */
 export const RULE_GROUPS_MAX = 4_096;

@@ -6,8 +6,8 @@
  * time of receipt (`at`) and the `resolve_timeout` that applies then.
  */
 
-import { annotationsSchema, fingerprintText, labelsSchema } from './labels.ts';
-import { LIMITS } from './limits.ts';
+import { annotationsSchema, fingerprintText, labelsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
 import {
   list,
   MalformedCommand,
@@ -19,7 +19,7 @@ import {
   type Schema,
   type WithOptional,
   type TypeOf,
-} from './schema.ts';
+} from '../schema.ts';
 
 const pushedAlertSchema = record({
   labels: labelsSchema,

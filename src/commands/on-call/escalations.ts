@@ -1,0 +1,30 @@
+/** Defines the model of an escalation policy in the configuration. */
+
+import { LIMITS } from '../limits.ts';
+import { list, optional, record, span, text, type TypeOf } from '../schema.ts';
+
+export const ESCALATIONS_MAX = 4_096;
+export const STEPS_MAX = 64;
+/** The maximum number of schedules, people and receivers that one escalation step names. */
+export const NAMES_PER_STEP_MAX = 64;
+
+const name = text(LIMITS.name);
+
+const stepSchema = record({
+  /** The names of the schedules, people and receivers that the step notifies. */
+  notify: list(name, NAMES_PER_STEP_MAX),
+  /** How long to wait before the next step. Null means the `repeat_interval` of the route. */
+  waitMs: optional(span),
+});
+
+export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
+
+export const escalationPolicySchema = record(
+  { name, steps: list(stepSchema, STEPS_MAX) },
+  {
+    /** How long a paused escalation can still resume. If absent, {@link RESUME_WITHIN_MS_DEFAULT} applies. */
+    resumeWithinMs: span,
+  },
+);
+
+export type EscalationPolicy = TypeOf<typeof escalationPolicySchema>;

@@ -1,0 +1,34 @@
+/** The command `page` opens a page by hand, and the command `closePage` closes it. */
+
+import { actorField } from '../actor.ts';
+import { labelsSchema } from '../labels.ts';
+import { LIMITS } from '../limits.ts';
+import { record, text, type WithOptional } from '../schema.ts';
+
+const name = text(LIMITS.name);
+
+/** The `alertname` of a page by hand. */
+export const PAGE_ALERT_NAME = 'TocsinPage';
+export const PAGE_SUMMARY_MAX = 1_024;
+/** A page by hand that nobody closes resolves after this time. */
+export const PAGE_LASTS_MS = 86_400_000;
+
+export const pageSchema = record({
+  /** The labels of the page's alert. They include a random id, so that each page is a new alert. */
+  labels: labelsSchema,
+  /** The name of the escalation policy, schedule or person to page. */
+  to: name,
+  summary: text(PAGE_SUMMARY_MAX),
+  author: name,
+  actor: actorField,
+});
+
+/** Pages somebody by hand. The member that receives the request appends this command, and also {@link ClosePage}. */
+export type OpenPage = { readonly kind: 'page' } & WithOptional<typeof pageSchema, 'actor'>;
+
+export const closePageSchema = record({ fingerprint: text(16), actor: actorField });
+
+export type ClosePage = { readonly kind: 'closePage' } & WithOptional<
+  typeof closePageSchema,
+  'actor'
+>;
