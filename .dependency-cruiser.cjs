@@ -215,7 +215,7 @@ module.exports = {
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/(schedules\\.ts$|wording/)|^src/io/${ports}`,
+        pathNot: `^src/io/(api|cli|daemon|config|disk|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/(on-call/schedules\\.ts$|wording/)|^src/io/${ports}`,
       },
     },
     {

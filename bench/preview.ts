@@ -16,7 +16,7 @@ import { readPreviewed } from '../src/io/config/definitions/previewed.ts';
 import { brotliCompressor } from '../src/io/disk/compressor.ts';
 import { nodeDigest } from '../src/io/disk/digest.ts';
 import { createRealDisk } from '../src/io/disk/real-disk.ts';
-import { previewQueryOf } from '../src/io/queries/preview-query.ts';
+import { previewQueryOf } from '../src/io/queries/checks/preview-query.ts';
 import { Previewer } from '../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../src/log/codec.ts';

@@ -9,7 +9,7 @@ import { ConfigFile } from '../../src/io/daemon/config/config-file.ts';
 import { inParts } from '../../src/io/daemon/config/config-parts.ts';
 import type { ConfigThread } from '../../src/io/daemon/config/config-thread.ts';
 import { readConfiguration } from '../../src/io/daemon/config/configuration.ts';
-import { monitorStatus } from '../../src/io/queries/monitors.ts';
+import { monitorStatus } from '../../src/io/queries/sources/monitors.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { Host } from '../simulator/host.ts';
 import type { VirtualTime } from '../simulator/virtual-time.ts';

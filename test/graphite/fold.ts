@@ -1,7 +1,7 @@
 /** Gives the points to the fold, and reads the values of checks as the API shows them. */
 
 import { readConfig } from '../../src/io/config/read.ts';
-import { instancesOfCheck } from '../../src/io/queries/instances.ts';
+import { instancesOfCheck } from '../../src/io/queries/checks/instances.ts';
 import { checksNamed, type AnyCheck } from '../../src/projections/census/checks.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { BASE } from '../config/reading.ts';

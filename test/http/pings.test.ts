@@ -8,7 +8,7 @@ import type { DefinitionItem, PingAnswer } from '../../src/io/api/definitions.ts
 import { OPEN } from '../../src/io/http/auth/web-settings.ts';
 import type { HttpOptions } from '../../src/io/http/modules.ts';
 import { keyHashOf } from '../../src/io/lib/key-hash.ts';
-import { heartbeatStatus } from '../../src/io/queries/heartbeats.ts';
+import { heartbeatStatus } from '../../src/io/queries/sources/heartbeats.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { check, heartbeat } from '../support/scenario-config.ts';
 import { openDesk, type Desk } from './harness.ts';

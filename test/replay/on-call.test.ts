@@ -18,7 +18,7 @@ import { replaySchema } from '../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
-import { explain } from '../../src/io/queries/explain.ts';
+import { explain } from '../../src/io/queries/explain/explain.ts';
 import { openRecording } from '../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../src/io/replay/recording/state-at.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';

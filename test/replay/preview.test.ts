@@ -7,7 +7,7 @@ import type { DefinitionChange } from '../../src/commands/config/definitions.ts'
 import { labelValue } from '../../src/commands/labels.ts';
 import type { Preview } from '../../src/io/api/preview.ts';
 import { PREVIEW_LIMITS, type PreviewQuery } from '../../src/io/ports/preview.ts';
-import { previewQueryOf } from '../../src/io/queries/preview-query.ts';
+import { previewQueryOf } from '../../src/io/queries/checks/preview-query.ts';
 import { Previewer, type PreviewResult } from '../../src/io/replay/preview/previewer.ts';
 import { limitedTo, openRecording } from '../../src/io/replay/recording/recording.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';

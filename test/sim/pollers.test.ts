@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Monitor } from '../../src/commands/config/config.ts';
 import { PollReports } from '../../src/io/monitors/poll-reports.ts';
-import { monitorStatus } from '../../src/io/queries/monitors.ts';
+import { monitorStatus } from '../../src/io/queries/sources/monitors.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
 import type { SimulatedCluster } from '../simulator/cluster.ts';
 import type { Host } from '../simulator/host.ts';

@@ -18,8 +18,8 @@ import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
 import { counted } from '../lib/text/counted.ts';
 import { durationText, HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
 import type { AnswerAction } from '../ports/answers.ts';
-import { ackInForce } from '../queries/acks.ts';
-import { nextSteps } from '../queries/next-steps.ts';
+import { ackInForce } from '../queries/on-call/acks.ts';
+import { nextSteps } from '../queries/on-call/next-steps.ts';
 import type { Coverage } from './coverage.ts';
 import { namesText } from './wording.ts';
 

@@ -12,7 +12,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
-import { ackInForce, firingAmong, notifiedAndTried } from '../queries/acks.ts';
+import { ackInForce, firingAmong, notifiedAndTried } from '../queries/on-call/acks.ts';
 
 export interface Coverage {
   /** The person or receiver that got the notification. Acknowledgements through the link are made in this name. */

@@ -29,7 +29,7 @@ import type { Cancellation } from '../ports/cancellation.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Delivery, Notifier } from '../ports/notifier.ts';
 import type { Clock, Logger } from '../ports/system.ts';
-import { ackInForce } from '../queries/acks.ts';
+import { ackInForce } from '../queries/on-call/acks.ts';
 import { EditLane } from './edit-lane.ts';
 import { viewOf, type MessageView } from './message-view.ts';
 

@@ -11,7 +11,7 @@ import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { Message } from '../../projections/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../lib/ack-links.ts';
 import type { AnswerAction } from '../ports/answers.ts';
-import { ackInForce } from '../queries/acks.ts';
+import { ackInForce } from '../queries/on-call/acks.ts';
 import { stillAnnounced } from './coverage.ts';
 import { namesText } from './wording.ts';
 

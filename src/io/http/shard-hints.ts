@@ -9,7 +9,7 @@ import {
   forwardingShardOf,
   shardSentence,
   silenceRefusal,
-} from '../queries/shard-writes.ts';
+} from '../queries/shards/shard-writes.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

@@ -5,7 +5,7 @@ import type { Matcher } from '../../commands/matchers.ts';
 import type { State } from '../../projections/state.ts';
 import { runToCompletion } from '../../projections/store/steps.ts';
 import { durationText } from '../lib/time/durations.ts';
-import { explainedChecks } from '../queries/explained-checks.ts';
+import { explainedChecks } from '../queries/explain/explained-checks.ts';
 import { receiverOf } from '../queries/wording/names.ts';
 import { blockerText, deliveryBlocker, type Blocker } from '../queries/why-not/blocker.ts';
 import { firstBlocker } from '../queries/why-not/first-blocker.ts';

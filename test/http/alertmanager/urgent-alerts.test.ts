@@ -6,7 +6,7 @@
 import { expect, it } from 'vitest';
 import type { AlertAnswer } from '../../../src/io/api/alertmanager.ts';
 import { urgentList } from '../../../src/io/http/alertmanager/alert-rows.ts';
-import { explain } from '../../../src/io/queries/explain.ts';
+import { explain } from '../../../src/io/queries/explain/explain.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { check, config, matcher } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Rotation } from '../../../src/commands/on-call/schedules.ts';
 import type { ListedShift, OnCallAnswer } from '../../../src/io/api/schedules.ts';
 import { oncallCommand } from '../../../src/io/cli/client/oncall.ts';
-import { FUTURE_SHIFTS_MAX } from '../../../src/io/queries/calendar-shifts.ts';
+import { FUTURE_SHIFTS_MAX } from '../../../src/io/queries/on-call/calendar-shifts.ts';
 import { longIt } from '../../support/long.ts';
 import { interval, span } from '../../support/scenario-config.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';

@@ -7,7 +7,7 @@ import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { batchesOf, bodyOf } from '../../../src/io/notify/forward/bodies.ts';
 import { announcementSchema, SENDER_HEADER } from '../../../src/io/ports/announcement.ts';
 import type { Delivery, DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
-import { movedSeries, shouldAsk } from '../../../src/io/queries/moved-series.ts';
+import { movedSeries, shouldAsk } from '../../../src/io/queries/shards/moved-series.ts';
 import { NEWEST_BUILD } from '../../simulator/builds.ts';
 import type { VirtualTime } from '../../simulator/virtual-time.ts';
 import { runToCompletion } from '../../../src/projections/store/steps.ts';

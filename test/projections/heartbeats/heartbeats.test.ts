@@ -1,7 +1,7 @@
 /** Heartbeats in the fold: pings, deadlines, cron, gaps, reloads and capacity. */
 
 import { describe, expect, it } from 'vitest';
-import { heartbeatStatus } from '../../../src/io/queries/heartbeats.ts';
+import { heartbeatStatus } from '../../../src/io/queries/sources/heartbeats.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { owesSignOfLife } from '../../../src/projections/next-commands.ts';
 import { config, heartbeat, span, type HeartbeatSketch } from '../../support/scenario-config.ts';

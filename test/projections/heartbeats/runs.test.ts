@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { outputsOf, type Ping } from '../../../src/commands/input/heartbeats.ts';
-import { heartbeatStatus, recentPingsOf } from '../../../src/io/queries/heartbeats.ts';
+import { heartbeatStatus, recentPingsOf } from '../../../src/io/queries/sources/heartbeats.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { durationReading } from '../../../src/projections/heartbeats/heartbeats.ts';
 import { withRecentPing } from '../../../src/projections/heartbeats/recent-pings.ts';

@@ -6,10 +6,10 @@
 
 import { fingerprint, labelPairs, labelsFrom } from '../../../src/commands/labels.ts';
 import type { RulesAnswer } from '../../../src/io/api/rules.ts';
-import { heartbeatStatus } from '../../../src/io/queries/heartbeats.ts';
-import { instancesOfCheck } from '../../../src/io/queries/instances.ts';
-import { rulesText } from '../../../src/io/queries/rules.ts';
-import { senderRows } from '../../../src/io/queries/senders.ts';
+import { heartbeatStatus } from '../../../src/io/queries/sources/heartbeats.ts';
+import { instancesOfCheck } from '../../../src/io/queries/checks/instances.ts';
+import { rulesText } from '../../../src/io/queries/sources/rules.ts';
+import { senderRows } from '../../../src/io/queries/shards/senders.ts';
 import { checksNamed } from '../../../src/projections/census/checks.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
 import { evaluationCommands } from '../../../src/projections/prometheus/changes.ts';

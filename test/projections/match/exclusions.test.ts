@@ -10,7 +10,7 @@ import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { versionRefusal } from '../../../src/io/daemon/config/versioned-settings.ts';
-import { checkStatuses } from '../../../src/io/queries/check-status.ts';
+import { checkStatuses } from '../../../src/io/queries/checks/check-status.ts';
 import { checksNamed, type AnyCheck } from '../../../src/projections/census/checks.ts';
 import { configOf as appliedIn } from '../../../src/projections/match/routing.ts';
 import { runToCompletion } from '../../../src/projections/store/steps.ts';

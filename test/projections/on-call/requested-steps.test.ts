@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import { nextSteps } from '../../../src/io/queries/next-steps.ts';
+import { nextSteps } from '../../../src/io/queries/on-call/next-steps.ts';
 import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { get } from '../../../src/projections/store/table.ts';
 import { route } from '../../support/scenario-config.ts';

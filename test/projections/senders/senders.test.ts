@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { senderOf, withMark, withSender } from '../../../src/commands/input/senders.ts';
 import type { SenderSignal, SenderTerms } from '../../../src/commands/input/senders.ts';
-import { heldText, senderRows } from '../../../src/io/queries/senders.ts';
+import { heldText, senderRows } from '../../../src/io/queries/shards/senders.ts';
 import { heldText as heldEventText } from '../../../src/io/replay/timeline/events/senders.ts';
 import { alertTexts } from '../../../src/io/template/alert-texts.ts';
 import { auditEvents } from '../../../src/projections/cluster/audit.ts';

@@ -21,7 +21,12 @@ import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
-import { onCallNow, shiftJson, shiftsBetween, unknownName } from '../../queries/schedules.ts';
+import {
+  onCallNow,
+  shiftJson,
+  shiftsBetween,
+  unknownName,
+} from '../../queries/on-call/schedules.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';

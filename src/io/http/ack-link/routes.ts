@@ -11,7 +11,7 @@ import { hasRule } from '../../../projections/rules.ts';
 import { takeAnswer } from '../../answers/answer.ts';
 import { verifyToken } from '../../answers/verify.ts';
 import type { AckLink } from '../../lib/ack-links.ts';
-import { nextSteps } from '../../queries/next-steps.ts';
+import { nextSteps } from '../../queries/on-call/next-steps.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { onlyMethods, refusalResponse } from '../body/answers.ts';
 import { formBody } from '../body/request-body.ts';

@@ -20,7 +20,7 @@ import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanage
 import { refusedInput } from '../catch-up.ts';
 import { requireReady, requireState } from '../require-ready.ts';
 import { refusedSilences } from '../shard-hints.ts';
-import { silenceWarnings } from '../../queries/shard-writes.ts';
+import { silenceWarnings } from '../../queries/shards/shard-writes.ts';
 import { configText } from '../config-text.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';

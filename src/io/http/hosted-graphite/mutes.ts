@@ -17,7 +17,7 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import { silenceWarnings } from '../../queries/shard-writes.ts';
+import { silenceWarnings } from '../../queries/shards/shard-writes.ts';
 import { refusedSilences } from '../shard-hints.ts';
 import { clientTime, localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';
 import { failureCheckName, monitorName } from './alert-definitions.ts';

@@ -34,8 +34,8 @@ import {
   firingAmong,
   matchingAlerts,
   suspendedAckRow,
-} from '../../queries/acks.ts';
-import { ackRefusal } from '../../queries/shard-writes.ts';
+} from '../../queries/on-call/acks.ts';
+import { ackRefusal } from '../../queries/shards/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse } from '../body/answers.ts';

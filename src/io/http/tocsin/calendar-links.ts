@@ -25,7 +25,7 @@ import {
 import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { unknownName } from '../../queries/schedules.ts';
+import { unknownName } from '../../queries/on-call/schedules.ts';
 import { jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';

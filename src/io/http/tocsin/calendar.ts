@@ -6,7 +6,7 @@
  */
 
 import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
-import type { CalendarShifts } from '../../queries/calendar-shifts.ts';
+import type { CalendarShifts } from '../../queries/on-call/calendar-shifts.ts';
 
 const LINE_BYTES_MAX = 75;
 

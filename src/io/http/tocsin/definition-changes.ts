@@ -20,7 +20,7 @@ import { get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import { RENAMED_KINDS, renameSchema } from '../../api/definitions.ts';
 import type { DefinitionsChanged, WantedChange } from '../../ports/definitions.ts';
-import { definitionWarnings } from '../../queries/shard-writes.ts';
+import { definitionWarnings } from '../../queries/shards/shard-writes.ts';
 import { chunksOf, jsonText, problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';

@@ -5,8 +5,8 @@ import { ACKS_PER_COMMAND, type Escalate } from '../../../commands/on-call/acks.
 import { get } from '../../../projections/store/table.ts';
 import { escalateRequestSchema } from '../../api/acks.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
-import { escalationRows, isFiringOrInDip } from '../../queries/acks.ts';
-import { nextSteps } from '../../queries/next-steps.ts';
+import { escalationRows, isFiringOrInDip } from '../../queries/on-call/acks.ts';
+import { nextSteps } from '../../queries/on-call/next-steps.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';

@@ -14,7 +14,7 @@ import { failingCount } from '../../../projections/notifications/deliveries.ts';
 import { detailText, eventsOf, whoText } from '../../replay/timeline/timeline-event.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
-import { forwardingShardOf } from '../../queries/shard-writes.ts';
+import { forwardingShardOf } from '../../queries/shards/shard-writes.ts';
 
 /** The changes since the previous `Change`, up to log index `index`. */
 interface Change {

@@ -5,7 +5,7 @@ import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts
 import { RENAMED_KINDS } from '../../api/definitions.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../api/forms.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { shiftJson, shiftsBetween } from '../../queries/schedules.ts';
+import { shiftJson, shiftsBetween } from '../../queries/on-call/schedules.ts';
 import { setupOf } from '../../queries/setup.ts';
 import { jsonList, problem } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';

@@ -18,7 +18,7 @@ import {
   pageWarnings,
   storedPages,
   targetProblem,
-} from '../../queries/pages.ts';
+} from '../../queries/on-call/pages.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';

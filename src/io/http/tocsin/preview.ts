@@ -6,7 +6,7 @@
 import type { Context } from 'hono';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { PREVIEW_PATH, previewRequestSchema } from '../../api/preview.ts';
-import { previewQueryOf } from '../../queries/preview-query.ts';
+import { previewQueryOf } from '../../queries/checks/preview-query.ts';
 import { problem } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';

@@ -41,7 +41,7 @@ import { openApiDocument } from '../../api/openapi.ts';
 import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';
 import { OPERATIONS, routerPath } from '../../api/operations.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
-import { activeCounts } from '../../queries/active-counts.ts';
+import { activeCounts } from '../../queries/alerts/active-counts.ts';
 import { ackRoutes } from './acks.ts';
 import { postEscalate } from './escalate.ts';
 import { pageByHandRoutes } from './pages.ts';
@@ -58,12 +58,16 @@ import { calendarLinkRoutes } from './calendar-links.ts';
 import type { EventStreams } from './events.ts';
 import { identityRoutes } from './identity.ts';
 import { postImport } from './import.ts';
-import type { AlertSelector } from '../../queries/alert-selector.ts';
-import { explain } from '../../queries/explain.ts';
-import { integrationRows } from '../../queries/integration-rows.ts';
-import { notificationsSince } from '../../queries/retained-history.ts';
+import type { AlertSelector } from '../../queries/explain/alert-selector.ts';
+import { explain } from '../../queries/explain/explain.ts';
+import { integrationRows } from '../../queries/notifications/integration-rows.ts';
+import { notificationsSince } from '../../queries/explain/retained-history.ts';
 import { finalizeUpgrade, removeMember, transferLeadership } from './members.ts';
-import { isStatus, notificationRows, STATUS_WORDS } from '../../queries/notification-rows.ts';
+import {
+  isStatus,
+  notificationRows,
+  STATUS_WORDS,
+} from '../../queries/notifications/notification-rows.ts';
 import { foreignDropper, observeCommands, Readings, type Reading } from './observations.ts';
 import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
@@ -72,7 +76,7 @@ import { getRuleMetrics, getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
 import { senderRoutes } from './senders.ts';
 import { replacedDefinitions } from '../../queries/replaced-definitions.ts';
-import { senderRows } from '../../queries/senders.ts';
+import { senderRows } from '../../queries/shards/senders.ts';
 import { silenceRoutes } from './silences.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 

@@ -3,7 +3,7 @@
 import type { Context, Hono } from 'hono';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import { listRouting, takenRoutes } from '../../queries/routing.ts';
+import { listRouting, takenRoutes } from '../../queries/notifications/routing.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem } from '../body/answers.ts';

@@ -2,8 +2,8 @@
 
 import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';
-import { ruleMetricsText } from '../../queries/rule-metrics.ts';
-import { rulesText } from '../../queries/rules.ts';
+import { ruleMetricsText } from '../../queries/sources/rule-metrics.ts';
+import { rulesText } from '../../queries/sources/rules.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { chunksOf, jsonText, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';

@@ -17,14 +17,14 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { shiftsOfFeed, shiftsOfRange } from '../../queries/calendar-shifts.ts';
+import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
 import {
   onCallNow,
   scheduleDetails,
   shiftJson,
   shiftsBetween,
   unknownName,
-} from '../../queries/schedules.ts';
+} from '../../queries/on-call/schedules.ts';
 import {
   chunksOf,
   jsonList,

@@ -1,0 +1,230 @@
+/** Finds the value, the failing deliveries and the running escalation of firing alerts. */
+
+import { labelValue } from '../../../commands/labels.ts';
+import type { Matcher } from '../../../commands/matchers.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import { configOf } from '../../../projections/match/routing.ts';
+import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
+import { policyOf, receiverOfKey, recipientOf } from '../../../projections/on-call/directory.ts';
+import { unstaffedPolicyOf } from '../../../projections/on-call/pauses.ts';
+import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
+import { hasAnybody, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { valueOf } from '../../../projections/series/values.ts';
+import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
+import type { Escalation } from '../../../projections/tables/groups.ts';
+import { isFiring } from '../../../projections/views.ts';
+import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
+import { describeBreach } from '../../lib/text/breach-text.ts';
+import { failureReason } from '../../lib/text/failure-text.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { ackInForce } from '../on-call/acks.ts';
+
+type EscalationDetails = NonNullable<AlertDetails['escalation']>;
+
+/** Yields the details of the firing alerts that match. If `fingerprints` is not empty, only these alerts are listed. */
+export function* alertDetailRows(
+  at: StateAtTime,
+  matchers: readonly Matcher[],
+  fingerprints: readonly string[],
+): Generator<AlertDetails | void> {
+  const { now, state } = at;
+  const finder = new DetailsFinder(at, yield* Suppressions.at(at));
+  const asked = [...new Set(fingerprints)].map((each) => [each, get(state.alerts, each)] as const);
+  for (const [fingerprint, alert] of asked.length > 0 ? asked : entries(state.alerts)) {
+    const isListed = alert && isFiring(alert, now) && matchesAll(matchers, alert.labels);
+    yield isListed ? yield* finder.of(fingerprint, alert) : undefined;
+  }
+}
+
+/** For each policy in which nobody is on call, finds the names of the alerts that the policy should escalate. */
+export function* unstaffedAlertNames(
+  at: StateAtTime,
+): Steps<ReadonlyMap<string, ReadonlySet<string>>> {
+  const { now, state } = at;
+  const names = new Map<string, Set<string>>();
+  // Every open web page polls this, so the walks are skipped in the usual cases.
+  if ((state.config?.command.config.escalations ?? []).length === 0) return names;
+  const unstaffedGroups = new Set<string>();
+  const staffing = new Staffing(at);
+  for (const [key, group] of entries(state.groups)) {
+    yield;
+    if (staffing.unstaffedPolicyOf(group) !== null) unstaffedGroups.add(key);
+  }
+  if (unstaffedGroups.size === 0) return names;
+  const finder = new DetailsFinder(at, yield* Suppressions.at(at));
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    yield;
+    if (!isFiring(alert, now) || !alert.groups.some((key) => unstaffedGroups.has(key))) continue;
+    const { unstaffed } = yield* finder.of(fingerprint, alert);
+    if (unstaffed === null) continue;
+    const name = labelValue(alert.labels, 'alertname') || '(no name)';
+    names.set(unstaffed, (names.get(unstaffed) ?? new Set<string>()).add(name));
+  }
+  return names;
+}
+
+export function failingIntegration(
+  integration: string,
+  since: number,
+  lastResult: string,
+): FailingIntegration {
+  return {
+    integration,
+    receiver: receiverOfKey(integration),
+    failingSince: timeText(since),
+    reason: failureReason(lastResult),
+  };
+}
+
+/** Finds the groups whose policy has nobody on call in any step. It examines each policy only once. */
+class Staffing {
+  readonly #staff: { readonly state: State; readonly onCall: OnCallNow };
+  readonly #isStaffed = new Map<string, boolean>();
+
+  constructor({ localTimeIn, now, state }: StateAtTime) {
+    this.#staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
+  }
+
+  /** Returns the group's policy if its escalation could not start, or has nobody left to notify. Otherwise returns null. */
+  unstaffedPolicyOf(group: Group): string | null {
+    if (group.escalation === undefined || group.escalation.pause !== undefined)
+      return unstaffedPolicyOf(group);
+    const { name } = group.escalation;
+    const isStaffed = this.#isStaffed.get(name) ?? this.#hasAnybody(name);
+    this.#isStaffed.set(name, isStaffed);
+    return isStaffed ? null : name;
+  }
+
+  #hasAnybody(name: string): boolean {
+    const policy = policyOf(configOf(this.#staff.state).command.config, name);
+    return policy === undefined || hasAnybody(this.#staff, policy);
+  }
+}
+
+/** What the alerts of one group have in common. */
+interface GroupDetails {
+  /** Each failing integration, with the alerts that it fails to deliver. Null stands for all alerts of the group. */
+  readonly failing: readonly (readonly [FailingIntegration, ReadonlySet<string> | null])[];
+  readonly escalation: EscalationDetails | null;
+  readonly escalated: ReadonlySet<string>;
+}
+
+/** For each group key and integration key, the newest notification that was rejected. */
+type Rejections = ReadonlyMap<string, ReadonlyMap<string, Notification>>;
+
+/** Finds the details of alerts in one state. It examines each group only once. */
+class DetailsFinder {
+  readonly #at: StateAtTime;
+  readonly #suppressions: Suppressions;
+  readonly #staffing: Staffing;
+  readonly #groups = new Map<string, GroupDetails>();
+  #rejections: Rejections | undefined;
+
+  constructor(at: StateAtTime, suppressions: Suppressions) {
+    this.#at = at;
+    this.#suppressions = suppressions;
+    this.#staffing = new Staffing(at);
+  }
+
+  *of(fingerprint: string, alert: Alert): Steps<AlertDetails> {
+    const { now, state } = this.#at;
+    const failing = new Map<string, FailingIntegration>();
+    const escalations: EscalationDetails[] = [];
+    const acknowledgedBy = ackInForce(state, now, fingerprint)?.author ?? null;
+    let unstaffed: string | null = null;
+    yield* this.#suppressions.lookInto(alert.labels);
+    for (const key of alert.groups) {
+      const group = get(state.groups, key);
+      if (group === undefined) continue;
+      if (this.#suppressions.inRoute(fingerprint, alert.labels, group.route).length > 0) continue;
+      const details = this.#groups.get(key) ?? (yield* this.#ofGroup(key, group));
+      this.#groups.set(key, details);
+      for (const [each, alerts] of details.failing)
+        if (alerts?.has(fingerprint) !== false) failing.set(each.integration, each);
+      const isOpen =
+        details.escalated.has(fingerprint) &&
+        isOccurrenceBefore(alert, group.escalation?.index ?? 0) &&
+        acknowledgedBy === null;
+      if (acknowledgedBy === null) unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
+      if (isOpen && details.escalation !== null) escalations.push(details.escalation);
+    }
+    const breach = breachOfAlert(state, alert);
+    const ofRule = alert.origin?.kind === 'rule' ? alert.origin.value : null;
+    return {
+      fingerprint,
+      value: breach?.value ?? ofRule,
+      breach: breach?.text ?? null,
+      failing: [...failing.values()].sort((a, b) => compareStrings(a.failingSince, b.failingSince)),
+      escalation: escalations.sort((a, b) => compareStrings(a.nextAt, b.nextAt))[0] ?? null,
+      unstaffed,
+      acknowledgedBy,
+    };
+  }
+
+  *#ofGroup(key: string, group: Group): Steps<GroupDetails> {
+    const { state } = this.#at;
+    const { config } = configOf(state).command;
+    const failing: GroupDetails['failing'][number][] = [];
+    const digests = Object.keys(group.held ?? {}).filter((each) => get(state.digests, each)?.owed);
+    const waiting = new Set([...Object.keys(group.owed), ...digests]);
+    for (const integration of waiting) {
+      const failure = get(state.failures, integration);
+      // If the receiver has only rejected another notification, this notification may well arrive.
+      if (failure === undefined || failure.count === 0 || !failure.isDown) continue;
+      failing.push([failingIntegration(integration, failure.since, failure.lastResult), null]);
+    }
+    this.#rejections ??= yield* rejectionsOf(state);
+    for (const [integration, row] of this.#rejections.get(key) ?? []) {
+      const told = group.told[integration];
+      const deliveredAt = told?.unconfirmed?.deliveredAt ?? told?.at ?? 0;
+      const isCurrent = row.decidedAt >= Math.max(deliveredAt, group.createdAt);
+      if (!isCurrent || recipientOf(config, integration) === undefined) continue;
+      if (failing.some(([each]) => each.integration === integration)) continue;
+      const since = Math.min(get(state.failures, integration)?.since ?? Infinity, row.lastAt);
+      failing.push([failingIntegration(integration, since, row.lastResult), new Set(row.firing)]);
+    }
+    const running = group.escalation?.pause === undefined ? group.escalation : undefined;
+    return {
+      failing,
+      escalation: running === undefined ? null : escalationDetails(this.#at, running),
+      escalated: new Set(running?.alerts),
+    };
+  }
+}
+
+/** Describes the value and the threshold of an alert. Returns null unless a check raises the alert. */
+export function breachOfAlert(state: State, alert: Alert): ReturnType<typeof describeBreach> {
+  const config = state.config?.command.config;
+  return config ? describeBreach(config, { ...alert, value: valueOf(state, alert) }) : null;
+}
+
+function* rejectionsOf({ notifications }: State): Steps<Rejections> {
+  const byGroup = new Map<string, Map<string, Notification>>();
+  for (const [, row] of entries(notifications)) {
+    yield;
+    if (row.status !== 'rejected') continue;
+    const rows = byGroup.get(row.group) ?? new Map<string, Notification>();
+    if (row.decidedAt >= (rows.get(row.integration)?.decidedAt ?? 0))
+      rows.set(row.integration, row);
+    byGroup.set(row.group, rows);
+  }
+  return byGroup;
+}
+
+/** Says whom the next step will notify. Schedules are read at the time of that step, because a shift may end before. */
+function escalationDetails(
+  { localTimeIn, now, state }: StateAtTime,
+  { name, nextAt, round, step }: Escalation,
+): EscalationDetails {
+  const { config } = configOf(state).command;
+  const policy = policyOf(config, name);
+  const onCall = new OnCallNow(state, Math.max(now, nextAt), localTimeIn);
+  const targets = policy && stepAfter({ onCall, state }, policy, { round, step }, false).targets;
+  const next = targets?.map(([receiver]) => receiver.name) ?? [];
+  return { name, round, step, nextAt: timeText(nextAt), next };
+}

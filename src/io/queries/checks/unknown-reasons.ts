@@ -1,0 +1,36 @@
+/** Explains in words why the state of an instance of a check is unknown. */
+
+import { editOf, type UnknownCause } from '../../../projections/census/statuses.ts';
+import type { CompiledCheck } from '../../../projections/match/checks.ts';
+import { hasRule } from '../../../projections/rules.ts';
+import { NOT_READ, readTimeOf, staleAfterOf } from '../../../projections/series/read-times.ts';
+import type { State } from '../../../projections/state.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+
+export function notEvaluatedText(state: State, checkId: number): string {
+  const edit = editOf(state, checkId);
+  if (edit === undefined) return 'not evaluated yet';
+  return `not evaluated since the check was ${edit.isNew ? 'created' : 'edited'} at ${timeText(edit.at)}`;
+}
+
+export function staleText(input: string, staleAfterMs: number): string {
+  return `the last reading of ${input} is older than stale_after (${durationText(staleAfterMs)})`;
+}
+
+/** Explains why the state of a plain check's series is unknown. */
+export function plainUnknownText(
+  state: State,
+  { check, id: checkId }: CompiledCheck,
+  seriesId: number,
+  cause: UnknownCause,
+): string {
+  if (cause === 'no-value') return `no value, because ${staleText('series', staleAfterOf(check))}`;
+  const isUnrecorded =
+    hasRule(state, 'readTimes') &&
+    editOf(state, checkId) === undefined &&
+    readTimeOf(state, seriesId) === NOT_READ;
+  return isUnrecorded
+    ? 'no reading is known since the upgrade to reducer version 9'
+    : notEvaluatedText(state, checkId);
+}

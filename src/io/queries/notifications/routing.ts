@@ -1,0 +1,151 @@
+/** Lists the routes with whom they notify, and finds the routes that an alert with given labels would take. */
+
+import type { Config } from '../../../commands/config/config.ts';
+import { definitionKey } from '../../../commands/config/definitions.ts';
+import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import { fileConfigOf } from '../../../projections/definitions/lists.ts';
+import { nodesOfOwner } from '../../../projections/match/defined-nodes.ts';
+import { FIRST_DEFINED_ROUTE } from '../../../projections/match/own-routes.ts';
+import {
+  configOf,
+  groupOf,
+  routesOf,
+  routingInSteps,
+  type RouteNode,
+  type Routing,
+} from '../../../projections/match/routing.ts';
+import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
+import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '../../../projections/on-call/step-targets.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
+import { labelsObject } from '../../../projections/views.ts';
+import type { FailingIntegration } from '../../api/alert-details.ts';
+import {
+  ROUTES_LISTED_MAX,
+  type ListedPolicy,
+  type ListedRecipient,
+  type ListedRoute,
+  type RoutingAnswer,
+  type TakenRoute,
+} from '../../api/routing.ts';
+import { failingIntegration } from '../alerts/alert-details.ts';
+
+export function* listRouting(at: StateAtTime): Steps<RoutingAnswer> {
+  const { config } = configOf(at.state).command;
+  const routes: ListedRoute[] = [];
+  let count = 0;
+  for (const node of nodesInOrder(yield* routingInSteps(config))) {
+    yield;
+    if (count++ < ROUTES_LISTED_MAX) routes.push(listedRoute(node));
+  }
+  return {
+    count,
+    routes,
+    recipients: yield* listRecipients(at.state, config),
+    escalations: yield* listPolicies(at, config),
+  };
+}
+
+/**
+ * Returns the routes that an alert with these labels would take now. If `alertname` names a check or a heartbeat, the
+ * alert is assumed to come from that check or heartbeat.
+ */
+export function* takenRoutes(at: StateAtTime, labels: Labels): Steps<readonly TakenRoute[]> {
+  const routing = yield* routingInSteps(configOf(at.state).command.config);
+  const suppressions = yield* Suppressions.at(at);
+  yield* suppressions.lookInto(labels);
+  const taken: TakenRoute[] = [];
+  for (const node of routesOf(routing, labels)) {
+    yield;
+    taken.push({
+      ...listedRoute(node),
+      group: labelsObject(groupOf(node, labels).labels),
+      mutedBy: suppressions.inRoute(fingerprint(labels), labels, node.index),
+    });
+  }
+  return taken;
+}
+
+/** Yields the routing tree first, so that the limit of the list cuts the own routes of checks and heartbeats first. */
+function* nodesInOrder({ defined, nodes }: Routing): Generator<RouteNode> {
+  for (const node of nodes) if (sourceOf(node) === null) yield node;
+  for (const node of nodes) if (sourceOf(node) !== null) yield node;
+  for (const { kind, name } of defined.list)
+    for (const node of nodesOfOwner(defined, definitionKey(kind, name)) ?? []) yield* subtree(node);
+}
+
+function* subtree(node: RouteNode): Generator<RouteNode> {
+  yield node;
+  for (const child of node.children) yield* subtree(child);
+}
+
+/** Returns the name of the check or heartbeat whose `routes` have this route, or null for a route of the routing tree. */
+function sourceOf({ index, parent, route }: RouteNode): string | null {
+  if (parent === null) return null;
+  if (parent.parent !== null) return sourceOf(parent);
+  if (route.isOfDefinition !== true && index < FIRST_DEFINED_ROUTE) return null;
+  return route.matchers.find(({ name, op }) => name === 'alertname' && op === '=')?.value ?? '';
+}
+
+function listedRoute(node: RouteNode): ListedRoute {
+  const { route } = node;
+  return {
+    id: node.index,
+    parent: node.parent?.index ?? null,
+    ownRouteOf: sourceOf(node),
+    matchers: route.matchers.map(({ name, op, value }) => ({ name, operator: op, value })),
+    continue: route.continue,
+    receiver: route.receiver,
+    escalation: route.escalation ?? null,
+    groupBy: route.groupByAll ? ['...'] : route.groupBy,
+    groupWaitMs: route.groupWaitMs,
+    groupIntervalMs: route.groupIntervalMs,
+    repeatIntervalMs: route.repeatIntervalMs,
+    muteTimeIntervals: route.muteIntervals,
+    activeTimeIntervals: route.activeIntervals,
+  };
+}
+
+function* listRecipients(state: State, config: Config): Steps<readonly ListedRecipient[]> {
+  const failing = new Map<string, FailingIntegration[]>();
+  for (const view of state.failures.size === 0 ? [] : yield* deliveriesInSteps(state)) {
+    if (view.failures === 0) continue;
+    const failure = failingIntegration(view.integration, view.failingSince, view.lastResult);
+    yield void failing.set(view.receiver, [...(failing.get(view.receiver) ?? []), failure]);
+  }
+  const ofFile = new Set(fileConfigOf(config).receivers.map(({ name }) => name));
+  const recipients: ListedRecipient[] = [];
+  for (const { integrations, isPerson, name } of config.receivers) {
+    yield;
+    recipients.push({
+      name,
+      owner: ofFile.has(name) ? 'file' : 'api',
+      isPerson: isPerson === true,
+      integrations: integrations.map(({ type }) => type),
+      failing: failing.get(name) ?? [],
+    });
+  }
+  return recipients;
+}
+
+function* listPolicies(
+  { localTimeIn, now, state }: StateAtTime,
+  config: Config,
+): Steps<readonly ListedPolicy[]> {
+  const staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
+  const ofFile = new Set(fileConfigOf(config).escalations?.map(({ name }) => name));
+  const policies: ListedPolicy[] = [];
+  for (const policy of config.escalations ?? []) {
+    const steps: ListedPolicy['steps'][number][] = [];
+    for (const [i, { notify, waitMs }] of policy.steps.entries()) {
+      yield;
+      const recipients = targetsOf(staff, policy, i + 1).map(([{ name }]) => name);
+      steps.push({ notify, recipients, waitMs });
+    }
+    policies.push({ name: policy.name, owner: ofFile.has(policy.name) ? 'file' : 'api', steps });
+  }
+  return policies;
+}

@@ -1,0 +1,125 @@
+/**
+ * Lists the on-call shifts for a calendar.
+ *
+ * A shift has the same start in every request, so its calendar event keeps its UID. Shifts are yielded one at a time,
+ * and their number is limited.
+ */
+
+import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/schedules.ts';
+import {
+  isSameShift,
+  partsOf,
+  uncutStart,
+  type Roster,
+  type Shift,
+} from '../../../projections/on-call/schedules/shifts.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+
+const PAST_MS = 28 * DAY_MS;
+const FUTURE_MS = 366 * DAY_MS;
+/**
+ * The most shifts before and after now in a feed. Both limits cover the whole range if shifts last at least 10 minutes.
+ */
+const PAST_SHIFTS_MAX = 5_000;
+export const FUTURE_SHIFTS_MAX = 55_000;
+/** A shift that would still be running after this many years counts as endless. */
+const ENDLESS_YEARS = 10;
+/** iCalendar cannot represent a later year. */
+const TIME_MAX = Date.UTC(9999, 11, 1);
+
+export interface CalendarShift extends Shift {
+  /** The real start of the shift. It is earlier than `startsAt` if the requested range has cut the shift. */
+  readonly wholeStartsAt: number;
+  /** The schedule gives the shift no end, and `endsAt` is only a date in the far future. */
+  readonly isEndless?: true;
+}
+
+/** Yields `undefined` between shifts, so that the caller can let other work run. */
+export type CalendarShifts = Generator<CalendarShift | void>;
+
+/**
+ * Yields the given shifts, which are already cut to a range, and adds the real start of each. A null `person` selects
+ * all people.
+ */
+export function* shiftsOfRange(
+  roster: Roster,
+  shifts: readonly Shift[],
+  person: string | null,
+): CalendarShifts {
+  for (const [i, shift] of shifts.entries()) {
+    if (!isShown(shift, person)) continue;
+    yield { ...shift, wholeStartsAt: i === 0 ? yield* wholeStart(roster, shift) : shift.startsAt };
+  }
+}
+
+/**
+ * Yields the shifts of the last four weeks and the next year, with uncut times. If there are too many, the shifts
+ * nearest to `now` are kept. A null `person` selects all people.
+ */
+export function* shiftsOfFeed(roster: Roster, now: number, person: string | null): CalendarShifts {
+  const from = yield* feedStart(roster, now);
+  // Round to the start of a year, so that the event of an endless shift stays the same between requests.
+  const farFuture = Date.UTC(new Date(now).getUTCFullYear() + ENDLESS_YEARS, 0);
+  let futureShifts = 0;
+  let shift: Shift | undefined;
+  for (const part of partsOf(roster, from, TIME_MAX)) {
+    yield;
+    const isContinued = shift !== undefined && isSameShift(shift, part);
+    if (shift !== undefined && !isContinued && isShown(shift, person)) {
+      yield { ...shift, endsAt: part.startsAt, wholeStartsAt: shift.startsAt };
+    }
+    const isAfterRange = part.startsAt >= now + FUTURE_MS;
+    if (isAfterRange && !(isContinued && isShown(part, person))) return;
+    if (isContinued && part.startsAt >= farFuture) break;
+    if (isContinued) continue;
+    if (part.startsAt > now && ++futureShifts > FUTURE_SHIFTS_MAX) return;
+    const isCut = shift === undefined && isShown(part, person);
+    shift = isCut ? { ...part, startsAt: yield* wholeStart(roster, part) } : part;
+  }
+  if (shift !== undefined && isShown(shift, person)) {
+    yield { ...shift, endsAt: farFuture, wholeStartsAt: shift.startsAt, isEndless: true };
+  }
+}
+
+function isShown({ people }: Shift, person: string | null): boolean {
+  return person === null ? people.length > 0 : people.includes(person);
+}
+
+/**
+ * Returns the start of a feed: four weeks before `now`, or later if those weeks have more than {@link PAST_SHIFTS_MAX}
+ * shifts.
+ */
+function* feedStart(roster: Roster, now: number): Steps<number> {
+  let spanMs = PAST_MS;
+  while (yield* hasTooManyShifts(roster, now - spanMs, now)) spanMs = Math.floor(spanMs / 4);
+  return now - spanMs;
+}
+
+function* hasTooManyShifts(roster: Roster, from: number, to: number): Steps<boolean> {
+  let count = 0;
+  let last: Shift | undefined;
+  for (const part of partsOf(roster, from, to)) {
+    yield;
+    const isNew = last === undefined || !isSameShift(last, part);
+    if (isNew && ++count > PAST_SHIFTS_MAX) return true;
+    last = part;
+  }
+  return false;
+}
+
+/**
+ * Returns the real start of a shift. If the shift is older than the search looks back, returns the start of its
+ * override or rotation.
+ */
+function* wholeStart(roster: Roster, shift: Shift): Steps<number> {
+  const found = yield* uncutStart(roster, shift);
+  if (found > 0) return found;
+  const { localTimeIn, overrides, schedule } = roster;
+  const override = overrides.find(({ id }) => id === shift.override);
+  if (override !== undefined) return override.startsAt;
+  const starts = schedule.rotations
+    .filter(({ people }) => people.flat().includes(shift.people[0] ?? ''))
+    .map(({ start }) => start);
+  return Math.max(0, firstInstantAtLocalTime(Math.min(...starts), schedule.zone, localTimeIn));
+}

@@ -1,0 +1,130 @@
+/** Presents schedules as the API and the command line show them. All times are wall-clock times, not log times. */
+
+import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
+import {
+  hasSamePeople,
+  isOverrideInEffect,
+} from '../../../projections/on-call/schedules/schedules.ts';
+import {
+  listShifts,
+  RANGE_DAYS_MAX,
+  SHIFTS_MAX,
+  partsOf,
+  type Roster,
+  type Shift,
+} from '../../../projections/on-call/schedules/shifts.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import type { ListedShift, OnCallNow, ScheduleDetails } from '../../api/schedules.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+
+const RANGE_MS_MAX = RANGE_DAYS_MAX * DAY_MS;
+const RANGE_MS_DEFAULT = 28 * DAY_MS;
+/** The most known names that an error message lists. */
+const NAMES_MAX = 20;
+
+export function* shiftsBetween(
+  roster: Roster,
+  from: number,
+  to: number = from + RANGE_MS_DEFAULT,
+): Steps<Parsed<readonly Shift[]>> {
+  if (to <= from) return bad(`the range ends at ${iso(to)}`, `give an end after ${iso(from)}`);
+  const hint = 'ask for a shorter one';
+  if (to - from > RANGE_MS_MAX) return bad(`the range has over ${RANGE_DAYS_MAX} days`, hint);
+  const shifts = yield* listShifts(roster, from, to);
+  return shifts === null ? bad(`the range has over ${SHIFTS_MAX} shifts`, hint) : good(shifts);
+}
+
+export function shiftJson(shift: Shift): ListedShift {
+  return {
+    person: shift.people[0] ?? null,
+    ...shift,
+    startsAt: iso(shift.startsAt),
+    endsAt: iso(shift.endsAt),
+  };
+}
+
+export function* onCallNow(roster: Roster, now: number): Steps<OnCallNow> {
+  const { people, until } = yield* dutyFrom(roster, now, now + RANGE_MS_MAX);
+  return {
+    name: roster.schedule.name,
+    person: people[0] ?? null,
+    people,
+    until: until === null ? null : iso(until),
+  };
+}
+
+export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDetails> {
+  const { config, overrides, schedule } = roster;
+  const horizon = now + RANGE_MS_MAX;
+  const { override, people, until } = yield* dutyFrom(roster, now, horizon);
+  let next: ScheduleDetails['next'] = null;
+  for (let at = until; at !== null && next === null;) {
+    const duty: Duty = yield* dutyFrom(roster, at, horizon);
+    const endsAt = duty.until === null ? null : iso(duty.until);
+    const [person] = duty.people;
+    if (person !== undefined) next = { person, people: duty.people, startsAt: iso(at), endsAt };
+    at = duty.until;
+  }
+  return {
+    name: schedule.name,
+    person: people[0] ?? null,
+    until: until === null ? null : iso(until),
+    location: schedule.zone,
+    override,
+    next,
+    people: peopleInRotations(schedule.rotations),
+    peopleOnCall: people,
+    overrides: overrides.toReversed().map((each) => ({
+      id: each.id,
+      person: each.person,
+      startsAt: iso(each.startsAt),
+      endsAt: iso(each.endsAt),
+      author: each.author,
+      comment: each.comment,
+      createdAt: iso(each.at),
+      ignored: !isOverrideInEffect(config, each),
+    })),
+  };
+}
+
+interface Duty {
+  readonly people: readonly string[];
+  /** The id of the override behind the first shift of the duty, or null if that shift comes from a rotation. */
+  readonly override: string | null;
+  readonly until: number | null;
+}
+
+/**
+ * Returns who is on call at `from`, and until when. Adjacent shifts of the same people count as one duty, whether they come
+ * from a rotation or an override.
+ */
+function* dutyFrom(roster: Roster, from: number, to: number): Steps<Duty> {
+  let first: Shift | undefined;
+  let until: number | null = null;
+  for (const part of partsOf(roster, from, to)) {
+    first ??= part;
+    if (!hasSamePeople(part.people, first.people)) {
+      until = part.startsAt;
+      break;
+    }
+    yield;
+  }
+  return { people: first?.people ?? [], override: first?.override ?? null, until };
+}
+
+/** Returns the error message for a schedule or a person that is not in the configuration. */
+export function unknownName(
+  kind: 'schedule' | 'person',
+  name: string,
+  known: readonly string[],
+): string {
+  const plural = kind === 'person' ? 'people' : 'schedules';
+  const more = known.length > NAMES_MAX ? ', …' : '';
+  const names = known.length === 0 ? `the configuration has no ${plural}` : `${plural}: `;
+  return `unknown ${kind} ${JSON.stringify(name)}; ${names}${known.slice(0, NAMES_MAX).join(', ')}${more}`;
+}
+
+function iso(epochMs: number): string {
+  return new Date(epochMs).toISOString();
+}
