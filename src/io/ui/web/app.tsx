@@ -7,7 +7,7 @@ import { signal } from '@preact/signals';
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { AppliedEvent } from '../../api/events.ts';
-import { AuthorDialog } from './components/author.tsx';
+import { AuthorDialog } from './components/account/author.tsx';
 import { Button } from './components/button.tsx';
 import { Icon } from './components/icon.tsx';
 import { lazy } from './components/lazy.tsx';
@@ -29,12 +29,16 @@ import { now, spanText, zoneName } from './core/time.ts';
 import { VIEWS, type View } from './views.ts';
 
 // Most visits show none of these components, so their code is loaded on first use.
-const Account = lazy(async () => (await import('./components/account.tsx')).Account);
+const Account = lazy(async () => (await import('./components/account/account.tsx')).Account);
 const KeysSheet = lazy(async () => (await import('./components/keys-sheet.tsx')).KeysSheet);
-const PastBanner = lazy(async () => (await import('./components/time-travel.tsx')).PastBanner);
-const SignInAgain = lazy(async () => (await import('./components/sign-in.tsx')).SignInAgain);
-const SignInPage = lazy(async () => (await import('./components/sign-in.tsx')).SignInPage);
-const TravelDialog = lazy(async () => (await import('./components/time-travel.tsx')).TravelDialog);
+const PastBanner = lazy(async () => (await import('./components/time/time-travel.tsx')).PastBanner);
+const SignInAgain = lazy(
+  async () => (await import('./components/account/sign-in.tsx')).SignInAgain,
+);
+const SignInPage = lazy(async () => (await import('./components/account/sign-in.tsx')).SignInPage);
+const TravelDialog = lazy(
+  async () => (await import('./components/time/time-travel.tsx')).TravelDialog,
+);
 
 const isSheetOpen = signal(false);
 const isTravelOpen = signal(false);

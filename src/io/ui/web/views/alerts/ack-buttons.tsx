@@ -2,8 +2,12 @@
 
 import { useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../api/acks.ts';
-import { acknowledge, postAcks, unacknowledge } from '../../components/acknowledge.ts';
-import { knownAuthor } from '../../components/author.tsx';
+import {
+  acknowledge,
+  postAcks,
+  unacknowledge,
+} from '../../components/notifications/acknowledge.ts';
+import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';

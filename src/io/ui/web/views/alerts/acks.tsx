@@ -4,9 +4,9 @@
 
 import type { RenderableProps } from 'preact';
 import type { AckAnswer } from '../../../../api/acks.ts';
-import { acknowledge } from '../../components/acknowledge.ts';
+import { acknowledge } from '../../components/notifications/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { pastPoint } from '../../core/past.ts';
 import './acks.css';

@@ -5,7 +5,11 @@
 
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { acknowledge, mayAcknowledge, unacknowledge } from '../../components/acknowledge.ts';
+import {
+  acknowledge,
+  mayAcknowledge,
+  unacknowledge,
+} from '../../components/notifications/acknowledge.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';

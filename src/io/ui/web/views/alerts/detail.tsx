@@ -2,11 +2,11 @@
 
 import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { Button } from '../../components/button.tsx';
-import { closePage, escalate } from '../../components/escalate.ts';
+import { closePage, escalate } from '../../components/notifications/escalate.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { showMessage } from '../../components/messages.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { safeUrl, withQuery } from '../../core/address.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';

@@ -12,7 +12,7 @@ import { Button, ButtonLink } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { showMessage } from '../../components/messages.tsx';
-import { TestPanel } from '../../components/test-panel.tsx';
+import { TestPanel } from '../../components/notifications/test-panel.tsx';
 import { serverUrl } from '../../core/address.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { messageOf, useData, usePolling } from '../../core/data.ts';

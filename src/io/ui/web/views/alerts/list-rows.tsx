@@ -2,11 +2,11 @@
 
 import { useMemo, useRef } from 'preact/hooks';
 import type { AlertDetails } from '../../../../api/alert-details.ts';
-import { Fires, InstanceMark } from '../../components/instance-state.tsx';
+import { Fires, InstanceMark } from '../../components/checks/instance-state.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark, SEVERITY_ICONS, type Tone } from '../../components/mark.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { AckCell, acksOf, AckTerms } from './acks.tsx';
 import { Progress } from './progress.tsx';
 import { isWithheld, type Row } from './rows.ts';

@@ -5,7 +5,7 @@
 
 import type { ExplanationAnswer } from '../../../../api/notifications.ts';
 import { Labels } from '../../components/labels.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';

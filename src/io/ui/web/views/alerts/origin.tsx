@@ -4,9 +4,9 @@
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { ExplainedAlert, PendingAlert } from '../../../../api/notifications.ts';
-import { Evaluation, Value } from '../../components/evaluation.tsx';
-import { Fires } from '../../components/instance-state.tsx';
-import { Time } from '../../components/time.tsx';
+import { Evaluation, Value } from '../../components/checks/evaluation.tsx';
+import { Fires } from '../../components/checks/instance-state.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';

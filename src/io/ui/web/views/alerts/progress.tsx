@@ -3,7 +3,7 @@
 import { useMemo } from 'preact/hooks';
 import type { AlertDetails } from '../../../../api/alert-details.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';

@@ -10,7 +10,7 @@ import { read, send } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
 import { author } from '../../core/settings.ts';
 import { spanText } from '../../core/time.ts';
-import { knownAuthor } from '../../components/author.tsx';
+import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Labels } from '../../components/labels.tsx';

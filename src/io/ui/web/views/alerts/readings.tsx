@@ -2,8 +2,8 @@
 
 import { useMemo } from 'preact/hooks';
 import type { ReadingsAnswer } from '../../../../api/history.ts';
-import { LazyPlot } from '../../components/lazy-plot.tsx';
-import { Time } from '../../components/time.tsx';
+import { LazyPlot } from '../../components/plots/lazy-plot.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { numberText } from '../../core/numbers.ts';

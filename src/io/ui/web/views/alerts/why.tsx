@@ -16,7 +16,7 @@ import { Icon, type IconName } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import type { Tone } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { useData, type Data } from '../../core/data.ts';
 import { channelName, integrationName } from '../../core/integrations.ts';

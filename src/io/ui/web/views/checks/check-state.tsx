@@ -5,7 +5,7 @@
 
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import type { CheckStatus } from '../../../../api/definitions.ts';
-import { InstanceMark } from '../../components/instance-state.tsx';
+import { InstanceMark } from '../../components/checks/instance-state.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { withQuery } from '../../core/address.ts';

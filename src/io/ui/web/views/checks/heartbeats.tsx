@@ -4,7 +4,7 @@
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { now } from '../../core/time.ts';
 import { usePolledData } from './data.ts';

@@ -6,11 +6,11 @@
 import { useMemo } from 'preact/hooks';
 import type { EvaluationAnswer } from '../../../../api/evaluations.ts';
 import type { Points } from '../../../../api/watched.ts';
-import { Evaluation, Value } from '../../components/evaluation.tsx';
-import { Fires, InstanceMark } from '../../components/instance-state.tsx';
-import { LazyPlot } from '../../components/lazy-plot.tsx';
-import { Gauge, Sparkline } from '../../components/sparkline.tsx';
-import { Time } from '../../components/time.tsx';
+import { Evaluation, Value } from '../../components/checks/evaluation.tsx';
+import { Fires, InstanceMark } from '../../components/checks/instance-state.tsx';
+import { LazyPlot } from '../../components/plots/lazy-plot.tsx';
+import { Gauge, Sparkline } from '../../components/plots/sparkline.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { numberText } from '../../core/numbers.ts';
 import { hasUnitOfReadings, linesOf, type Line } from '../../core/thresholds.ts';
 import { inPageZone, now } from '../../core/time.ts';

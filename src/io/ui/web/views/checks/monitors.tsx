@@ -2,7 +2,7 @@
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';
 import { seriesLink } from './check-state.tsx';

@@ -3,7 +3,7 @@
 import type { DefinitionItem, PingAnswer } from '../../../../api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { spanText } from '../../core/time.ts';
 import { usePolledData } from './data.ts';
 

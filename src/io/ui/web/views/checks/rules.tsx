@@ -8,11 +8,11 @@ import type {
   RuleGroupAnswer as Group,
   RulesAnswer,
 } from '../../../../api/rules.ts';
-import { Value } from '../../components/evaluation.tsx';
-import { Fires, InstanceMark } from '../../components/instance-state.tsx';
+import { Value } from '../../components/checks/evaluation.tsx';
+import { Fires, InstanceMark } from '../../components/checks/instance-state.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
 import { spanText } from '../../core/time.ts';

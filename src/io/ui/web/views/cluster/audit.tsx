@@ -1,7 +1,7 @@
 /** Lists recent entries of the audit trail: who did what, and when. */
 
 import type { AuditAnswer } from '../../../../api/administration.ts';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { access } from '../../core/access.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';

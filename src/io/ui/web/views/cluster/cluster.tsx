@@ -7,7 +7,7 @@ import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { safeUrl } from '../../core/address.ts';
 import { access } from '../../core/access.ts';
 import { counted } from '../../core/counted.ts';

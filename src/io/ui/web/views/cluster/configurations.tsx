@@ -3,7 +3,7 @@
 import type { ConfigAnswer, ConfigurationsAnswer } from '../../../../api/administration.ts';
 import { Diff } from '../../components/diff.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { diffLines } from '../../core/diff.ts';

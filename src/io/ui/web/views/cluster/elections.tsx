@@ -5,7 +5,7 @@
 import { useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { messageOf } from '../../core/data.ts';
 import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { now, spanText } from '../../core/time.ts';

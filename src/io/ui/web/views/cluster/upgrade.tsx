@@ -5,7 +5,7 @@
 
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Icon } from '../../components/icon.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 
 /** `upgrade` is undefined if a member of an earlier release answers at this address. */
 export function Upgrade({ upgrade }: Partial<Pick<NodeStatusAnswer, 'upgrade'>>) {

@@ -5,7 +5,7 @@ import { Button } from '../../components/button.tsx';
 import type { IconName } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark, type Tone } from '../../components/mark.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { nounOf } from '../../core/nouns.ts';
 import { linkTo } from '../../core/router.ts';

@@ -4,7 +4,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
-import { TimeField } from '../../components/time-field.tsx';
+import { TimeField } from '../../components/time/time-field.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';

@@ -6,7 +6,7 @@ import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';

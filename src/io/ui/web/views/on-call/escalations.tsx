@@ -1,12 +1,12 @@
 /** Lists the running escalations, ordered by when their next step is due. */
 
 import type { EscalationAnswer } from '../../../../api/acks.ts';
-import { acknowledge } from '../../components/acknowledge.ts';
+import { acknowledge } from '../../components/notifications/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
-import { escalate } from '../../components/escalate.ts';
+import { escalate } from '../../components/notifications/escalate.ts';
 import { Labels } from '../../components/labels.tsx';
 import { showMessage } from '../../components/messages.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';

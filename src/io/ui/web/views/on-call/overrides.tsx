@@ -7,12 +7,12 @@ import type {
   PostedOverride,
   ScheduleDetails,
 } from '../../../../api/schedules.ts';
-import { withAuthor } from '../../components/author.tsx';
+import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { TimeField } from '../../components/time-field.tsx';
+import { TimeField } from '../../components/time/time-field.tsx';
 import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { zoneName } from '../../core/time.ts';

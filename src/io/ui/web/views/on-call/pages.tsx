@@ -2,13 +2,13 @@
 
 import { useState } from 'preact/hooks';
 import type { OpenedPage, PageList } from '../../../../api/pages.ts';
-import { withAuthor } from '../../components/author.tsx';
+import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { closePage } from '../../components/escalate.ts';
+import { closePage } from '../../components/notifications/escalate.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';

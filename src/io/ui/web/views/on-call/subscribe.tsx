@@ -7,7 +7,7 @@ import type {
   PostedCalendarLink,
 } from '../../../../api/calendar-links.ts';
 import type { ScheduleDetails } from '../../../../api/schedules.ts';
-import { withAuthor } from '../../components/author.tsx';
+import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Confirm, Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';

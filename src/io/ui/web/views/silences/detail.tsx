@@ -6,7 +6,7 @@
 import type { SilenceDetails } from '../../../../api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';

@@ -6,7 +6,7 @@
 import { useState } from 'preact/hooks';
 import type { SilenceAnswer } from '../../../../api/alertmanager.ts';
 import type { SilencePreview } from '../../../../api/silences.ts';
-import { knownAuthor } from '../../components/author.tsx';
+import { knownAuthor } from '../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';

@@ -5,7 +5,7 @@ import type { ListedSilence } from '../../../../api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Problem, NotLoaded } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, setQuery } from '../../core/router.ts';

@@ -2,7 +2,7 @@
 
 import type { MatchedAlert, SilencePreview } from '../../../../api/silences.ts';
 import { Problem } from '../../components/notices.tsx';
-import { Time } from '../../components/time.tsx';
+import { Time } from '../../components/time/time.tsx';
 import type { Data } from '../../core/data.ts';
 import type { Filter } from '../../core/filters.ts';
 import { AlertRows } from './alert-rows.tsx';

@@ -1,7 +1,7 @@
 /** The fields for the period of a silence: buttons for common durations, and time fields for any other period. */
 
 import { useId, useState } from 'preact/hooks';
-import { TimeField } from '../../components/time-field.tsx';
+import { TimeField } from '../../components/time/time-field.tsx';
 import { dateTimeText, now, spanText, zoneName } from '../../core/time.ts';
 
 /**

@@ -8,7 +8,7 @@ import { Button } from '../../../components/button.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { Time } from '../../../components/time.tsx';
+import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { keepsUnit } from '../../../core/thresholds.ts';

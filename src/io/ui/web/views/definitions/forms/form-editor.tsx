@@ -6,7 +6,7 @@
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { FormField, FormKind } from '../../../../../api/forms.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
-import { TestPanel } from '../../../components/test-panel.tsx';
+import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { useData } from '../../../core/data.ts';
 import { proposedRoutes } from '../../../core/setup.ts';
 import { useEditing, type Editing } from '../editor/editing.ts';

@@ -1,13 +1,13 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
-import type { AckAnswer, AckRequest } from '../../../api/acks.ts';
-import { missingScopeMessage } from '../core/access.ts';
-import { counted } from '../core/counted.ts';
-import { messageOf } from '../core/data.ts';
-import { pastPoint } from '../core/past.ts';
-import { RequestError, send } from '../core/request.ts';
-import { withAuthor } from './author.tsx';
-import { showMessage } from './messages.tsx';
+import type { AckAnswer, AckRequest } from '../../../../api/acks.ts';
+import { missingScopeMessage } from '../../core/access.ts';
+import { counted } from '../../core/counted.ts';
+import { messageOf } from '../../core/data.ts';
+import { pastPoint } from '../../core/past.ts';
+import { RequestError, send } from '../../core/request.ts';
+import { withAuthor } from '../account/author.tsx';
+import { showMessage } from '../messages.tsx';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;

@@ -4,10 +4,10 @@
  */
 
 import { signal } from '@preact/signals';
-import { access, signedInName } from '../core/access.ts';
-import { author } from '../core/settings.ts';
-import { Button } from './button.tsx';
-import { Dialog } from './dialog.tsx';
+import { access, signedInName } from '../../core/access.ts';
+import { author } from '../../core/settings.ts';
+import { Button } from '../button.tsx';
+import { Dialog } from '../dialog.tsx';
 
 type Action = (author: string) => unknown;
 

@@ -1,13 +1,13 @@
 /** The button in the header that shows who is signed in. It opens a dialog in which the user can sign out. */
 
 import { useState } from 'preact/hooks';
-import { access } from '../core/access.ts';
-import { signOut } from '../core/credentials.ts';
-import { messageOf } from '../core/data.ts';
-import { fetchResponse } from '../core/request.ts';
-import { Button } from './button.tsx';
-import { Dialog } from './dialog.tsx';
-import { Problem } from './notices.tsx';
+import { access } from '../../core/access.ts';
+import { signOut } from '../../core/credentials.ts';
+import { messageOf } from '../../core/data.ts';
+import { fetchResponse } from '../../core/request.ts';
+import { Button } from '../button.tsx';
+import { Dialog } from '../dialog.tsx';
+import { Problem } from '../notices.tsx';
 
 /** How long a sign-out waits for the server. */
 const TIMEOUT_MS = 15_000;

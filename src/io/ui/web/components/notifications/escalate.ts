@@ -1,11 +1,11 @@
 /** Takes the next escalation step, or closes a page by hand, through the API, and shows the user the result. */
 
-import type { EscalationAnswer } from '../../../api/acks.ts';
-import { counted } from '../core/counted.ts';
-import { messageOf } from '../core/data.ts';
-import { send } from '../core/request.ts';
-import { withAuthor } from './author.tsx';
-import { showMessage } from './messages.tsx';
+import type { EscalationAnswer } from '../../../../api/acks.ts';
+import { counted } from '../../core/counted.ts';
+import { messageOf } from '../../core/data.ts';
+import { send } from '../../core/request.ts';
+import { withAuthor } from '../account/author.tsx';
+import { showMessage } from '../messages.tsx';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;

@@ -1,16 +1,16 @@
 /** Renders the evaluation of one instance of a check: its state, and the values that led to that state. */
 
 import type { ComponentChildren } from 'preact';
-import type { EvaluationAnswer } from '../../../api/evaluations.ts';
-import type { Points } from '../../../api/watched.ts';
-import { counted } from '../core/counted.ts';
-import { numberText } from '../core/numbers.ts';
-import { linkTo } from '../core/router.ts';
-import { inPageZone, now } from '../core/time.ts';
+import type { EvaluationAnswer } from '../../../../api/evaluations.ts';
+import type { Points } from '../../../../api/watched.ts';
+import { counted } from '../../core/counted.ts';
+import { numberText } from '../../core/numbers.ts';
+import { linkTo } from '../../core/router.ts';
+import { inPageZone, now } from '../../core/time.ts';
 import './evaluation.css';
 import { Fires, InstanceMark, type InstanceMarkProps } from './instance-state.tsx';
-import { Sparkline } from './sparkline.tsx';
-import { Time } from './time.tsx';
+import { Sparkline } from '../plots/sparkline.tsx';
+import { Time } from '../time/time.tsx';
 
 /** Renders a rounded value, with all digits in the tooltip. */
 export function Value({ of }: { readonly of: number | null }) {

@@ -1,12 +1,12 @@
 /** The controls for viewing the past: the banner on a page that shows the past, and the dialog for choosing a time. */
 
 import { useState } from 'preact/hooks';
-import { pastPoint, earliest, pastUrl, shownAt, travel } from '../core/past.ts';
-import { inputText } from '../core/time-input.ts';
-import { dateTimeText, spanText, zoneName } from '../core/time.ts';
-import { Button } from './button.tsx';
-import { Dialog } from './dialog.tsx';
-import { Icon } from './icon.tsx';
+import { pastPoint, earliest, pastUrl, shownAt, travel } from '../../core/past.ts';
+import { inputText } from '../../core/time-input.ts';
+import { dateTimeText, spanText, zoneName } from '../../core/time.ts';
+import { Button } from '../button.tsx';
+import { Dialog } from '../dialog.tsx';
+import { Icon } from '../icon.tsx';
 import { TimeField } from './time-field.tsx';
 
 const MINUTE_MS = 60_000;

@@ -1,7 +1,7 @@
 /** Marks an integration whose answers from a chat or a phone cannot arrive. */
 
-import { downConnections } from '../core/attention.ts';
-import { Mark } from './mark.tsx';
+import { downConnections } from '../../core/attention.ts';
+import { Mark } from '../mark.tsx';
 
 /**
  * Renders a mark if the connection of one of the integrations with these keys is down. Of the integrations that share

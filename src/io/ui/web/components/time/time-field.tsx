@@ -1,7 +1,7 @@
 /** A field for a date and a time, in the time zone that the user has chosen. */
 
 import { useState } from 'preact/hooks';
-import { inputText, inputTime } from '../core/time-input.ts';
+import { inputText, inputTime } from '../../core/time-input.ts';
 
 interface TimeFieldProps {
   readonly at: number;

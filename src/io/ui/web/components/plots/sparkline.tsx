@@ -3,8 +3,8 @@
  * them has the same information.
  */
 
-import type { Points } from '../../../api/watched.ts';
-import type { Line } from '../core/thresholds.ts';
+import type { Points } from '../../../../api/watched.ts';
+import type { Line } from '../../core/thresholds.ts';
 
 const [WIDTH, HEIGHT, EDGE] = [160, 36, 3];
 

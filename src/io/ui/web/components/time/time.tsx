@@ -2,7 +2,7 @@
 
 import { computed } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { dateTimeText, now, relativeText, zoneName } from '../core/time.ts';
+import { dateTimeText, now, relativeText, zoneName } from '../../core/time.ts';
 
 interface TimeProps {
   /** The time, in epoch milliseconds or as RFC 3339. Null if it is unknown. */

@@ -1,17 +1,22 @@
 /** The button "Send a test" for a receiver or person, with the result of the last test. */
 
 import { useState } from 'preact/hooks';
-import type { ReceiverTestAnswer } from '../../../api/receivers.ts';
-import { messageOf } from '../core/data.ts';
-import { channelName } from '../core/integrations.ts';
-import { lastTestOf, rememberDraftTest, rememberTest, type LastTest } from '../core/last-tests.ts';
-import { fetchResponse, RequestError } from '../core/request.ts';
-import { now } from '../core/time.ts';
-import { Button } from './button.tsx';
-import { Mark } from './mark.tsx';
-import { Problem } from './notices.tsx';
+import type { ReceiverTestAnswer } from '../../../../api/receivers.ts';
+import { messageOf } from '../../core/data.ts';
+import { channelName } from '../../core/integrations.ts';
+import {
+  lastTestOf,
+  rememberDraftTest,
+  rememberTest,
+  type LastTest,
+} from '../../core/last-tests.ts';
+import { fetchResponse, RequestError } from '../../core/request.ts';
+import { now } from '../../core/time.ts';
+import { Button } from '../button.tsx';
+import { Mark } from '../mark.tsx';
+import { Problem } from '../notices.tsx';
 import './test-panel.css';
-import { Time } from './time.tsx';
+import { Time } from '../time/time.tsx';
 
 /** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
 const TIMEOUT_MS = 70_000;

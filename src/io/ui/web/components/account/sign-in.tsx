@@ -4,13 +4,13 @@
  */
 
 import { useEffect, useState } from 'preact/hooks';
-import type { SignInMethods } from '../../../api/administration.ts';
-import { serverUrl, withQuery } from '../core/address.ts';
-import { credentials, refusal, signIn } from '../core/credentials.ts';
-import { hash } from '../core/router.ts';
-import { Button, ButtonLink } from './button.tsx';
-import { Dialog } from './dialog.tsx';
-import { Icon } from './icon.tsx';
+import type { SignInMethods } from '../../../../api/administration.ts';
+import { serverUrl, withQuery } from '../../core/address.ts';
+import { credentials, refusal, signIn } from '../../core/credentials.ts';
+import { hash } from '../../core/router.ts';
+import { Button, ButtonLink } from '../button.tsx';
+import { Dialog } from '../dialog.tsx';
+import { Icon } from '../icon.tsx';
 
 const WORDS = {
   missing: 'This server asks who you are.',

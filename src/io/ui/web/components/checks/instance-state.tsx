@@ -1,11 +1,11 @@
 /** Renders the state of one instance of a check, and the countdown of a pending instance. */
 
-import type { EvaluationAnswer, InstanceState } from '../../../api/evaluations.ts';
-import { now } from '../core/time.ts';
-import { toneOfSeverity } from '../core/tones.ts';
-import type { IconName } from './icon.tsx';
-import { Mark, SEVERITY_ICONS, type Tone } from './mark.tsx';
-import { Time } from './time.tsx';
+import type { EvaluationAnswer, InstanceState } from '../../../../api/evaluations.ts';
+import { now } from '../../core/time.ts';
+import { toneOfSeverity } from '../../core/tones.ts';
+import type { IconName } from '../icon.tsx';
+import { Mark, SEVERITY_ICONS, type Tone } from '../mark.tsx';
+import { Time } from '../time/time.tsx';
 
 const STATES: Readonly<Record<InstanceState, readonly [Tone, IconName, string]>> = {
   firing: ['bad', 'firing', 'firing'],
