@@ -24,7 +24,7 @@ import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { checkOf } from './checks.ts';
 import { alertName, fingerprint, labels, pseudonym } from './fields.ts';
-import { policyOf, deliveryKeysOf, scheduleOf } from './on-call.ts';
+import { policyOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { emptyList, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
@@ -106,8 +106,7 @@ export function configFileOf(config: Config, context: Context): string {
     shard: {},
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
-  const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));
-  return head + stringify(file, { lineWidth: 0, aliasDuplicateObjects: false });
+  return head + stringify(merged(sections), { lineWidth: 0, aliasDuplicateObjects: false });
 }
 
 /**
@@ -225,12 +224,48 @@ function ruleOf(
   return { source_matchers: texts(sourceMatchers), target_matchers: texts(targetMatchers), equal };
 }
 
-export function receiverOf(receiver: Receiver, context: Context): object {
-  const { integrations, isPerson, name } = receiver;
+export function receiverOf(receiver: Receiver, { names, patterns }: Context): object {
+  const { digest, fallback, integrations, isPerson, name, resolvesAlways, shiftNoticeMs } =
+    receiver;
+  const lists = integrationListsOf(integrations, names);
+  const pseudonym = names.of(isPerson === true ? 'person' : 'receiver', name);
+  const except = digest?.except.map((matcher) => matcherText(patterns.matcher(matcher))) ?? [];
+  const contract = resolvesAlways === true ? 'always' : 'unless_muted';
+  // A new field of a receiver or a person does not compile until it is listed here, even if it is left out of the file.
+  const keys: Record<keyof Receiver, object> = {
+    name: { name: pseudonym },
+    integrations: lists,
+    shiftNoticeMs: {
+      shift_notice: shiftNoticeMs === undefined ? undefined : durationText(shiftNoticeMs),
+    },
+    fallback: {
+      deliver_within: fallback && durationText(fallback.afterMs),
+      fallback: fallback && names.of('receiver', fallback.receiver),
+    },
+    resolvesAlways: { resolved_contract: resolvesAlways === isPerson ? undefined : contract },
+    digest: {
+      digest: digest && {
+        limit: digest.limit,
+        per: durationText(digest.perMs),
+        except: except.length === 0 ? undefined : except,
+      },
+    },
+    // Has no key. A person is written in the section `people`.
+    isPerson: {},
+    // Left out, because they identify a person, and do not decide what is notified.
+    email: {},
+    slackId: {},
+    telegramId: {},
+  };
+  return merged(keys);
+}
+
+/** Returns the lists of integrations by their keys, such as `slack_configs`. */
+function integrationListsOf(integrations: Receiver['integrations'], names: Pseudonyms): object {
   const lists: Record<string, object[]> = {};
   for (const integration of integrations) {
     const { afterMs, sendAcknowledged, sendResolved, type } = integration;
-    const destination = context.names.of('destination', destinationOf(integration));
+    const destination = names.of('destination', destinationOf(integration));
     const after = afterMs === undefined ? undefined : durationText(afterMs);
     const settings = {
       ...REQUIRED_KEYS[type]?.(destination),
@@ -240,8 +275,12 @@ export function receiverOf(receiver: Receiver, context: Context): object {
     };
     (lists[`${type}_configs`] ??= []).push(settings);
   }
-  const pseudonym = context.names.of(isPerson === true ? 'person' : 'receiver', name);
-  return { name: pseudonym, ...lists, ...deliveryKeysOf(receiver, context) };
+  return lists;
+}
+
+/** Returns one object with the keys of all objects in `parts`. */
+function merged(parts: Readonly<Record<string, object>>): object {
+  return Object.fromEntries(Object.values(parts).flatMap((each) => Object.entries(each)));
 }
 
 export function intervalOf({ name, parts }: TimeInterval, { names }: Context): object {

@@ -1,12 +1,9 @@
-/** Writes schedules, escalation policies and the delivery settings of receivers as redacted items of a file. */
+/** Writes schedules and escalation policies as redacted items of a file. */
 
-import type { Receiver } from '../../../../commands/config/config.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
 import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
 import { renamedTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
-import type { Context } from './context.ts';
 
 export function scheduleOf(
   { gapWarningMs, name, rotations, zone }: OnCallSchedule,
@@ -39,28 +36,5 @@ export function policyOf(
       notify: notify.map((each) => names.of('receiver', each)),
       wait: waitMs === null ? undefined : durationText(waitMs),
     })),
-  };
-}
-
-/**
- * Returns the redacted delivery keys of a receiver or a person: its `shift_notice`, its fallback, its `resolved_contract`
- * and its digest.
- */
-export function deliveryKeysOf(
-  { digest, fallback, isPerson, resolvesAlways, shiftNoticeMs }: Receiver,
-  { names, patterns }: Context,
-): object {
-  const except = digest?.except.map((matcher) => matcherText(patterns.matcher(matcher))) ?? [];
-  const contract = resolvesAlways === true ? 'always' : 'unless_muted';
-  return {
-    shift_notice: shiftNoticeMs === undefined ? undefined : durationText(shiftNoticeMs),
-    deliver_within: fallback && durationText(fallback.afterMs),
-    fallback: fallback && names.of('receiver', fallback.receiver),
-    resolved_contract: resolvesAlways === isPerson ? undefined : contract,
-    digest: digest && {
-      limit: digest.limit,
-      per: durationText(digest.perMs),
-      except: except.length === 0 ? undefined : except,
-    },
   };
 }
