@@ -27,7 +27,17 @@ import type { SetMember } from '../../src/commands/cluster/membership.ts';
 import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
+import { get } from '../../src/projections/store/table.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+import {
+  A,
+  ack,
+  B,
+  end,
+  escalateCommand,
+  fingerprintOf,
+  onCall,
+} from '../projections/on-call/desk.ts';
 import { RELEASES } from '../released/from-git.ts';
 import { Desk } from '../support/scenario.ts';
 import { evaluationOf, ruleMonitors } from '../support/rule-groups.ts';
@@ -47,23 +57,38 @@ import { override, PEOPLE, rotation } from '../support/schedules.ts';
 import { crashImage, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 
 const GOLDENS = path.resolve(import.meta.dirname, '../../snapshots/golden');
-/** Stores of the current format, by the version of the fold that their story is folded by. */
-const CURRENT = [
-  { reducers: 1, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}`) },
-  { reducers: 3, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-3`) },
-  { reducers: 5, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-5`) },
-  { reducers: 6, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-6`) },
-  { reducers: 7, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-7`) },
-  { reducers: 8, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-8`) },
-  { reducers: 9, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}-fold-9`) },
-] as const;
+
+interface Golden {
+  /** The name of its folder, after the format. */
+  readonly suffix: string;
+  /** The reducer version that folds its story. */
+  readonly reducers: number;
+  /** Plays what the store holds. It calls `onHalf` where the first of two snapshots is taken. */
+  readonly story: (reducers: number, onHalf: (desk: Desk) => void) => Desk;
+}
+
+/** The stores of the current format. */
+const CURRENT = (
+  [
+    { suffix: '', reducers: 1, story: aBitOfEverything },
+    { suffix: '-fold-3', reducers: 3, story: aBitOfEverything },
+    { suffix: '-fold-5', reducers: 5, story: daysOfFailures },
+    { suffix: '-fold-6', reducers: 6, story: daysOfFailures },
+    { suffix: '-fold-7', reducers: 7, story: littleRoom },
+    { suffix: '-fold-8', reducers: 8, story: slowReceiver },
+    { suffix: '-fold-9', reducers: 9, story: editsDuringAnIncident },
+    { suffix: '-fold-9-dips', reducers: 9, story: answersDuringDips },
+  ] satisfies Golden[]
+).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
+
+const C = { alertname: 'C' };
 
 const RELEASED_VERSION = Math.max(...Object.values(RELEASES).map(({ reducers }) => reducers));
 
 beforeAll(async () => {
   if (process.env['TOCSIN_GOLDEN'] !== 'make') return;
-  for (const { golden, reducers } of CURRENT) {
-    if (reducers > RELEASED_VERSION) await makeGolden(golden, reducers);
+  for (const current of CURRENT) {
+    if (current.reducers > RELEASED_VERSION) await makeGolden(current.golden, current);
   }
 });
 
@@ -105,13 +130,26 @@ describe('the golden store v1', () => {
   });
 });
 
+describe('the golden store v2-fold-9-dips', () => {
+  it('has alerts in a dip, with a suspended acknowledgement and with hand-backs', async () => {
+    const store = await openStore(crashImage(path.join(GOLDENS, 'v2-fold-9-dips', 'store')));
+    const { state } = await store.load();
+    await store.close();
+    expect([A, B, C].map((labels) => get(state.alerts, fingerprintOf(labels))?.dip)).toMatchObject([
+      { suspended: { ack: { author: 'ana' } } },
+      { handBack: {} },
+      { handBack: { isStepRequested: true } },
+    ]);
+  });
+});
+
 describe('the golden store of this format', () => {
   it.each(CURRENT)('holds what its story folds to today by version $reducers', async (current) => {
-    const { golden, reducers } = current;
+    const { golden, reducers, story } = current;
     const store = await openStore(crashImage(path.join(golden, 'store')));
     const { manifest } = await store.load();
     await store.close();
-    const desk = story(reducers);
+    const desk = story(reducers, () => undefined);
     expect(manifest?.reducerVersion).toBe(reducers);
     expect(rootOf(desk.state)).toBe(manifest?.root);
     expect(manifest?.config).toEqual(metaOfCluster(desk).config);
@@ -119,11 +157,7 @@ describe('the golden store of this format', () => {
 });
 
 /** A bit of everything that a state can hold, in a handful of commands. */
-function story(reducers: number, onHalf: (desk: Desk) => void = () => undefined): Desk {
-  if (reducers >= 9) return editsDuringAnIncident(reducers, onHalf);
-  if (reducers >= 8) return slowReceiver(reducers, onHalf);
-  if (reducers >= 7) return littleRoom(reducers, onHalf);
-  if (reducers >= 5) return daysOfFailures(reducers, onHalf);
+function aBitOfEverything(reducers: number, onHalf: (desk: Desk) => void): Desk {
   const desk = new Desk({
     reducers,
     startsAt: '2026-01-05T00:00:00Z',
@@ -256,6 +290,19 @@ function editsDuringAnIncident(reducers: number, onHalf: (desk: Desk) => void): 
     .at('16:00');
 }
 
+/** What version 9 keeps of alerts in a dip: a suspended acknowledgement, an Unacknowledge and an Escalate. */
+function answersDuringDips(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const desk = new Desk({ reducers, config: onCall() });
+  desk.push(A).push(B).push(C).at('4:00');
+  for (const labels of [A, B]) ack(desk, labels, 'ana', span('8h'));
+  onHalf(desk);
+  for (const labels of [A, B, C]) end(desk, labels);
+  return desk
+    .at('7:00')
+    .append({ kind: 'unack', alerts: [fingerprintOf(B)] })
+    .append(escalateCommand(C));
+}
+
 const ON_CALL = {
   receivers: [receiver('team', true, true), ...PEOPLE.slice(1)],
   schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
@@ -367,7 +414,7 @@ function metaOfCluster(desk: Desk): SnapshotMeta {
 }
 
 /** Two snapshots of the story, all in tables: LevelDB's logs are files that git ignores. */
-async function makeGolden(golden: string, reducers: number): Promise<void> {
+async function makeGolden(golden: string, { reducers, story }: Golden): Promise<void> {
   const folder = path.join(temporaryFolder(), 'snapshots');
   const store = await openStore(folder);
   const saves: Promise<unknown>[] = [];
