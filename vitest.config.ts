@@ -51,6 +51,7 @@ const built: Plugin = {
     return path.join(DIST, `${path.relative(SRC, file).slice(0, -'.ts'.length)}.js`);
   },
 };
+const recordsLogs = process.env['TOCSIN_RECORD_LOGS'] !== undefined;
 const isBuilt = process.env['TOCSIN_TEST_BUILT'] === '1';
 
 const projects =
@@ -74,7 +75,7 @@ export default defineConfig({
   test: {
     // Projects start in the order of their names.
     projects: projects.map((test) => ({ extends: true, test })),
-    setupFiles: ['test/support/seed.ts'],
+    setupFiles: ['test/support/seed.ts', ...(recordsLogs ? ['test/released/record-logs.ts'] : [])],
     pool: 'forks',
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     maxWorkers: WORKERS,

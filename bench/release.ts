@@ -14,7 +14,7 @@ import { inScratch, percentile } from './cluster/process.ts';
 import { measurePushes } from './cluster/pushes.ts';
 import { measureReadings } from './cluster/readings.ts';
 
-const RELEASE = '58267eae';
+const RELEASE = 'bbe85f4c';
 const SERIES = 100_000;
 const MEASURE_MS = 3_000;
 const PAIRS = Number(

@@ -34,7 +34,7 @@ import {
 } from '../support/scenario-histories.ts';
 import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
-import { releasedBuild, type Release } from './builds.ts';
+import { releasedBuild, RELEASES, type Release } from './builds.ts';
 
 /** What this test needs of a release; the names are the same in all. */
 interface ReleasedFold {
@@ -49,13 +49,14 @@ interface ReleasedFold {
 
 type Entry = Pick<LogEntry, 'index' | 'data'>;
 
-/** Each release has `snapshot-pages.js` in one of the two folders. */
+/** Each release has `snapshot-pages.js` in one of the three folders. */
 const MODULES = [
   'log/codec.js',
   'projections/initial.js',
   'projections/projection.js',
   'projections/snapshot-pages.js',
   'projections/store/snapshot-pages.js',
+  'projections/tables/snapshot-pages.js',
 ];
 
 async function foldOf(release: Release, skip: TestContext['skip']): Promise<ReleasedFold> {
@@ -94,8 +95,14 @@ const CASES = thorough<readonly (readonly [Release, number])[]>(
     ['58267eae', 1],
     ['58267eae', 7],
     ['58267eae', 8],
+    ['bbe85f4c', 1],
+    ['bbe85f4c', 8],
+    ['bbe85f4c', 9],
   ],
-  [['58267eae', 8]],
+  [
+    ['58267eae', 8],
+    ['bbe85f4c', 9],
+  ],
 );
 
 /** In a new checkout the time includes the build of the release. */
@@ -125,14 +132,21 @@ it.for(CASES)(
   },
 );
 
-it(
-  '58267eae folds edits of definitions as today at reducer version 8',
+/** The releases that have definitions and alerts of every source, each with its index among the simulator's builds. */
+const RECENT = [
+  { release: '58267eae', founder: 8 },
+  { release: 'bbe85f4c', founder: 9 },
+] as const;
+
+it.for(RECENT)(
+  '$release folds edits of definitions as today at its newest reducer version',
   TIMEOUT,
-  async ({ skip }) => {
-    const old = await foldOf('58267eae', skip);
+  async ({ release }, { skip }) => {
+    const old = await foldOf(release, skip);
+    const { reducers } = RELEASES[release];
     fc.assert(
       fc.property(edits.histories, (steps) => {
-        const desk = edits.play(new Desk({ config: edits.FILE, reducers: 8 }), steps);
+        const desk = edits.play(new Desk({ config: edits.FILE, reducers }), steps);
         expectSameFold(old, entriesOf(desk));
       }),
       { numRuns: thorough(300, 10) },
@@ -140,14 +154,13 @@ it(
   },
 );
 
-/** The index of 58267eae among the builds of the simulator. */
-const BUILD_OF_58267EAE = 8;
+const SEEDS = thorough([1, 2, 3, 4, 5, 6, 7, 8], [1]);
 
-it.for(thorough([1, 2, 3, 4, 5, 6, 7, 8], [1]))(
-  '58267eae folds what a cluster with alerts of every source appends before it is finalized: seed %i',
+it.for(RECENT.flatMap((each) => SEEDS.map((seed) => ({ ...each, seed }))))(
+  '$release folds what a cluster with alerts of every source appends before it is finalized: seed $seed',
   TIMEOUT,
-  async (seed, { skip }) => {
-    const old = await foldOf('58267eae', skip);
+  async ({ release, founder, seed }, { skip }) => {
+    const old = await foldOf(release, skip);
     const log: LogEntry[] = [];
     const config = {
       ...CONFIG,
@@ -166,7 +179,7 @@ it.for(thorough([1, 2, 3, 4, 5, 6, 7, 8], [1]))(
       {
         seed,
         config,
-        founder: BUILD_OF_58267EAE,
+        founder,
         // These faults upgrade no member.
         kinds: FIRST_ACTIONS,
         hasSenders: true,

@@ -10,6 +10,7 @@ export const RELEASES = {
   '5502540': { main: 'dist/io/cli/main.js', reducers: 1 },
   '5dea275c': { main: 'dist/io/bundle/main.js', reducers: 7 },
   '58267eae': { main: 'dist/io/bundle/main.js', reducers: 8 },
+  bbe85f4c: { main: 'dist/io/bundle/main.js', reducers: 9 },
 } as const;
 
 export type Release = keyof typeof RELEASES;

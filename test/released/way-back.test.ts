@@ -27,6 +27,8 @@ const TODAY = PROGRAM[1] as string;
 
 const CASES = thorough<readonly (readonly [Release, number])[]>(
   [
+    ['bbe85f4c', 3],
+    ['bbe85f4c', 1],
     ['58267eae', 3],
     ['58267eae', 1],
     ['5dea275c', 3],
@@ -42,6 +44,8 @@ it.for(CASES)(
   { timeout: 600_000 },
   async ([release, size], { skip }) => {
     const old = await releasedBuild(release, skip);
+    // A release with today's reducer version has nothing to finalize, and can always read today's data.
+    const isOlder = RELEASES[release].reducers < REDUCERS_MAX;
     const [team, late] = [await Receiver.listen(), await Receiver.listen()];
     late.answers.push(...Array.from({ length: 10_000 }, () => 503));
     const cluster = await Cluster.create(old, size, configOf(team, late));
@@ -75,7 +79,7 @@ it.for(CASES)(
       const { log } = await cluster.start(behind, old);
       await until(() => log.some((line) => line.includes('snapshot received')));
       await together(daemons);
-      expect((await leader.post('/tocsin/v1/finalize', {})).ok).toBe(false);
+      expect((await leader.post('/tocsin/v1/finalize', {})).ok).toBe(!isOlder);
     }
     await cluster.replace(0, old, 'SIGKILL');
     await cluster.roll(old);
@@ -86,7 +90,7 @@ it.for(CASES)(
     for (const daemon of daemons) {
       expect(await upgradeOf(daemon)).toMatchObject({
         reducerVersion: RELEASES[release].reducers,
-        canGoBack: true,
+        canGoBack: isOlder,
       });
     }
     const url = (daemons[0] as Daemon).url('');
@@ -109,9 +113,13 @@ it.for(CASES)(
     expect(team.repeatedUnmarked()).toEqual([]);
 
     for (const i of daemons.keys()) await cluster.stop(i, 'SIGTERM');
-    const tooOld = await refused(cluster.optionsOf(0, old));
-    expect(tooOld.code).toBe(5);
-    expect(tooOld.stderr).toMatch(new RegExp(`version ${REDUCERS_MAX}\\b.*newer`));
+    if (isOlder) {
+      const tooOld = await refused(cluster.optionsOf(0, old));
+      expect(tooOld.code).toBe(5);
+      expect(tooOld.stderr).toMatch(new RegExp(`version ${REDUCERS_MAX}\\b.*newer`));
+    } else {
+      await expectToReplay(old, cluster.dataDir(0));
+    }
     const folders = daemons.map((_, i) => cluster.dataDir(i));
     expect(await tocsin('verify', ...folders)).toMatchObject({ code: 0 });
     await expectToReplay(TODAY, cluster.dataDir(0));
