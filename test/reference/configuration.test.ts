@@ -177,6 +177,7 @@ describe('the schema of the configuration', () => {
     'test/released/5502540.yml',
     'test/released/5dea275c.yml',
     'test/released/58267eae.yml',
+    'test/released/bbe85f4c.yml',
   ];
 
   test.each([
