@@ -58,7 +58,12 @@ describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
         .map(
           ({ notification, subject }) => `${subject} in ${notification.group.replace(/^\d+ /, '')}`,
         );
-      expect(inGroups, `\n${world.story()}`).toEqual([...new Set(inGroups)]);
+      // Each regrouping may repeat a resolution once: a group that was kept for that resolution and a new group can
+      // have the same labels.
+      const tooOften = inGroups.filter(
+        (end) => inGroups.filter((each) => each === end).length > 1 + world.regroupings,
+      );
+      expect(tooOften, `\n${world.story()}`).toEqual([]);
       expect(world.open(), `\n${world.story()}`).toEqual([]);
       world.failover(3_600_000);
       const { alerts, groups } = world.run(2).desk.state;

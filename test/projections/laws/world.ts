@@ -39,6 +39,8 @@ export class World {
   /** The labels that a second source fires, or null. */
   #shared: Readonly<Record<string, string>> | null = null;
   #leaders = 1;
+  /** How many edits have changed a `group_by`. */
+  regroupings = 0;
 
   constructor(driver: Driver, setup: Setup, reducers = REDUCERS_MAX) {
     this.desk = new Desk({ config: null, reducers });
@@ -91,9 +93,19 @@ export class World {
   /** Changes the setup, by a reload or through the API, depending on where the changed parts are. */
   edit(change: Partial<Setup>): void {
     const [fileBefore, written] = [this.#file(), this.driver.write(this.setup)];
+    const groupingBefore = this.#grouping();
     this.setup = { ...this.setup, ...change };
+    if (this.#grouping() !== groupingBefore) this.regroupings++;
     if (!this.setup.isInFile) this.#define(written);
     if (this.#file().join() !== fileBefore.join()) this.reload();
+  }
+
+  /** The `group_by` of the root route and of the source's own routes, as text. */
+  #grouping(): string {
+    const { checks = [], heartbeats = [] } = this.driver.write(this.setup);
+    const [item] = [...checks, ...heartbeats];
+    const routes = (item?.['routes'] ?? []) as readonly Fields[];
+    return JSON.stringify([this.setup.groupBy, ...routes.map((route) => route['group_by'])]);
   }
 
   reload(): void {
