@@ -141,9 +141,15 @@ function* flushOf(
   const key = groupOfTimer(timer);
   const isTick = key === timer;
   const node = routeOfGroup(state, group);
-  const { alerts, count, isOnlyReplaced, muted, mutedResolved, mutedFiring, replaced } =
-    yield* alertsNow(state, group, suppressions);
-  const { firing, resolved } = alerts;
+  const { alerts, count, hasReplaced, muted, mutedResolved, mutedFiring } = yield* alertsNow(
+    state,
+    group,
+    suppressions,
+  );
+  const { resolved, triggering } = alerts;
+  // Between two ticks, only a triggering alert can cause a notification. Without one, list no accompanying alert: the
+  // fold would resume its delivery deadline, which this decision has to end, and the deadline would stay due for ever.
+  const firing = isTick || triggering.length > 0 ? alerts.firing : [];
   const receiver = routingOf(config).receivers.get(group.receiver);
   let verdicts: readonly Verdict[] = (isTick ? (receiver?.integrations ?? []) : []).flatMap(
     (integration): Verdict[] => {
@@ -157,10 +163,11 @@ function* flushOf(
             node,
             integration,
             firing,
+            triggering,
             resolved: selection.resolved,
           })
         : 'this build has no such integration';
-      const isWaiting = isOnlyReplaced && reason === 'every alert is muted';
+      const isWaiting = hasReplaced && muted.length === 0 && reason === 'every alert is muted';
       return [
         {
           integration: name,
@@ -185,7 +192,7 @@ function* flushOf(
       group,
       muted,
       route: node.route,
-      firing: replaced.size === 0 ? firing : firing.filter((each) => !replaced.has(each)),
+      firing: triggering,
       isTick,
     });
     const input = { state, group, alerts, plan, integrationTypes, isTick };
@@ -195,10 +202,10 @@ function* flushOf(
         ...input,
         now,
         asReceiver: (name, { integration }, selection) =>
-          reasonFor(state, now, { ...selection, group, name, node, integration }),
+          reasonFor(state, now, { ...selection, triggering, group, name, node, integration }),
       },
     );
-    verdicts = yield* digests.applyLimits(all.slice(0, VERDICTS_MAX), group, firing);
+    verdicts = yield* digests.applyLimits(all.slice(0, VERDICTS_MAX), group, triggering);
     // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
     // notification.
     if (group.alerts.length === 0)
@@ -239,6 +246,8 @@ interface ReasonInput {
   readonly node: RouteNode;
   readonly integration: Integration;
   readonly firing: readonly string[];
+  /** The alerts in `firing`, without the accompanying alerts. */
+  readonly triggering: readonly string[];
   readonly resolved: readonly string[];
 }
 
@@ -247,27 +256,30 @@ interface ReasonInput {
  * `DedupStage.needsUpdate`.
  */
 function reasonFor(state: State, now: number, each: ReasonInput): Reason {
-  const { group, name, node, integration, firing, resolved } = each;
+  const { group, name, node, integration, firing, triggering, resolved } = each;
   const owedId = group.owed[name];
   const owed = owedId === undefined ? undefined : get(state.notifications, owedId);
   if (owed?.status === 'trying') return STILL_SENDING;
-  if (firing.length === 0 && resolved.length === 0) return 'every alert is muted';
+  if (triggering.length === 0 && resolved.length === 0) return 'every alert is muted';
   const told = group.told[name];
   const doubt = group.doubts?.[name];
-  if (firing.length === 0) return reasonWhenAllResolved(told, doubt, integration, resolved);
+  if (triggering.length === 0) {
+    const reason = reasonWhenAllResolved(told, doubt, integration, resolved);
+    if (firing.length === 0 || reason === 'resolved before anyone was told') return reason;
+    // Only accompanying alerts fire. They keep the group open, but only a resolution is worth a notification.
+    const hasNews = integration.sendResolved && hasNewResolution(resolved, told, doubt);
+    return hasNews ? 'some alerts resolved' : 'every alert is muted';
+  }
   if (told === undefined) return 'first notification';
-  if (hasNew(firing, certainlyNotified(told, doubt))) return 'new alerts added';
+  if (hasNew(triggering, certainlyNotified(told, doubt))) return 'new alerts added';
   if (integration.sendResolved && hasNewResolution(resolved, told, doubt))
     return 'some alerts resolved';
   if (repeatsAt(state, node, told.at) > now) return 'nothing new, repeat interval not elapsed';
-  // An alert that an edit has replaced may be listed as firing, but never causes a repeat.
-  const open = firing.filter((fingerprint) => get(state.alerts, fingerprint)?.resolved !== true);
-  if (open.length === 0) return REPLACED;
   const isAcknowledged = (key: string): boolean => get(state.acks, key) !== undefined;
-  if (open.every(isAcknowledged)) return 'every alert is acknowledged';
+  if (triggering.every(isAcknowledged)) return 'every alert is acknowledged';
   const isSilent =
     hasRule(state, 'staleAlerts') &&
-    open.every((key) => isAcknowledged(key) || isAlertStale(state, key, now));
+    triggering.every((key) => isAcknowledged(key) || isAlertStale(state, key, now));
   return isSilent ? 'every alert is stale or acknowledged' : 'repeat interval elapsed';
 }
 
@@ -307,11 +319,13 @@ function reasonWhenAllResolved(
  */
 function hasNewResolution(
   resolved: readonly string[],
-  told: LastNotified,
+  told: LastNotified | undefined,
   doubt: UncertainDelivery | undefined,
 ): boolean {
   const maybe = new Set(doubt?.maybe);
-  return hasNew(resolved, told.resolved) || resolved.some((fingerprint) => maybe.has(fingerprint));
+  return (
+    hasNew(resolved, told?.resolved ?? []) || resolved.some((fingerprint) => maybe.has(fingerprint))
+  );
 }
 
 function hasNew(now: readonly string[], before: readonly string[]): boolean {

@@ -1,6 +1,12 @@
 /**
  * Classifies the alerts of a group for a decision as firing, resolved or muted. Each list is sorted by start time,
  * oldest first.
+ *
+ * The problem of a notified alert can go on under other labels: an edit has replaced the alert, or a higher level of
+ * its check inhibits it. Such an alert is an *accompanying alert*. It never triggers a notification, but a
+ * notification about other alerts lists it as firing, after the other firing alerts. Otherwise that notification could
+ * say "all alerts resolved", and the group would forget that it still owes the alert's resolution. An inhibited
+ * accompanying alert is also listed as muted, because the fold and the views read the cause from there.
  */
 
 import { causeText } from '../../commands/notifications/causes.ts';
@@ -9,32 +15,28 @@ import { LIMITS } from '../../commands/limits.ts';
 import { firingSuccessors, isOver } from '../life-cycle/successors.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
 import { onlyForwards } from '../notifications/forwards.ts';
-import type { DecidedAlerts } from '../on-call/announced.ts';
+import type { CurrentAlerts } from '../on-call/announced.ts';
 import type { Alert, Group, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
+import { higherLevels } from '../suppressors/levels.ts';
 import type { Suppressions } from '../suppressors/suppressions.ts';
 
 /** The number of alerts to classify before yielding to the event loop. */
 const ALERTS_PER_YIELD = 500;
 
 export interface GroupAlerts {
-  readonly alerts: DecidedAlerts;
+  readonly alerts: CurrentAlerts;
   /** All muted alerts. The next two fields split them into resolved and firing alerts. */
   readonly muted: readonly Muted[];
   readonly mutedResolved: readonly Muted[];
   readonly mutedFiring: readonly Muted[];
   /** The resolved alerts among the alerts that a reload has routed out of the group. */
   readonly departedResolved: readonly string[];
-  /**
-   * The alerts in `alerts.firing` that an edit has replaced. They are listed as firing, but trigger neither a
-   * notification nor an escalation.
-   */
-  readonly replaced: ReadonlySet<string>;
-  /** Whether the group has at least one alert, and all of its alerts have been replaced by an edit. */
-  readonly isOnlyReplaced: boolean;
-  /** The number of alerts in the group, excluding the replaced alerts that `alerts` leaves out. */
+  /** Whether the group contains an alert that an edit has replaced. */
+  readonly hasReplaced: boolean;
+  /** How many entries the lists of firing, resolved and muted alerts would have together if they had no limit. */
   readonly count: number;
 }
 
@@ -47,61 +49,76 @@ export function* alertsNow(
   const muted: Muted[] = [];
   const mutedResolved: Muted[] = [];
   const mutedFiring: Muted[] = [];
-  let firing: string[] = [];
-  const replaced = new Set<string>();
-  let notified: ReadonlySet<string> | undefined;
-  let [visited, waiting] = [0, 0];
+  const triggering: string[] = [];
   const resolved: string[] = [];
+  /** The notified alerts that are replaced or inhibited by a level, each with its firing higher levels. */
+  const continued = new Map<string, readonly string[]>();
+  let notified: ReadonlySet<string> | undefined;
+  const isNotified = (key: string): boolean =>
+    (notified ??= notifiedAsFiring(state, group)).has(key);
+  let [visited, replaced] = [0, 0];
   // A route that only forwards ignores muting. Muted alerts are forwarded too, so the decision must not list them as
   // muted.
   const mutes = !onlyForwards(configOf(state).command.config, routeOfGroup(state, group).route);
   for (const [fingerprint, alert] of yield* rowsOf(state, group.alerts)) {
     if (mutes) yield* suppressions.lookInto(alert.labels);
     const causes = mutes ? suppressions.inRoute(fingerprint, alert.labels, group.route) : [];
+    const higher = causes.length === 0 ? [] : higherLevels(state, fingerprint, alert.labels);
+    const isMutedOtherwise = causes.some(
+      ({ kind, subject }) => kind !== 'inhibition' || !higher.includes(subject),
+    );
+    const isNotifiedLevel = causes.length > 0 && !isMutedOtherwise && isNotified(fingerprint);
     if (alert.replacedBy !== undefined) {
-      waiting++;
-      notified ??= notifiedAsFiring(state, group);
-      if (
-        causes.length === 0 &&
-        notified.has(fingerprint) &&
-        !hasSuccessorIn(state, group, alert)
-      ) {
-        replaced.add(fingerprint);
-        if (firing.length < LIMITS.alertsPerGroup) firing.push(fingerprint);
-      }
-    } else if (causes.length > 0) {
+      replaced++;
+      if (!isMutedOtherwise && isNotified(fingerprint) && !hasSuccessorIn(state, group, alert))
+        continued.set(fingerprint, higher);
+    } else if (causes.length === 0 || (isNotifiedLevel && alert.resolved)) {
+      // A higher level never withholds the resolution of a notified alert. The higher level can outlast the alert if
+      // a shard forwards the two resolutions separately, or if a second source fires the higher level.
+      const list = alert.resolved ? resolved : triggering;
+      if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
+    } else {
       const each = { fingerprint, by: causes.slice(0, LIMITS.causesPerAlert).map(causeText) };
       muted.push(each);
       (alert.resolved ? mutedResolved : mutedFiring).push(each);
-    } else {
-      const list = alert.resolved ? resolved : firing;
-      if (list.length < LIMITS.alertsPerGroup) list.push(fingerprint);
+      if (isNotifiedLevel) continued.set(fingerprint, higher);
     }
     if (++visited % ALERTS_PER_YIELD === 0) yield;
-  }
-  // Replaced alerts are listed as firing only alongside other alerts, where they keep a notification from saying "all
-  // resolved" while the problem continues. If there are no other alerts, list nothing.
-  if (replaced.size >= firing.length + resolved.length) {
-    firing = [];
-    replaced.clear();
   }
   const departed = group.departed === undefined ? [] : yield* rowsOf(state, group.departed);
   const departedResolved = departed.filter(([, alert]) => isOver(alert)).map(([key]) => key);
   const ends = mutedResolved.map(({ fingerprint }) => fingerprint).concat(departedResolved);
   const departedFiring = departed.filter(([, alert]) => !isOver(alert)).map(([key]) => key);
-  const alerts = { firing, resolved, mutedResolved: ends, departedFiring };
-  const count = visited - waiting + replaced.size;
-  const isOnlyReplaced = waiting > 0 && count === 0;
+  const hasOthers = triggering.length + resolved.length + ends.length > 0;
+  const accompanying = hasOthers ? yield* accompanyingAlerts(continued, triggering) : [];
+  const firing = triggering.concat(accompanying).slice(0, LIMITS.alertsPerGroup);
   return {
-    alerts,
+    alerts: { firing, triggering, resolved, mutedResolved: ends, departedFiring },
     muted,
     mutedResolved,
     mutedFiring,
     departedResolved,
-    replaced,
-    isOnlyReplaced,
-    count,
+    hasReplaced: replaced > 0,
+    count: visited - replaced + accompanying.length,
   };
+}
+
+/**
+ * Returns the `continued` alerts that accompany the other alerts of a notification. An alert is left out if the
+ * notification lists one of its higher levels, because that level already shows that the problem goes on.
+ */
+function* accompanyingAlerts(
+  continued: ReadonlyMap<string, readonly string[]>,
+  triggering: readonly string[],
+): Steps<readonly string[]> {
+  const listed = new Set(continued.size === 0 ? [] : triggering);
+  const accompanying: string[] = [];
+  let count = 0;
+  for (const [fingerprint, higher] of continued) {
+    if (!higher.some((each) => listed.has(each))) accompanying.push(fingerprint);
+    if (++count % (8 * ALERTS_PER_YIELD) === 0) yield;
+  }
+  return accompanying;
 }
 
 /** Returns the alerts that any integration of the group may currently believe to be firing. */

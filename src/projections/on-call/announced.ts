@@ -21,8 +21,8 @@ export interface Selection {
 }
 
 /**
- * The alerts of a decision. `firing` and `resolved` are the unmuted alerts. `mutedResolved` are resolved alerts that
- * are muted, or that a reload has routed out of the group.
+ * The alerts of a decision. `firing` and `resolved` are the alerts that a notification can list. `mutedResolved` are
+ * resolved alerts that are muted, or that a reload has routed out of the group.
  */
 export interface DecidedAlerts extends Selection {
   readonly mutedResolved: readonly string[];
@@ -31,6 +31,15 @@ export interface DecidedAlerts extends Selection {
    * decides whom to notify.
    */
   readonly departedFiring?: readonly string[];
+}
+
+/** The alerts of a group as the leader sees them while it decides. */
+export interface CurrentAlerts extends DecidedAlerts {
+  /**
+   * The alerts in `firing` that can trigger a notification, an escalation or a fallback. The other alerts in `firing`
+   * are accompanying alerts: see `alerts/group-alerts.ts`.
+   */
+  readonly triggering: readonly string[];
 }
 
 /**

@@ -91,7 +91,7 @@ function* heldAlerts(
   );
   const ends = [...new Set([...resolved, ...ofHeld])];
   const hasNews =
-    (isActive && firing.length > 0) ||
+    (isActive && alerts.triggering.length > 0) ||
     (recipient.integration.sendResolved && ends.length > 0) ||
     ofHeld.some((each) => !announced.has(each));
   return hasNews ? { firing, resolved: ends } : NOTHING;

@@ -20,8 +20,7 @@ import {
   recordedKeys,
   selectionFor,
   alertsBelievedFiring,
-  type DecidedAlerts,
-  type Selection,
+  type CurrentAlerts,
 } from './announced.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
@@ -29,7 +28,7 @@ import type { EscalationPlan } from './escalation-plan.ts';
 export interface VerdictInput {
   readonly state: State;
   readonly group: Group;
-  readonly alerts: DecidedAlerts;
+  readonly alerts: CurrentAlerts;
   readonly plan: EscalationPlan;
   readonly integrationTypes: ReadonlySet<string>;
   readonly isTick: boolean;
@@ -105,7 +104,7 @@ function reasonAtTick(
   const { integration, receiver } = recipient;
   const { alerts, group } = each;
   const selection = selectionFor(group, key, receiver, reach !== undefined, alerts);
-  if (reach !== undefined && hasNewAlert(group, recipient, reach, selection))
+  if (reach !== undefined && hasNewAlert(group, recipient, reach, alerts))
     return 'new alerts added';
   if (selection.resolved.length === 0 || !integration.sendResolved) return null;
   return selection.firing.length === 0 ? 'all alerts resolved' : 'some alerts resolved';
@@ -120,7 +119,7 @@ function hasNewAlert(
   group: Group,
   recipient: Recipient,
   reach: Reach,
-  { firing }: Selection,
+  { triggering }: CurrentAlerts,
 ): boolean {
   const last = reach.status === 'refused' ? undefined : group.told[reach.integration];
   const known = new Set(
@@ -128,5 +127,5 @@ function hasNewAlert(
       ? group.escalation?.alerts
       : alertsBelievedFiring(group, reach.integration, recipient),
   );
-  return firing.some((fingerprint) => !known.has(fingerprint));
+  return triggering.some((fingerprint) => !known.has(fingerprint));
 }

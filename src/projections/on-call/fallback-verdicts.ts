@@ -40,7 +40,7 @@ export function* addFallbackVerdicts(
   const { alerts, group, isTick, now, plan, state } = each;
   if (group.deadlines === undefined) return { verdicts: others, overdue: [] };
   const { config } = configOf(state).command;
-  const due = Object.entries(alerts.firing.length === 0 ? {} : group.deadlines)
+  const due = Object.entries(alerts.triggering.length === 0 ? {} : group.deadlines)
     .filter(([, at]) => at !== DEADLINE_MISSED && at <= now)
     .map(([key]) => key)
     .filter((key) => recipientOf(config, key)?.receiver.fallback !== undefined)
@@ -57,7 +57,8 @@ export function* addFallbackVerdicts(
     yield;
     const isNew = overdue.includes(fallbackFor);
     if (!isNew && !isTick) continue;
-    const isOwed = isNew || (group.fallbacks?.[key]?.isOwed === true && alerts.firing.length > 0);
+    const isOwed =
+      isNew || (group.fallbacks?.[key]?.isOwed === true && alerts.triggering.length > 0);
     const other = verdicts.get(key);
     const reason = reasonOfFallback(each, key, other, isOwed);
     if (reason === null) continue;

@@ -56,7 +56,10 @@ export class WithheldNotifications {
 
   onDecision(event: Decision, state: State | null): void {
     const causes = new Map<string, string[]>();
+    // A notification about other alerts can list an alert that a higher level inhibits. That alert is not withheld.
+    const listed = new Set(event.what === 'notify' && event.muted.length > 0 ? event.firing : []);
     for (const { by, fingerprint } of event.muted) {
+      if (listed.has(fingerprint)) continue;
       for (const cause of by) {
         const same = causes.get(cause);
         if (same === undefined) causes.set(cause, [fingerprint]);

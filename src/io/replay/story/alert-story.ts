@@ -239,7 +239,9 @@ export class AlertStory {
     const { at, firing, integration, muted, reason, resolved, what } = event;
     const progress = this.#progressOf(integration, state);
     const by = muted.find(({ fingerprint }) => fingerprint === this.fingerprint)?.by;
-    if (by !== undefined) {
+    // A notification about other alerts can list an alert that a higher level inhibits.
+    const isListed = what === 'notify' && firing.includes(this.fingerprint);
+    if (by !== undefined && !isListed) {
       progress.clock?.move('muted', at);
       const causes = mutedPhrase(by.map((cause) => causeName(cause, state)));
       const blocker = mutedBlocker(by, state);
@@ -249,7 +251,7 @@ export class AlertStory {
         blocker,
       });
     } else if (what === 'notify') {
-      const isAboutThis = firing.includes(this.fingerprint) && progress.clock?.stage !== 'receiver';
+      const isAboutThis = isListed && progress.clock?.stage !== 'receiver';
       if (isAboutThis) progress.clock?.move('queue', at);
       const text = reasonText(event);
       if (!progress.isNotified) progress.hasWaited = text !== reason || reason === 'digest';
