@@ -4,11 +4,14 @@
  * It installs nothing on the system, starts no service, and does not need root. Packages are downloaded and unpacked
  * into node_modules/.cache, so deleting that folder removes them. These programs come first on the PATH, because the
  * machine may have other versions. A test whose program is missing is skipped, and the reason is printed.
+ *
+ * `node scripts/debian-tools.mjs` fetches the programs without running a test.
  */
 
 import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { root, run } from './prepare.mjs';
+import { ensureInstalled, root, run } from './prepare.mjs';
+import { condaEnvironment, ReleaseError } from './release/tools.mjs';
 
 const cache = path.join(root, 'node_modules/.cache/debian-tools');
 /** Package lists of our own, for a machine whose lists are missing or outdated. */
@@ -132,6 +135,16 @@ const longTools = [
   },
 ];
 
+/** Programs of the long run that Debian 12 does not have. They come from conda-forge, if micromamba is on the PATH. */
+const condaTools = [
+  {
+    program: 'ntfy',
+    anyVersion: true,
+    packages: ['ntfy=2.21.0'],
+    shows: 'a real ntfy server takes a page, and its button acknowledges',
+  },
+];
+
 /** With the libraries that this machine lacks, which is why it is resolved and not listed. */
 const browsers = [
   {
@@ -162,12 +175,13 @@ export const pythonPath = path.join(cache, 'usr/lib/python3/dist-packages');
 
 /** Fetches what is missing; resolves to one sentence for each thing that stays untested. */
 export async function ensureDebianTools() {
-  // The unstable suite changes from day to day, so `npm test` uses recorded answers of its programs.
+  // The unstable suite changes from day to day, so only the long run fetches its programs.
   const wantsLater = ['TOCSIN_TEST_LONG', 'TOCSIN_RECORD'].some((key) => process.env[key] === '1');
   return [
     ...(await ensure(tools)),
     ...(await ensure(wantsLater ? laterTools : [], fetchLater)),
     ...(await ensure(wantsLater ? longTools : [], fetchLong)),
+    ...(await ensure(wantsLater ? condaTools : [], fetchConda)),
     ...(await ensure(browsers, fetchBrowser)),
   ];
 }
@@ -229,6 +243,22 @@ async function fetchLong(packages) {
     writeFileSync(path.join(toolsPath, program), `${head}${script}\n`, { mode: 0o755 });
   }
   return undefined;
+}
+
+/** Installs packages of {@link condaTools}, and links their programs into the folder of all tools. */
+async function fetchConda(packages) {
+  try {
+    const bin = path.join(condaEnvironment(packages), 'bin');
+    mkdirSync(toolsPath, { recursive: true });
+    for (const { program } of condaTools) {
+      rmSync(path.join(toolsPath, program), { force: true });
+      symlinkSync(path.join(bin, program), path.join(toolsPath, program));
+    }
+    return undefined;
+  } catch (error) {
+    if (error instanceof ReleaseError) return error.message;
+    throw error;
+  }
 }
 
 /** A browser needs what `apt-get install` would bring, and a start that finds it where it is unpacked. */
@@ -335,4 +365,10 @@ function aptGet(args, options) {
   const own = [`Dir::State::lists=${ownLists}/lists`, `Dir::Cache=${ownLists}`];
   const settings = existsSync(ownLists) ? [...own, 'Acquire::Languages=none'] : [];
   return run(['apt-get', ...settings.flatMap((setting) => ['-o', setting]), ...args], options);
+}
+
+if (process.argv[1] === import.meta.filename) {
+  // `npm ci` empties node_modules, so it must come first.
+  await ensureInstalled();
+  for (const sentence of await ensureDebianTools()) console.log(sentence);
 }

@@ -1,6 +1,15 @@
 /**
- * `npm test` installs and builds what is missing, and then runs every check and every test. Arguments are passed to
- * vitest: `npm test -- test/raft`.
+ * Runs a suite of tests, after it has installed and built what is missing. `test-suites.mjs` says which files each
+ * suite has.
+ *
+ *     npm test                            the checks and the quick tests
+ *     npm run test:all                    the checks and all tests, except the long tests
+ *     npm run test:all -- --added         only the tests that `npm test` leaves out
+ *     npm run test:long                   the long form of each test that has one, one part after the other
+ *     npm run test:long -- --part=NAME    one part; the flag can be repeated
+ *
+ * Other arguments go to vitest. If they name paths, as in `npm test -- test/raft`, only the tests at these paths run,
+ * the slow tests too.
  *
  * It writes no file that is under version control. Its last line is `N passed, N failed`, with `, N skipped` if
  * anything was skipped; a check counts as one test. The exit code is 0 only if nothing failed.
@@ -11,18 +20,69 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { ensureDebianTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
+import { filesOfPart, PART_NAMES, SUITES } from './test-suites.mjs';
+
+const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
+if (suite === 'long') process.env.TOCSIN_TEST_LONG = '1';
 
 await ensureInstalled();
 await ensureBuilt();
-for (const sentence of await ensureDebianTools()) console.log(sentence);
-const [checks, tests] = await Promise.all([runChecks(), runTests(process.argv.slice(2))]);
-const results = [tests, checks];
+// `npm test` fetches nothing from Debian. It uses the programs that are already here.
+if (suite !== 'quick' || process.env.TOCSIN_RECORD === '1') {
+  for (const sentence of await ensureDebianTools()) console.log(sentence);
+}
+const results = await runSuite();
 for (const { lines } of results) for (const line of lines) console.log(line);
 
-const sum = (key) => results.reduce((total, result) => total + result[key], 0);
-const skipped = sum('skipped') === 0 ? '' : `, ${sum('skipped')} skipped`;
-console.log(`${sum('passed')} passed, ${sum('failed')} failed${skipped}`);
-process.exitCode = sum('failed') === 0 ? 0 : 1;
+const total = (key) => results.reduce((sum, result) => sum + result[key], 0);
+const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(total);
+if (skipped > 0 && suite === 'quick') {
+  console.log(' `npm run test:all` fetches the programs that the skipped tests need, on Debian');
+}
+console.log(summary({ passed, failed, skipped }));
+process.exitCode = failed === 0 ? 0 : 1;
+
+function readArguments(args) {
+  const valuesOf = (flag) =>
+    args.filter((arg) => arg.startsWith(`${flag}=`)).map((arg) => arg.slice(flag.length + 1));
+  const [suite = 'quick'] = args.includes('--added') ? ['added'] : valuesOf('--suite');
+  const named = valuesOf('--part');
+  const isWrong = (name) => suite !== 'long' || !PART_NAMES.includes(name);
+  if (named.some(isWrong) || args.includes('--part')) {
+    console.error(
+      `error: write npm run test:long -- --part=NAME, where NAME is one of: ${PART_NAMES.join(', ')}`,
+    );
+    process.exit(2);
+  }
+  const vitestArgs = args.filter((arg) => !/^--(suite=|part=|added$)/.test(arg));
+  // The argument after `-t` is the title of a test.
+  const isPath = (arg, i) => !arg.startsWith('-') && vitestArgs[i - 1] !== '-t';
+  const parts = named.length > 0 ? named : PART_NAMES;
+  return { suite, parts, hasPaths: vitestArgs.some(isPath), vitestArgs };
+}
+
+async function runSuite() {
+  if (hasPaths) return [await runTests([])];
+  if (suite === 'long') return runParts();
+  const tests = runTests(SUITES[suite]());
+  return Promise.all(suite === 'added' ? [tests] : [tests, runChecks()]);
+}
+
+async function runParts() {
+  const results = [];
+  for (const part of parts) {
+    const startedAt = Date.now();
+    const result = await runTests(filesOfPart(part));
+    const minutes = ((Date.now() - startedAt) / 60_000).toFixed(1);
+    const line = ` part ${part}: ${summary(result)}, in ${minutes} min`;
+    results.push({ ...result, lines: [...result.lines, line] });
+  }
+  return results;
+}
+
+function summary({ passed, failed, skipped }) {
+  return `${passed} passed, ${failed} failed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
+}
 
 /** Runs each `check:…` script of package.json in turn, beside the tests. */
 async function runChecks() {
@@ -36,8 +96,8 @@ async function runChecks() {
   return result;
 }
 
-/** Runs vitest and counts from its JSON report; a file that did not load counts as one failure. */
-async function runTests(args) {
+/** Runs these test files, and counts from vitest's JSON report. A file that did not load counts as one failure. */
+async function runTests(files) {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
   const file = path.join(folder, 'report.json');
   // Node.js 20 parses these authorities at every start, and tests start hundreds of processes.
@@ -53,7 +113,8 @@ async function runTests(args) {
         '--reporter=default',
         '--reporter=json',
         `--outputFile.json=${file}`,
-        ...args,
+        ...files,
+        ...vitestArgs,
       ],
       { stdio: 'inherit', env },
     );

@@ -1,4 +1,4 @@
-# Runs the commands of CONTRIBUTING.md: the tests on each push, the long tests each night, and the packaging on a tag.
+# Runs the commands of CONTRIBUTING.md: `.ci/run` on each push, the long tests each night, and the packaging on a tag.
 name: ci
 
 on:
@@ -28,8 +28,8 @@ jobs:
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: npm test
-        timeout-minutes: 40
+        run: .ci/run
+        timeout-minutes: 60
       - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         name: Fetch the package lists, from which the long tests learn the mirror of Debian
         run: apt-get update

@@ -1,6 +1,6 @@
 /**
- * Two sizes of a test: `npm test` tries every kind of case, and `npm run test:long` every case of each
- * kind, and the files named `*.long.test.ts`.
+ * Two sizes of a test: `npm test` and `npm run test:all` try every kind of case. `npm run test:long` tries every case
+ * of each kind, and the files named `*.long.test.ts`.
  */
 
 const isLong = process.env['TOCSIN_TEST_LONG'] === '1';

@@ -25,7 +25,7 @@ export const AMTOOL = usesLater ? 'amtool-later' : 'amtool';
 /** For `skipIf` and the title of a test that needs Linux, such as its `/dev/full` or its loopback addresses after 127.0.0.1. */
 export const NEEDS_LINUX = process.platform === 'linux' ? '' : ' (skipped: it needs Linux)';
 
-/** Whether the program is on the PATH, in that version; `npm test` fetches what it can. */
+/** Whether the program is on the PATH, in that version; `npm run test:all` fetches what it can. */
 export function hasTool(program: string): boolean {
   if (program.endsWith('-later') && !usesLater) return false;
   const wanted = VERSIONS[program];

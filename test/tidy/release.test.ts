@@ -22,8 +22,10 @@ it.each([{ DEBEMAIL: 'ops' }, { DEBFULLNAME: 'Ops\nDepends: x' }])('%o is refuse
 });
 
 it('the workflow runs scripts that exist', () => {
-  const named = read('.github/workflows/ci.yml').match(/(?<=run: npm (run )?)(?!run)\S+/g);
-  expect(named).toEqual(['test', 'test:long', 'package']);
+  const workflow = read('.github/workflows/ci.yml');
+  expect(workflow).toContain('run: .ci/run\n');
+  const named = `${read('.ci/run')}${workflow}`.match(/(?<=(^|run: )npm (run )?)(?!run)\S+/gm);
+  expect(named).toEqual(['test', 'test:all', 'test:long', 'package']);
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(named!));
 });
 

@@ -1,6 +1,6 @@
 /**
- * A Chromium for tests: the one on PATH, which `npm test` fetches where there is none. Tests of the web
- * interface are skipped without one.
+ * A Chromium for tests: the one on PATH, which `npm run test:all` fetches where there is none. Tests of the
+ * web interface are skipped without one.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -77,7 +77,7 @@ async function prometheusScraping(folder: string, load: () => number): Promise<s
   return `http://${address}`;
 }
 
-// It needs Debian's Prometheus, which `npm test` fetches where it can.
+// It needs Debian's Prometheus, which the long run fetches where it can.
 it.skipIf(!hasTool('prometheus'))(
   'no receiver is told that all is clear before the data recovers, and each is told once then',
   { timeout: PATIENCE_MS },

@@ -1,0 +1,100 @@
+/**
+ * Says which test files each command runs. A file belongs to a list if its path below `test/` begins with an entry of
+ * that list.
+ */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from './prepare.mjs';
+
+/** `npm test` runs these files although `slow.txt` covers them. */
+export const QUICK_ANYWAY = [
+  // The main job, on one node and on three members.
+  'blackbox/one-node.test.ts',
+  'blackbox/cluster/cluster.test.ts',
+  // One pass through the web interface, and the parts of it that need no browser.
+  'ui/alerts.test.ts',
+  ...[
+    'definition-words',
+    'diff',
+    'editor-draft',
+    'filters',
+    'lists',
+    'typed-labels',
+    'why-steps',
+  ].map((name) => `ui/${name}.test.ts`),
+  // A change of a released fold, or a mutant that no longer applies, should be noticed at once.
+  'released/logs.test.ts',
+  'sim/mutants/mutants.test.ts',
+  // Simulated clusters under random faults, and through an upgrade.
+  'sim/schedule.test.ts',
+  'sim/expression-checks.test.ts',
+  'sim/upgrade.test.ts',
+];
+
+/** `npm test` leaves these files to `npm run test:all`. */
+export const SLOW = readFileSync(path.join(root, 'test/slow.txt'), 'utf8')
+  .split('\n')
+  .filter((line) => line !== '' && !line.startsWith('#'));
+
+/** The parts of `npm run test:long`, each of under 30 minutes on two cores. A file belongs to the first part that has it. */
+export const PARTS = {
+  mutants: ['raft/mutants/', 'sim/mutants/'],
+  simulator: ['sim/'],
+  laws: ['projections/laws/'],
+  fold: ['projections/'],
+  releases: ['released/'],
+  browser: ['ui/'],
+  clusters: ['blackbox/cluster/', 'blackbox/operator/', 'chat/', 'phone/'],
+  program: ['blackbox/', 'graphite/'],
+  storage: ['raft/', 'log/', 'snapshots/', 'node/', 'daemon/', 'replay/'],
+  rest: [''],
+};
+
+export const PART_NAMES = Object.keys(PARTS);
+
+/** The files of `npm test`, of `npm run test:all`, and of `npm run test:all -- --added`. */
+export const SUITES = {
+  quick: () => SUITES.all().filter(isQuick),
+  all: () => testFiles().filter((file) => !file.endsWith('.long.test.ts')),
+  added: () => SUITES.all().filter((file) => !isQuick(file)),
+};
+
+export function filesOfPart(name) {
+  const partOf = (file) => PART_NAMES.find((each) => isIn(PARTS[each], file));
+  return testFiles().filter((file) => partOf(file) === name && hasLongForm(file));
+}
+
+/**
+ * Whether a file tests more in the long run than in `test:all`. That is so for a `*.long.test.ts`, and for a file that
+ * has two sizes or generates cases, itself or through a module of `test` that it imports.
+ */
+export function hasLongForm(file) {
+  if (file.endsWith('.long.test.ts')) return true;
+  const reached = new Set([file]);
+  for (const each of reached) {
+    const text = readFileSync(path.join(root, each), 'utf8');
+    for (const [, source] of text.matchAll(/^(?:import .*|export .*|\}) from '(.+)';$/gm)) {
+      const target = path.posix.join(path.posix.dirname(each), source);
+      if (source === 'fast-check' || target === 'test/support/thorough.ts') return true;
+      if (source.startsWith('.') && target.startsWith('test/')) reached.add(target);
+    }
+  }
+  return false;
+}
+
+/** All test files, as paths from the root of the checkout. Only `npm run test:packages` runs `test/packages`. */
+export function testFiles() {
+  return readdirSync(path.join(root, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((name) => `test/${name.replaceAll(path.sep, '/')}`)
+    .filter((file) => file.endsWith('.test.ts') && !isIn(['packages/'], file))
+    .toSorted();
+}
+
+export function isIn(list, file) {
+  return list.some((entry) => file.startsWith(`test/${entry}`));
+}
+
+function isQuick(file) {
+  return isIn(QUICK_ANYWAY, file) || !isIn(SLOW, file);
+}
