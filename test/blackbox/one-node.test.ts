@@ -3,8 +3,9 @@
  */
 
 import { expect, it } from 'vitest';
+import { expectProvenHistory } from './history/proof.ts';
 import { inProcess } from './in-process.ts';
-import { configFile, Receiver, scratch, start, tocsin, until, type Daemon } from './program.ts';
+import { configFile, Receiver, scratch, start, until, type Daemon } from './program.ts';
 import { longIt } from '../support/long.ts';
 
 function cpuConfig(url: string): string {
@@ -102,7 +103,7 @@ longIt(
   },
 );
 
-it('50 alerts answered 200, kill -9, restart: all 50 are there, and a replay proves the log', async () => {
+it('50 alerts answered 200, kill -9, restart: all 50 are there, and a replay and the snapshot have them', async () => {
   const folder = await scratch();
   const receiver = await Receiver.listen();
   const config = await configFile(folder, cpuConfig(receiver.url));
@@ -121,9 +122,7 @@ it('50 alerts answered 200, kill -9, restart: all 50 are there, and a replay pro
   await ready(after);
   await after.kill('SIGTERM');
 
-  const replay = await tocsin('replay', `${folder}/data`);
-  expect(replay.stderr).toMatch(/(\d+) of \1 root hashes match/);
-  expect(replay.code).toBe(0);
+  await expectProvenHistory(`${folder}/data`, names);
 });
 
 it('the receiver is down: the notification is retried with the same key until it is accepted', async () => {

@@ -2,6 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { expectProvenHistory } from '../history/proof.ts';
 import { leaderOf, refused, tocsin, until } from '../program.ts';
 import { alertNames, notificationsFor, PATIENCE_MS, push, Site, statusOf } from './site.ts';
 
@@ -55,7 +56,7 @@ describe('a cluster of three', () => {
   );
 
   it(
-    'the leader is killed: all acknowledged alerts are there, and nobody is notified again',
+    'the leader is killed: all acknowledged alerts are there, nobody is notified again, and a replay and the snapshot agree',
     async () => {
       const site = await Site.open();
       const daemons = await site.three();
@@ -80,6 +81,10 @@ describe('a cluster of three', () => {
       for (const daemon of rest) {
         await until(async () => (await alertNames(daemon)).length === 2);
       }
+
+      for (const daemon of rest) await daemon.kill('SIGTERM');
+      const survivor = `n${daemons.findIndex((daemon) => daemon !== leader) + 1}`;
+      await expectProvenHistory(site.dataDir(survivor), ['Before', 'After']);
     },
     PATIENCE_MS,
   );
