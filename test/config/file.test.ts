@@ -1,11 +1,13 @@
 import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { problemText } from '../../src/io/config/problems.ts';
 import { BASE } from './reading.ts';
+
+const NOBODY = 65_534;
 
 let folder = '';
 
@@ -60,9 +62,15 @@ test('a file that is too large to be one', async () => {
   ]);
 });
 
-test.skipIf(process.getuid?.() === 0)('a file of somebody else', async () => {
+test('a file of somebody else', async () => {
   await writeFile(join(folder, 'secret.yml'), BASE);
   await chmod(join(folder, 'secret.yml'), 0);
+  // Root can read every file, so the test acts as the user `nobody`.
+  if (process.geteuid?.() === 0) {
+    await chmod(folder, 0o711);
+    process.seteuid?.(NOBODY);
+    onTestFinished(() => process.seteuid?.(0));
+  }
 
   expect(await printed('secret.yml')).toEqual([
     'secret.yml:1:1: is not readable by this user (hint: check its owner and mode)',

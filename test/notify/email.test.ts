@@ -23,6 +23,8 @@ import { patientClock } from '../support/patient-clock.ts';
 import { CERTIFICATE } from './certificate.ts';
 import { alert, notification } from './notifications.ts';
 import { hasSmtpServer, startSmtpServer, type TakenMail } from './smtp-server.ts';
+import { longDescribe } from '../support/long.ts';
+import { thorough } from '../support/thorough.ts';
 import { hasTool } from '../support/tools.ts';
 
 const PASSWORD = 'auth_username: user, auth_password: password';
@@ -297,55 +299,56 @@ describe.skipIf(!hasSmtpServer)('a mail', { timeout: 60_000 }, () => {
 });
 
 // The mail of the stable Alertmanager has another layout, so only the long run compares.
-describe.skipIf(!hasSmtpServer || !hasTool('alertmanager-later'))(
-  'a mail compared with that of Alertmanager',
-  { timeout: 60_000 },
-  () => {
-    test.each([
-      ['the defaults', 'require_tls: false'],
-      [
-        'headers and a text',
-        `require_tls: false, text: 'a {{ .Status }} ü', html: '<b>{{ .CommonLabels.alertname }}</b>', headers: {x-team: 'wéb <a>', subject: 'S ü {{ .Status }}', To: list@example.com}`,
-      ],
-      ['threads by day', 'require_tls: false, threading: {enabled: true, thread_by_date: daily}'],
-      ['one thread', 'require_tls: false, threading: {enabled: true, thread_by_date: none}'],
-    ])('has the same headers and texts: %s', async (_story, item) => {
-      const theirs = await startSmtpServer({ tls: 'none' });
-      const address = await startAlertmanager(configWith(theirs.port, item), 'alertmanager-later', [
-        '--web.external-url=http://tocsin.example.com',
-      ]);
-      const startsAt = new Date(Date.now() - 60_000).toISOString();
-      const labels = { alertname: 'High <Cpu> ü', host: 'a&b' };
-      const annotations = { summary: 'x "y" \'z\'\nline' };
-      const generatorURL = 'http://prometheus.example.com/graph?a=b&c=d';
-      await fetch(`http://${address}/api/v2/alerts`, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify([{ labels, annotations, startsAt, generatorURL }]),
-      });
-      await until(() => theirs.mails.length > 0);
-
-      const ours = await startSmtpServer({ tls: 'none' });
-      const about = {
-        groupText: `{}:{alertname="High <Cpu> ü"}`,
-        groupLabels: ['alertname', labels.alertname],
-        // The same day, also at midnight.
-        decidedAt: Date.parse(theirs.mails[0]?.headers['date'] ?? ''),
-        alerts: [
-          alert(labels, {
-            annotations: ['summary', annotations.summary],
-            startsAt: Date.parse(startsAt),
-            generatorUrl: generatorURL,
-          }),
-        ],
-      };
-      await send(ours.port, item, about);
-      await until(() => ours.mails.length > 0);
-
-      expect(shown(ours.mails[0])).toEqual(shown(theirs.mails[0]));
-    });
-  },
+const liveDescribe = thorough(
+  describe.skipIf(!hasSmtpServer || !hasTool('alertmanager-later')),
+  longDescribe,
 );
+
+liveDescribe('a mail compared with that of Alertmanager', { timeout: 60_000 }, () => {
+  test.each([
+    ['the defaults', 'require_tls: false'],
+    [
+      'headers and a text',
+      `require_tls: false, text: 'a {{ .Status }} ü', html: '<b>{{ .CommonLabels.alertname }}</b>', headers: {x-team: 'wéb <a>', subject: 'S ü {{ .Status }}', To: list@example.com}`,
+    ],
+    ['threads by day', 'require_tls: false, threading: {enabled: true, thread_by_date: daily}'],
+    ['one thread', 'require_tls: false, threading: {enabled: true, thread_by_date: none}'],
+  ])('has the same headers and texts: %s', async (_story, item) => {
+    const theirs = await startSmtpServer({ tls: 'none' });
+    const address = await startAlertmanager(configWith(theirs.port, item), 'alertmanager-later', [
+      '--web.external-url=http://tocsin.example.com',
+    ]);
+    const startsAt = new Date(Date.now() - 60_000).toISOString();
+    const labels = { alertname: 'High <Cpu> ü', host: 'a&b' };
+    const annotations = { summary: 'x "y" \'z\'\nline' };
+    const generatorURL = 'http://prometheus.example.com/graph?a=b&c=d';
+    await fetch(`http://${address}/api/v2/alerts`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify([{ labels, annotations, startsAt, generatorURL }]),
+    });
+    await until(() => theirs.mails.length > 0);
+
+    const ours = await startSmtpServer({ tls: 'none' });
+    const about = {
+      groupText: `{}:{alertname="High <Cpu> ü"}`,
+      groupLabels: ['alertname', labels.alertname],
+      // The same day, also at midnight.
+      decidedAt: Date.parse(theirs.mails[0]?.headers['date'] ?? ''),
+      alerts: [
+        alert(labels, {
+          annotations: ['summary', annotations.summary],
+          startsAt: Date.parse(startsAt),
+          generatorUrl: generatorURL,
+        }),
+      ],
+    };
+    await send(ours.port, item, about);
+    await until(() => ours.mails.length > 0);
+
+    expect(shown(ours.mails[0])).toEqual(shown(theirs.mails[0]));
+  });
+});
 
 /** What recipients see of a mail. A mail with HTML alone has no list of alternatives here. */
 function shown(mail: TakenMail | undefined) {
