@@ -19,8 +19,17 @@ export function broken(text: string, name: string, { was, becomes }: Edit): stri
   return `${before}${becomes}${after}`;
 }
 
+/** By source text, because the copies for all mutants share nearly all files. */
+const outputs = new Map<string, string>();
+
 /** The JavaScript of a TypeScript source, without a check of types. */
 export function compiled(text: string): string {
+  const output = outputs.get(text) ?? transpile(text);
+  outputs.set(text, output);
+  return output;
+}
+
+function transpile(text: string): string {
   const { outputText } = ts.transpileModule(text, {
     compilerOptions: {
       target: ts.ScriptTarget.ES2023,

@@ -21,7 +21,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { broken, compiled } from '../../support/broken-copy.ts';
 import type { Mutant } from './mutants.ts';
-import type { Detection } from './trial.ts';
+import type { Detection, Extent } from './trial.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const CHAOS_FILES = [
@@ -45,12 +45,14 @@ export interface MutantResult {
   readonly tests: readonly string[];
 }
 
+type TrialResult = Pick<MutantResult, 'chaos' | 'scenarios'>;
+
 /** Tests the core with this mutant, or unchanged when it is null. */
-export function tryMutant(mutant: Mutant | null, seeds: number): MutantResult {
+export function tryMutant(mutant: Mutant | null, seeds: number, extent: Extent): MutantResult {
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-mutant-'));
   try {
     copySources(folder, mutant);
-    const { chaos, scenarios } = runTrial(folder, seeds);
+    const { chaos, scenarios } = runTrial(folder, seeds, extent);
     const caught = chaos !== null || scenarios.length > 0;
     const tests = caught || mutant === null ? [] : runTests(folder);
     return { caught: caught || tests.length > 0, chaos, scenarios, tests };
@@ -91,22 +93,18 @@ function put(folder: string, file: string, text: string): void {
   writeFileSync(target.replace(/\.ts$/, '.js'), compiled(text));
 }
 
-function runTrial(folder: string, seeds: number): Pick<MutantResult, 'chaos' | 'scenarios'> {
+function runTrial(folder: string, seeds: number, extent: Extent): TrialResult {
   const program = path.join(folder, 'test/raft/mutants/trial.js');
   const scenarios = path.join(folder, 'scenarios');
   const { stdout, status, signal, stderr } = spawnSync(
     process.execPath,
-    [program, String(seeds), scenarios],
+    [program, String(seeds), scenarios, extent],
     { encoding: 'utf8', timeout: TRIAL_MS_MAX },
   );
-  const [first, second] = stdout.split('\n');
   if (signal !== null)
     return { chaos: { seed: 0, reason: 'does not come to an end' }, scenarios: [] };
   if (status !== 0) throw new Error(stderr);
-  return {
-    chaos: JSON.parse(first ?? 'null') as MutantResult['chaos'],
-    scenarios: JSON.parse(second ?? '[]') as string[],
-  };
+  return JSON.parse(stdout) as TrialResult;
 }
 
 function runTests(folder: string): string[] {

@@ -1,4 +1,4 @@
-/** The mutants of the core still apply to the sources; mutants.long.test.ts runs them. */
+/** The mutants of the core still apply to the sources; caught.test.ts runs them. */
 
 import { expect, test } from 'vitest';
 import { mutated } from './lab.ts';

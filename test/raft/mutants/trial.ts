@@ -1,6 +1,6 @@
 /**
- * Runs inside a copy of the core, with or without a mutant: `trial.js SEEDS` prints as JSON which seed
- * of the chaos test and which scenarios caught it. A program of its own, because a mutant may hang.
+ * Runs inside a copy of the core, with or without a mutant. `trial.js SEEDS FOLDER EXTENT` prints as JSON which seed of
+ * the chaos test and which scenarios caught the mutant. It is a program of its own, because a mutant may hang.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -14,10 +14,16 @@ export interface Detection {
   readonly reason: string;
 }
 
-const [, , seeds = '200', folder = '.'] = process.argv;
+/** With `first`, the slow chaos test runs only if no scenario has caught the mutant. */
+export type Extent = 'first' | 'all';
 
-process.stdout.write(`${JSON.stringify(chaos(Number(seeds)))}\n`);
-process.stdout.write(`${JSON.stringify(scenarios())}\n`);
+const [, , seeds = '200', folder = '.', extent] = process.argv;
+
+const failed = scenarios();
+const isSettled = extent === 'first' && failed.length > 0;
+process.stdout.write(
+  JSON.stringify({ chaos: isSettled ? null : chaos(Number(seeds)), scenarios: failed }),
+);
 
 function chaos(seedMax: number): Detection | null {
   for (let seed = 1; seed <= seedMax; seed++) {

@@ -30,6 +30,8 @@ const SEED_MS_MAX = 120_000;
 export class Lab {
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'tocsin-node-mutants-'));
   readonly #unchanged = path.join(this.#folder, 'unchanged');
+  /** Each attack and seed that the unchanged node has passed. */
+  readonly #clean = new Set<string>();
 
   constructor() {
     mkdirSync(this.#unchanged);
@@ -40,18 +42,21 @@ export class Lab {
 
   /** The first seed that catches this mutant, or null. Throws if the unchanged node fails with that seed, too. */
   async tryMutant(mutant: Mutant, seeds: number): Promise<Detection | null> {
-    const trial = (folder: string, first: number, last: number): Promise<Detection | null> => {
-      const program = path.join(folder, TRIAL.replace(/\.ts$/, '.js'));
-      return runTrial([program, String(first), String(last), mutant.attack ?? 'faults']);
-    };
+    const { attack = 'faults', firstSeed = 1 } = mutant;
     const copy = mkdtempSync(path.join(this.#folder, 'mutant-'));
     cpSync(this.#unchanged, copy, { recursive: true });
     for (const [file, text] of mutated(mutant)) put(copy, file, text);
-    const found = await trial(copy, 1, seeds);
+    const found = await runTrial(copy, attack, firstSeed, firstSeed + seeds - 1);
     rmSync(copy, { recursive: true, force: true });
-    const own = found === null ? null : await trial(this.#unchanged, found.seed, found.seed);
-    if (own !== null) throw new Error(`seed ${own.seed} fails without a mutant: ${own.reason}`);
+    if (found !== null) await this.#expectClean(attack, found.seed);
     return found;
+  }
+
+  async #expectClean(attack: string, seed: number): Promise<void> {
+    if (this.#clean.has(`${attack} ${seed}`)) return;
+    const own = await runTrial(this.#unchanged, attack, seed, seed);
+    if (own !== null) throw new Error(`seed ${own.seed} fails without a mutant: ${own.reason}`);
+    this.#clean.add(`${attack} ${seed}`);
   }
 
   close(): void {
@@ -89,7 +94,14 @@ function put(folder: string, file: string, text: string): void {
   writeFileSync(target, compiled(text));
 }
 
-function runTrial(command: readonly string[]): Promise<Detection | null> {
+function runTrial(
+  folder: string,
+  attack: string,
+  firstSeed: number,
+  lastSeed: number,
+): Promise<Detection | null> {
+  const program = path.join(folder, TRIAL.replace(/\.ts$/, '.js'));
+  const command = [program, String(firstSeed), String(lastSeed), attack];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command);
     const limit = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX);

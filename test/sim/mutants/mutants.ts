@@ -9,6 +9,13 @@ export interface Mutant {
   readonly name: string;
   /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations or edits do. */
   readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits';
+  /**
+   * The seed at which the search begins; the default is 1. Set it if `node scripts/mutants.mjs` shows that only a late
+   * seed catches the mutant. If that seed no longer catches it, the search goes on with the next seeds.
+   */
+  readonly firstSeed?: number;
+  /** Whether `npm run test:all` runs it. Choose only mutants that nearly every seed catches. */
+  readonly isInSample?: true;
   readonly edits: readonly (Edit & { readonly file: string })[];
 }
 

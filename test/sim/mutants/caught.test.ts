@@ -1,10 +1,11 @@
 /**
- * Runs mutants of the node: all of them in `npm run test:long` and in `node scripts/mutants.mjs`, which
- * requests a table by `MUTANTS_TABLE=file`.
+ * Runs mutants of the node: a fixed sample in `npm run test:all`, and all of them in `npm run test:long`.
+ * `node scripts/mutants.mjs` requests a table of the seed that catches each mutant, by `MUTANTS_TABLE=file`.
  */
 
 import { appendFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
+import { thorough } from '../../support/thorough.ts';
 import { MUTANTS } from './mutants.ts';
 import { Lab } from './lab.ts';
 
@@ -17,7 +18,10 @@ const lab = new Lab();
 afterAll(() => lab.close());
 
 describe('the simulator catches a mutant of the node', () => {
-  for (const mutant of MUTANTS) {
+  for (const mutant of thorough(
+    MUTANTS,
+    MUTANTS.filter(({ isInSample }) => isInSample === true),
+  )) {
     test(mutant.name, { timeout: TRIAL_MS_MAX }, async () => {
       const found = await lab.tryMutant(mutant, SEEDS_MAX);
       if (table !== undefined) {

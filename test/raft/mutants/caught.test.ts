@@ -1,10 +1,11 @@
 /**
- * Runs mutants of the core: all of them in `npm run test:long` and in `node scripts/mutants.mjs`, which
- * requests a table by `MUTANTS_TABLE=file`.
+ * Runs mutants of the core: a fixed sample in `npm run test:all`, and all of them in `npm run test:long`.
+ * `node scripts/mutants.mjs` requests a table of all that catches each mutant, by `MUTANTS_TABLE=file`.
  */
 
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { sampled } from '../../support/thorough.ts';
 import { MUTANTS } from './mutants.ts';
 import { tryMutant } from './lab.ts';
 import type { MutantResult } from './lab.ts';
@@ -13,9 +14,9 @@ const table = process.env['MUTANTS_TABLE'];
 const SEEDS_MAX = 200;
 
 describe('the tests catch a mutant of the core', () => {
-  for (const mutant of MUTANTS) {
+  for (const mutant of sampled(MUTANTS, 6)) {
     test(mutant.name, { timeout: 300_000 }, () => {
-      const result = tryMutant(mutant, SEEDS_MAX);
+      const result = tryMutant(mutant, SEEDS_MAX, table === undefined ? 'first' : 'all');
       if (table !== undefined) appendFileSync(table, `${row(mutant.name, result)}\n`);
       expect(result.caught, `no test noticed that ${mutant.name} (${mutant.file})`).toBe(true);
     });
@@ -23,7 +24,7 @@ describe('the tests catch a mutant of the core', () => {
 });
 
 test('the unchanged core fails no test', { timeout: 300_000 }, () => {
-  const result = tryMutant(null, 20);
+  const result = tryMutant(null, 20, 'all');
   expect(result).toEqual({ caught: false, chaos: null, scenarios: [], tests: [] });
 });
 
