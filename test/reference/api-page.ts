@@ -2,7 +2,7 @@
 
 import { TOCSIN_API, type Operation } from '../../src/io/api/operation.ts';
 import { ALERTMANAGER_PAST, OPERATIONS } from '../../src/io/api/operations.ts';
-import { ROUTE_SCOPES } from '../../src/io/http/auth/auth-routes.ts';
+import { ROUTES } from '../../src/io/http/route-table.ts';
 import { code, codes, filledPage, prose, table } from './markdown.ts';
 
 /** The routes that are not among the operations. */
@@ -60,11 +60,11 @@ const SCOPE_NAMES: Readonly<Record<string, string>> = {
 };
 
 export function apiPage(): string {
-  const routes = Object.entries(ROUTE_SCOPES)
+  const routes = Object.entries(ROUTES)
     .filter(([route]) => !route.includes(TOCSIN_API) && !PAGE_FILES.test(route))
     // Hosted Graphite's API has its own page.
     .filter(([route]) => !route.includes(' /v2/'))
-    .map(([route, scope]) => routeRow(route.replaceAll(/:(\w+)/g, '{$1}'), scope));
+    .map(([route, { scope }]) => routeRow(route.replaceAll(/:(\w+)/g, '{$1}'), scope));
   const isV2 = ([route = '']: readonly string[]) => route.includes('/api/v2/');
   const operations = OPERATIONS.flatMap(withKindsMerged).toSorted(
     (a, b) => Number(a.path > b.path) - Number(a.path < b.path),

@@ -170,6 +170,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: '/observations',
     scope: 'push',
+    carriesAlerts: true,
     summary:
       'Pushes readings, and responds once they are committed. If one reading is malformed, none is committed.',
     body: { ...json(observationsSchema), 'text/plain': z.string().describe('Carbon lines.') },

@@ -16,7 +16,32 @@ export interface Parameter {
 /** The schema of a body for each media type. Null means that the body has no schema. */
 export type Bodies = Readonly<Record<string, z.ZodType | null>>;
 
-export interface Operation {
+/** How the server treats a route, apart from its scope. Most routes have none of these traits. */
+export interface RouteTraits {
+  /**
+   * Whether the route takes in alerts, readings or pings. Such a route is urgent. It also does not wait until the member
+   * has caught up, because input must reach the leader even through a member that lags far behind.
+   */
+  readonly carriesAlerts?: boolean;
+  /**
+   * Whether the route is served on the reserved connections, when all other connections are in use. If its path has
+   * parameters, this holds for every request below the part before the first parameter, with any method.
+   */
+  readonly isUrgent?: boolean;
+  /** Whether a parameter in the path may be a key or a token. The log then shows the path without its parameters. */
+  readonly hasSecretPath?: boolean;
+  /**
+   * By default, a route other than GET runs only after the member has caught up with the leader.
+   *
+   * - `by-route`: the route does not wait first. It calls `linearizableRead` itself, where a stale state could cause a
+   *   rejection.
+   * - `if-possible`: the route changes nothing, so it also runs without a leader. A rejection may then be due to a stale
+   *   state, so it becomes a 503.
+   */
+  readonly catchUp?: 'by-route' | 'if-possible';
+}
+
+export interface Operation extends RouteTraits {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** The path below {@link TOCSIN_API}, with parameters written as `{name}`. */
   readonly path: string;

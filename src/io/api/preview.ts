@@ -85,6 +85,7 @@ export const PREVIEW_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: PREVIEW_PATH,
     scope: 'read',
+    catchUp: 'if-possible',
     summary: 'The alerts and notifications that a check would have caused. It changes nothing.',
     body: json(previewRequestSchema),
     answer: json(plottedPreviewSchema),

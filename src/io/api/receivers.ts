@@ -54,6 +54,7 @@ export const RECEIVER_OPERATIONS: readonly Operation[] = [
     method: 'POST',
     path: '/receivers/{name}/test',
     scope: 'admin',
+    catchUp: 'if-possible',
     summary: 'Sends a test notification to the integrations of a receiver, from this node.',
     parameters: [
       inPath(

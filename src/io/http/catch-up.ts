@@ -3,8 +3,8 @@
  * that the leader would accept, with a status that clients do not retry.
  *
  * Every route other than GET and HEAD validates its request against a state that includes all earlier commits, or else
- * responds with 503 and `Retry-After`. New routes are covered automatically. Reads are served from the local state
- * without waiting.
+ * responds with 503 and `Retry-After`. New routes are covered automatically; the exceptions are marked in
+ * route-table.ts. Reads are served from the local state without waiting.
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
@@ -12,39 +12,12 @@ import { matchedRoutes } from 'hono/route';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { NodeHandle } from '../ports/node.ts';
-import { routeKey } from './auth/auth-routes.ts';
 import { refusalResponse, type RefusedProposal } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
+import { routeKey, ROUTES } from './route-table.ts';
 
-/**
- * The routes that must not wait first. Each calls `linearizableRead` itself, where a stale state could cause a
- * rejection.
- */
-const CATCH_UP_THEMSELVES: ReadonlySet<string> = new Set([
-  // Input must reach the leader even through a member that lags far behind.
-  'POST /api/v2/alerts',
-  'POST /tocsin/v1/observations',
-  'POST /ping/:heartbeat',
-  'POST /ping/:heartbeat/:signal',
-  // This route responds with web pages, not with JSON errors.
-  'POST /ack/:token',
-  // This route responds with speech.
-  'POST /ack/:token/call',
-  // This route also reloads files that concern only this node.
-  'POST /-/reload',
-]);
-
-/**
- * These routes change nothing, so they can succeed without a leader. But without a leader a rejection may be due to a
- * stale state, so it becomes a 503.
- */
-const WORK_WITHOUT_LEADER: ReadonlySet<string> = new Set([
-  'POST /tocsin/v1/preview',
-  'POST /tocsin/v1/receivers/:name/test',
-]);
-
-/** The statuses with which those routes reject a request for something that the state lacks. */
+/** The statuses with which a route rejects a request for something that the state lacks. */
 const REFUSALS_BY_STATE: readonly number[] = [400, 404, 409];
 
 /** Returns the middleware for all routes. `prefix` is the server's path prefix. */
@@ -55,11 +28,12 @@ export function catchUpBeforeChanges(
   return async (c, next) => {
     if (c.req.method === 'GET' || c.req.method === 'HEAD') return next();
     const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
-    const key = route === undefined ? null : routeKey(prefix, route.method, route.path);
-    if (key === null || CATCH_UP_THEMSELVES.has(key)) return next();
+    if (route === undefined) return next();
+    const row = ROUTES[routeKey(prefix, route.method, route.path)];
+    if (row?.carriesAlerts === true || row?.catchUp === 'by-route') return next();
     const behind = await node.linearizableRead();
     if (behind === null) return next();
-    if (!WORK_WITHOUT_LEADER.has(key)) return refusalResponse(c, behind);
+    if (row?.catchUp !== 'if-possible') return refusalResponse(c, behind);
     await next();
     if (REFUSALS_BY_STATE.includes(c.res.status)) c.res = refusalResponse(c, behind);
     return undefined;

@@ -15,7 +15,6 @@ import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
 import { catchUpBeforeChanges } from './catch-up.ts';
 import { Access } from './auth/auth.ts';
-import { routeKey } from './auth/auth-routes.ts';
 import { TrustedProxies } from './server/client-address.ts';
 import { Connections } from './server/connections.ts';
 import { pastAnswers } from './history.ts';
@@ -30,6 +29,7 @@ import type { HttpModules, HttpOptions } from './modules.ts';
 import { origins } from './auth/origins.ts';
 import { pageRoutes } from './page.ts';
 import { pingRoutes, pingTargets } from './pings.ts';
+import { rootsOfRoutes, routeKey } from './route-table.ts';
 import { cleanPaths, pathReader } from './server/paths.ts';
 import { ReadLimit } from './server/read-limit.ts';
 import { RequestWork } from './server/request-work.ts';
@@ -135,7 +135,6 @@ function routesOf(
   const apiRoot = `${prefix}/api/v2`;
   const pingRoot = `${prefix}/ping`;
   const ackRoot = `${prefix}${ACK_PATH}`;
-  const calendarRoot = `${prefix}${CALENDAR_PATH}`;
   const hostedRoot = `${prefix}${HOSTED_GRAPHITE_API}`;
   const app = new Hono<HttpEnv>({ getPath: pathReader([apiRoot, pingRoot, ackRoot, hostedRoot]) });
   app.use(access.headers);
@@ -147,12 +146,11 @@ function routesOf(
   app.use(requestWork(work, connections));
   app.use(catchUpBeforeChanges(prefix, modules));
   app.use(nameNotifyingCluster(modules));
+  const secretRoots = rootsOfRoutes(prefix, ({ hasSecretPath }) => hasSecretPath === true);
   app.onError((error, c) => {
     const { method } = c.req;
     // Log only the root of these paths, because the rest may contain a secret key or token.
-    const path =
-      [pingRoot, ackRoot, calendarRoot].find((root) => c.req.path.startsWith(`${root}/`)) ??
-      c.req.path;
+    const path = secretRoots.find((root) => c.req.path.startsWith(`${root}/`)) ?? c.req.path;
     logger.error('request failed', { method, path, error: error.stack ?? error.message });
     return problem(c, 500, 'internal error: see the server log');
   });
@@ -166,7 +164,7 @@ function routesOf(
   app.route(hostedRoot, hostedGraphiteRoutes(modules, reads));
   app.route(pingRoot, pingRoutes(modules));
   app.route(ackRoot, ackLinkRoutes(modules));
-  app.route(calendarRoot, calendarFeedRoutes(modules, reads));
+  app.route(`${prefix}${CALENDAR_PATH}`, calendarFeedRoutes(modules, reads));
   app.route(`${prefix}/`, lifecycleRoutes(modules, scrapes));
   app.route(
     `${prefix}/`,

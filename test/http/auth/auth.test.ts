@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { schemeAndCredentials } from '../../../src/io/http/auth/auth.ts';
-import { ROUTE_SCOPES } from '../../../src/io/http/auth/auth-routes.ts';
+import { ROUTES } from '../../../src/io/http/route-table.ts';
 import { HTTP_LIMITS } from '../../../src/io/http/limits.ts';
 import { OPEN, type Scope, type WebSettings } from '../../../src/io/http/auth/web-settings.ts';
 import { openDesk, type Answer, type Desk, WITH_BACKUP_KEY } from '../harness.ts';
@@ -72,7 +72,7 @@ describe('each route with each credential', () => {
   it.each(['', '/ops/alerts'])('each route has a scope, under %j', async (prefix) => {
     const desk = await openDesk({ prefix });
     expect(desk.routes().length).toBeGreaterThan(20);
-    const known = Object.keys(ROUTE_SCOPES);
+    const known = Object.keys(ROUTES);
     expect([...new Set(desk.routes())].toSorted()).toEqual(known.toSorted());
   });
 
@@ -85,7 +85,7 @@ describe('each route with each credential', () => {
     for (const route of desk.routes().filter((_, i) => i % nth === 0)) {
       // With a clock that does not move, the wrong passwords of all routes would count together.
       desk.clock.advance(HTTP_LIMITS.failuresAtOnce * HTTP_LIMITS.failureEveryMs);
-      const scope = ROUTE_SCOPES[route] ?? 'admin';
+      const scope = ROUTES[route]?.scope ?? 'admin';
       const needed = scope === 'page' ? 'read' : scope;
       const may =
         needed === 'public' ||

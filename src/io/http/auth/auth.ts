@@ -15,7 +15,7 @@ import type { Grant } from '../../ports/sign-in.ts';
 import { problem, refusalResponse, type RefusedProposal } from '../body/answers.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
-import { ROUTE_SCOPES, routeKey } from './auth-routes.ts';
+import { routeKey, ROUTES } from '../route-table.ts';
 import type { TrustedProxies } from '../server/client-address.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import { HTTP_LIMITS, WARN_INTERVAL_MS } from '../limits.ts';
@@ -136,7 +136,7 @@ export class Access {
       const scope =
         route === undefined
           ? withoutRoute
-          : (ROUTE_SCOPES[routeKey(prefix, route.method, route.path)] ?? 'admin');
+          : (ROUTES[routeKey(prefix, route.method, route.path)]?.scope ?? 'admin');
       if (scope === 'public') return next();
       // Clients of Hosted Graphite send their API key as the user name, with an empty password.
       const takesKey = c.req.path.startsWith(`${prefix}${HOSTED_GRAPHITE_API}/`);

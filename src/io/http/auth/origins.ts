@@ -13,11 +13,10 @@
 import { isIP } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Context, MiddlewareHandler } from 'hono';
-import { CALENDAR_PATH } from '../../api/calendar-links.ts';
-import { ACK_PATH } from '../../lib/ack-links.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpOptions } from '../modules.ts';
+import { rootsOfRoutes } from '../route-table.ts';
 
 type OriginOptions = Pick<HttpOptions, 'host' | 'externalUrl' | 'allowedHosts' | 'corsOrigins'>;
 
@@ -44,13 +43,17 @@ export function origins(
   const allowed = new Set(corsOrigins);
   const own = external?.origin;
   const probes = new Set(PROBES.map((path) => prefix + path));
+  // In these links, the token in the path is the credential.
+  const linkRoots = rootsOfRoutes(
+    prefix,
+    ({ hasSecretPath, scope }) => hasSecretPath === true && scope === 'public',
+  );
   const passesAnyName = (c: Context<HttpEnv>): boolean =>
     // A browser sends `Origin` with every write, so a write without that header comes from a program.
     (READS.has(c.req.method) ? probes.has(c.req.path) : c.req.header('origin') === undefined) ||
     needsCredentials() ||
     c.get('ping')?.isKey === true ||
-    c.req.path.startsWith(`${prefix}${ACK_PATH}/`) ||
-    c.req.path.startsWith(`${prefix}${CALENDAR_PATH}/`) ||
+    linkRoots.some((root) => c.req.path.startsWith(`${root}/`)) ||
     (c.env.incoming.socket as Partial<TLSSocket>).authorized === true;
   // Cached, because nearly every request has the same host as the previous request.
   let last = { name: 'localhost', asked: readHost('localhost') };
