@@ -8,6 +8,7 @@
 import { produce, setAutoFreeze, type Draft } from 'immer';
 import type { PushAlerts, RefreshAlerts } from '../commands/input/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
+import { offTickAt, offTickTimer } from './on-call/off-ticks.ts';
 import type { IdSet } from './store/id-set.ts';
 import { LargeMap } from './store/large-map.ts';
 import type { NameIndex } from './store/name-index.ts';
@@ -39,6 +40,9 @@ const TIMERS = namesOf('timers');
  * several changes to each page at once.
  */
 const TIMER_CHANGES_MAX = 32_768;
+
+/** The number of groups whose timers are compared before yielding to the event loop. */
+const GROUPS_PER_YIELD = 1_024;
 
 /**
  * Lookup structures for series. They are derived from the state and kept between entries, because every reading needs
@@ -389,6 +393,7 @@ export class Transaction {
     for (const name of NUMBERED) {
       if (hasRows(this.#numbered[name])) yield* this.#finishNumbered(tables, name);
     }
+    if (hasRows(this.#keyed.groups)) yield* this.#moveTimersOfGroups();
     for (const name of TIMERS) {
       if (this.#timers[name] !== undefined) tables[name] = yield* this.#makeChanges(name);
     }
@@ -426,6 +431,27 @@ export class Transaction {
 
   #changesOf(timers: TimersName): TimerChange[] {
     return ((this.#timers as Record<TimersName, TimerChange[] | undefined>)[timers] ??= []);
+  }
+
+  /**
+   * Moves the tick timer and the off-tick timer of each group that the entry has written or removed. Both times follow
+   * from the group's row, so reducers only write the row.
+   */
+  *#moveTimersOfGroups(): Steps<void> {
+    let count = 0;
+    for (const [key, after] of this.#writtenTo('groups')) {
+      if (++count % GROUPS_PER_YIELD === 0) yield* this.yieldWithTimers('flushTimers');
+      const before = get(this.base.groups, key);
+      if (before?.nextFlush !== after?.nextFlush) {
+        if (before !== undefined) this.clearTimer('flushTimers', key, before.nextFlush);
+        if (after !== null) this.setTimer('flushTimers', key, after.nextFlush);
+      }
+      const [from, to] = [offTickAt(before), offTickAt(after ?? undefined)];
+      if (from !== to) {
+        if (from !== 0) this.clearTimer('flushTimers', offTickTimer(key), from);
+        if (to !== 0) this.setTimer('flushTimers', offTickTimer(key), to);
+      }
+    }
   }
 
   /** Applies the buffered changes to a timer table, and returns the updated table. */

@@ -154,8 +154,7 @@ function* createNotifications(
     if (verdict.isReached === true) after = withSupersededDoubt(after, integration);
     const before = { doubt: after.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
     oweNotification(tx, id, content, before);
-    if (isInUse && content.firing.length > 0)
-      after = withDeadline(tx, command.group, after, integration);
+    if (isInUse && content.firing.length > 0) after = withDeadline(tx, after, integration);
   }
   return after;
 }
@@ -215,8 +214,6 @@ function* foldTick(tx: Transaction, group: Group, command: Flush): Steps<void> {
     regularTick !== undefined && undecided.length > 0
       ? regularTick
       : tickAfter(group.nextFlush, intervalOf(tx, group), tx.at);
-  tx.clearTimer('flushTimers', key, group.nextFlush);
-  tx.setTimer('flushTimers', key, nextFlush);
   countWithheld(tx, command, group);
   const { muted, verdicts } = command;
   const flushed = withoutIdleDeadlines(tx, command, {

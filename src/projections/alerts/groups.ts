@@ -38,7 +38,6 @@ import { emptiedRowOf, isEmptied } from '../on-call/emptied-groups.ts';
 import { postponedEscalation, withoutEscalation } from '../on-call/escalations.ts';
 import { postponedDeadlines, withDelivery, withFallbackSent } from '../on-call/fallbacks.ts';
 import { withDeparted } from '../on-call/group-parts.ts';
-import { moveOffTick } from '../on-call/off-ticks.ts';
 import type {
   Alert,
   UncertainDelivery,
@@ -55,18 +54,14 @@ import { withFields } from '../store/with-fields.ts';
 export function* postponeGroups(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [key, group] of tx.entries('groups')) {
     yield;
-    const nextFlush = group.nextFlush + jumpMs;
-    tx.clearTimer('flushTimers', key, group.nextFlush);
-    tx.setTimer('flushTimers', key, nextFlush);
-    const after = tx.update('groups', key, (row) => {
-      row.nextFlush = nextFlush;
+    tx.update('groups', key, (row) => {
+      row.nextFlush += jumpMs;
       if (row.regularTick !== undefined) row.regularTick += jumpMs;
       if (group.escalation !== undefined)
         row.escalation = castDraft(postponedEscalation(group.escalation, jumpMs));
       if (group.deadlines !== undefined)
         row.deadlines = postponedDeadlines(group.deadlines, jumpMs);
     });
-    moveOffTick(tx, key, group, after);
   }
   yield* postponeDigests(tx, jumpMs);
 }
@@ -150,7 +145,6 @@ export function joinGroup(
     const pageTo = node.index === PAGE_ROUTE ? node.route.escalation : undefined;
     const row = pageTo === undefined ? created : { ...created, pageTo };
     tx.put('groups', key, withImported(tx, row, [[fingerprint, alert]]));
-    tx.setTimer('flushTimers', key, nextFlush);
     return key;
   }
   // A group that has no alerts, and was kept only for owed resolutions or a pause, starts with `group_wait` again.
@@ -164,8 +158,6 @@ export function joinGroup(
   const isSooner =
     (isFirst || (!group.flushed && waitedAt <= tx.at)) && group.nextFlush > nextFlush;
   if (isSooner || wasEmptied) {
-    tx.clearTimer('flushTimers', key, group.nextFlush);
-    tx.setTimer('flushTimers', key, nextFlush);
     tx.put('groups', key, { ...joined, nextFlush, ...(wasEmptied && { createdAt: tx.at }) });
   } else {
     tx.put('groups', key, joined);
@@ -236,7 +228,7 @@ export function* markNotified(
     // If the notification was only accepted, its delivery deadline keeps running until the service confirms the
     // delivery.
     ...(told.unconfirmed === undefined
-      ? withDelivery(tx, key, certain, integration)
+      ? withDelivery(certain, integration)
       : withFallbackSent(certain, integration)),
     told: withFields(group.told, { [integration]: recorded }),
   });
@@ -409,16 +401,13 @@ export function withoutMembers(
 export function removeUnlessPaused(tx: Transaction, key: string, group: Group): void {
   const emptied = emptiedRowOf(tx, group);
   if (emptied === null) return removeGroup(tx, key, group);
-  tx.clearTimer('flushTimers', key, group.nextFlush);
-  tx.setTimer('flushTimers', key, emptied.nextFlush);
-  moveOffTick(tx, key, group, emptied);
   tx.put('groups', key, emptied);
   forgetImported(tx, group);
 }
 
 export function removeGroup(tx: Transaction, key: string, group: Group): void {
-  tx.clearTimer('flushTimers', key, group.nextFlush);
-  moveOffTick(tx, key, withoutEscalation(tx, key, group, 'resolved'), undefined);
+  // Called only to note the end of the escalation, because the row is removed.
+  withoutEscalation(tx, key, group, 'resolved');
   tx.remove('groups', key);
   forgetImported(tx, group);
 }

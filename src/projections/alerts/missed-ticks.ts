@@ -43,7 +43,5 @@ export function catchUp(tx: Transaction, key: string): void {
       tx.get('notifications', owed[integration] ?? '')?.status !== 'trying',
   );
   if (!hasEnded) return;
-  tx.clearTimer('flushTimers', key, nextFlush);
-  tx.setTimer('flushTimers', key, tick);
   tx.put('groups', key, { ...group, nextFlush: tick, regularTick: nextFlush });
 }

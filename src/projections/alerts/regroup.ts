@@ -38,7 +38,6 @@ import {
 } from '../on-call/departed.ts';
 import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
 import { filterRecord, usesOnCall, withPart } from '../on-call/group-parts.ts';
-import { moveOffTick } from '../on-call/off-ticks.ts';
 import type { Alert, Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -56,19 +55,17 @@ export function* regroup(
   /** The keys of the old groups, followed by the keys of the new groups that alerts join. */
   const keys = new LargeMap<string, true>();
   for (const row of tx.walk('groups')) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     if (row === undefined) continue;
     const [key, group] = row;
     previous.add(key, group);
-    tx.clearTimer('flushTimers', key, group.nextFlush);
-    moveOffTick(tx, key, group, undefined);
     tx.remove('groups', key);
     keys.set(key, true);
     if (group.departed !== undefined) yield* countAwaited(tx, group.departed, -1);
   }
   yield* unlistHeld(tx);
   for (const row of tx.walk('alerts')) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     if (row === undefined) continue;
     const [fingerprint, alert] = row;
     if (!isGrouped(alert)) continue;
@@ -271,7 +268,6 @@ function* keepForResolutions(tx: Transaction, key: string, old: Group): Steps<bo
     owed: filterRecord(old.owed, waits),
     ...(Object.keys(uncertain).length === 0 ? {} : { doubts: uncertain }),
   };
-  tx.setTimer('flushTimers', key, kept.nextFlush);
   inherit(tx, key, kept, kept, departed);
   return true;
 }
@@ -288,7 +284,6 @@ export function inherit(
   departed: readonly string[],
 ): void {
   const { told, deadlines, doubts, escalation, fallbacks, held, owed, last } = old;
-  moveOffTick(tx, key, undefined, old);
   for (const integration of Object.keys(held ?? {})) listHeld(tx, integration, key);
   if (escalation !== undefined) tx.escalationsToReview.add(key);
   tx.put('groups', key, {

@@ -34,7 +34,7 @@ export function* reroute(tx: Transaction, names: ReadonlySet<string>): Steps<voi
     for (const key of tx.get('alerts', fingerprint)?.groups ?? []) groups.add(key);
   }
   for (const key of yield* inOrder(groups)) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     followRoute(tx, key);
   }
 }
@@ -44,7 +44,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
   const routing = routingOf(configOf(tx).command.config);
   const leaving = new Map<string, string[]>();
   for (const fingerprint of yield* inOrder(alerts)) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     yield* endDepartures(tx, fingerprint);
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined || alert.resolved) continue;
@@ -91,7 +91,7 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
  * removed if nothing is left.
  */
 function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
-  yield* tx.yieldWithTimers('flushTimers');
+  yield;
   const stored = tx.get('groups', key);
   if (stored === undefined) return;
   const left = new Set(alerts);
@@ -126,7 +126,5 @@ function followRoute(tx: Transaction, key: string): void {
   const { groupIntervalMs, groupWaitMs } = routeOfGroup(tx, group).route;
   const nextFlush = tx.at + (group.flushed ? groupIntervalMs : groupWaitMs);
   if (nextFlush >= group.nextFlush) return;
-  tx.clearTimer('flushTimers', key, group.nextFlush);
-  tx.setTimer('flushTimers', key, nextFlush);
   tx.put('groups', key, { ...group, nextFlush });
 }

@@ -146,7 +146,7 @@ export function* settleGroups(tx: Transaction, id: string, row: Notification): S
   };
   const listed = new Set(row.firing);
   for (const awaiting of yield* awaitingGroups(rows, id, row)) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     if (row.status === 'delivered') markConfirmed(tx, awaiting, id, listed);
     else markUndelivered(tx, awaiting, id, row);
   }
@@ -181,10 +181,10 @@ function markConfirmed(
   // Clear the deadline only if no relevant notification has failed to reach the person. Otherwise the fallback stays in
   // use.
   if (isUndelivered !== true && !earlier.some(isRejected)) {
-    after = withoutDeadline(tx, key, after, integration);
+    after = withoutDeadline(after, integration);
     const next = tx.get('notifications', notifications[0] ?? group.owed[integration] ?? '');
     if (next !== undefined && next.firing.length > 0)
-      after = withDeadline(tx, key, after, integration, next.decidedAt);
+      after = withDeadline(tx, after, integration, next.decidedAt);
   }
   tx.put('groups', key, after);
 }

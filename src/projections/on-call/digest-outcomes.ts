@@ -30,7 +30,7 @@ export function* digestOutcome(
   if (window?.owed !== id || result === 'retry') return;
   const isSent = result === 'delivered' || result === 'accepted';
   for (const key of new Set(window.groups)) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const group = tx.get('groups', key);
     const { alerts = [], sent } = group?.held?.[integration] ?? {};
     if (group === undefined || sent?.notification !== id) continue;

@@ -77,7 +77,7 @@ function* takeGroups(
   const all = new Map<string, NotifiedAlert>();
   let groups = 0;
   for (const part of parts) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const key = part.group;
     const group = tx.get('groups', key);
     const held = group?.held?.[integration];
@@ -113,7 +113,7 @@ function* takeGroups(
       sent: { notification: id, firing, resolved },
     };
     const after = { ...group, held: { ...group.held, [integration]: taken } };
-    tx.put('groups', key, firing.length === 0 ? after : withDeadline(tx, key, after, integration));
+    tx.put('groups', key, firing.length === 0 ? after : withDeadline(tx, after, integration));
   }
   return { alerts: [...all.values()], groups };
 }

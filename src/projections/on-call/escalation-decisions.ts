@@ -14,7 +14,6 @@ import { isOccurrenceBefore } from './acks.ts';
 import { isExpectedToReturn } from './dips.ts';
 import { withoutOwedSteps, withPause } from './escalation-ends.ts';
 import { startToRecord, withoutEscalation } from './escalations.ts';
-import { moveOffTick } from './off-ticks.ts';
 import { mutedAmong, resumeWithinMsOf, type MutedAlerts } from './pauses.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
@@ -71,7 +70,6 @@ export function* applyEscalationChange(
   if (change.isStart || before?.round !== round || before.step !== step)
     tx.note({ kind: 'escalated', ...about, escalation });
   const after = { ...rest, escalation };
-  moveOffTick(tx, key, rest, after);
   return reached.some(({ isOffCall }) => isOffCall === true) ? withoutOwedSteps(tx, after) : after;
 }
 
@@ -97,12 +95,10 @@ function* applyPause(tx: Transaction, group: Group, command: Flush): Steps<Group
   }
   const cause = muted.inhibited.size > 0 ? 'inhibited' : pause.cause;
   const hasTicked = pause.hasTicked || command.isOffTick !== true;
-  const after = {
+  return {
     ...group,
     escalation: { ...rest, alerts, pause: { ...pause, cause, hasTicked } },
   };
-  moveOffTick(tx, command.group, group, after);
-  return after;
 }
 
 /**

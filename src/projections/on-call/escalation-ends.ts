@@ -14,7 +14,6 @@ import type { EscalationEndCause } from '../transitions.ts';
 import { isExpectedToReturn } from './dips.ts';
 import { isEmptied } from './emptied-groups.ts';
 import { hasOpenAlert, withoutEscalation } from './escalations.ts';
-import { moveOffTick } from './off-ticks.ts';
 import { whyNotOwed, withStepDueAgain } from './owed-steps.ts';
 import { resumeWithinMsOf, wake } from './pauses.ts';
 import { recordLastStep } from './requested-steps.ts';
@@ -108,7 +107,6 @@ export function withPause(
   const pause = { cause, since: tx.at, until, hasTicked: false };
   const escalation = { ...running, pause, index: tx.index };
   tx.note({ kind: 'escalationPaused', group: key, groupLabels: group.labels, escalation, pause });
-  moveOffTick(tx, key, group, { ...group, escalation });
   return withoutOwedSteps(tx, { ...group, escalation });
 }
 

@@ -16,7 +16,6 @@ import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { directoryOf } from './directory.ts';
-import { moveOffTick } from './off-ticks.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
@@ -56,10 +55,7 @@ export function* isEscalationOutdated(
   return !(yield* hasOpenAlert(tx, alerts, index));
 }
 
-/**
- * Ends the escalation of a group: updates the timer, records the transition, and returns the group without the
- * escalation.
- */
+/** Ends the escalation of a group: records the transition, and returns the group without the escalation. */
 export function withoutEscalation(
   tx: Transaction,
   key: string,
@@ -68,7 +64,6 @@ export function withoutEscalation(
 ): Group {
   const { escalation, ...rest } = group;
   if (escalation === undefined) return group;
-  moveOffTick(tx, key, group, rest);
   tx.note({ kind: 'escalationEnded', group: key, groupLabels: group.labels, escalation, cause });
   return rest;
 }
@@ -103,9 +98,7 @@ export function recordRejection(
     ofStep.every(({ dueAt, status }) => status === 'refused' && dueAt === 0);
   const now = running.pause?.since ?? tx.at;
   const nextAt = isLost ? Math.min(running.nextAt, now) : running.nextAt;
-  const after = { ...group, escalation: { ...running, reached, nextAt, index: tx.index } };
-  moveOffTick(tx, key, group, after);
-  tx.put('groups', key, after);
+  tx.put('groups', key, { ...group, escalation: { ...running, reached, nextAt, index: tx.index } });
 }
 
 /**

@@ -18,7 +18,6 @@ import { isNotifiedOfNewAlerts } from './announced.ts';
 import { DIP_MS_MAX } from './dips.ts';
 import { receiverOfKey, recipientOf } from './directory.ts';
 import { filterRecord, withPart } from './group-parts.ts';
-import { moveOffTick } from './off-ticks.ts';
 
 /** The value stored in `deadlines` once an integration has missed its deadline and its fallback is in use. */
 export const DEADLINE_MISSED = 0;
@@ -83,17 +82,6 @@ export function recipientsOf(
   return { has, activeFallbacks };
 }
 
-function withDeadlines(
-  tx: Transaction,
-  key: string,
-  group: Group,
-  deadlines: NonNullable<Group['deadlines']>,
-): Group {
-  const after = withPart(group, 'deadlines', deadlines);
-  moveOffTick(tx, key, group, after);
-  return after;
-}
-
 /**
  * Starts or resumes the delivery deadline of an integration that is owed a notification of a firing alert, and returns
  * the updated group. The deadline counts from `decidedAt`. Does nothing if the receiver has no fallback or the deadline
@@ -101,7 +89,6 @@ function withDeadlines(
  */
 export function withDeadline(
   tx: Transaction,
-  key: string,
   group: Group,
   integration: string,
   decidedAt = tx.at,
@@ -114,7 +101,7 @@ export function withDeadline(
     ...group.deadlines,
     [integration]: Math.max(tx.at, decidedAt + Math.min(leftMs, fallback.afterMs)),
   };
-  return withDeadlines(tx, key, withoutPausedDeadline(group, integration), deadlines);
+  return withPart(withoutPausedDeadline(group, integration), 'deadlines', deadlines);
 }
 
 function withoutPausedDeadline(group: Group, integration: string): Group {
@@ -171,12 +158,12 @@ export function withAllDeadlinesPaused(tx: Transaction, group: Group): Group {
  */
 function withKeptDeadlines(
   tx: Transaction,
-  { firing, group: key }: Flush,
+  { firing }: Flush,
   group: Group,
   kept: NonNullable<Group['deadlines']>,
 ): Group {
   const isDip = firing.length === 0 || group.escalation?.pause !== undefined;
-  return withDeadlines(tx, key, isDip ? withPausedDeadlines(tx, group, kept) : group, kept);
+  return withPart(isDip ? withPausedDeadlines(tx, group, kept) : group, 'deadlines', kept);
 }
 
 /**
@@ -187,31 +174,21 @@ export function expireDeadline(tx: Transaction, key: string, integration: string
   const group = tx.get('groups', key);
   if (group === undefined || (group.deadlines?.[integration] ?? DEADLINE_MISSED) <= tx.at) return;
   const deadlines = { ...group.deadlines, [integration]: tx.at };
-  tx.put('groups', key, withDeadlines(tx, key, group, deadlines));
+  tx.put('groups', key, withPart(group, 'deadlines', deadlines));
 }
 
 /**
  * Returns the group after an integration has delivered: its deadline is removed, and it is no longer owed a fallback
  * notification.
  */
-export function withDelivery(
-  tx: Transaction,
-  key: string,
-  group: Group,
-  integration: string,
-): Group {
+export function withDelivery(group: Group, integration: string): Group {
   if ((group.deadlines ?? group.fallbacks ?? group.pausedDeadlines) === undefined) return group;
-  return withFallbackSent(withoutDeadline(tx, key, group, integration), integration);
+  return withFallbackSent(withoutDeadline(group, integration), integration);
 }
 
-export function withoutDeadline(
-  tx: Transaction,
-  key: string,
-  group: Group,
-  integration: string,
-): Group {
+export function withoutDeadline(group: Group, integration: string): Group {
   const others = filterRecord(group.deadlines, (each) => each !== integration);
-  return withDeadlines(tx, key, withoutPausedDeadline(group, integration), others);
+  return withPart(withoutPausedDeadline(group, integration), 'deadlines', others);
 }
 
 /**
@@ -257,7 +234,7 @@ function withResumedDeadlines(tx: Transaction, group: Group, command: Flush): Gr
     if (!recipients.has(key) || !unconfirmed.alerts.some((each) => unmuted.has(each))) continue;
     // If the notification is known to have reached nobody, the deadline expires at once.
     const decidedAt = unconfirmed.isUndelivered === true ? -Infinity : tx.at;
-    after = withDeadline(tx, command.group, after, key, decidedAt);
+    after = withDeadline(tx, after, key, decidedAt);
   }
   return after;
 }

@@ -1,14 +1,12 @@
 /**
- * Maintains the off-tick timer of a group. This second timer triggers the decisions that cannot wait for the next
+ * Defines the off-tick timer of a group. This second timer triggers the decisions that cannot wait for the next
  * `group_interval` tick: escalation steps, delayed integrations (`after`), hand-overs and delivery deadlines. It is
  * stored in `flushTimers` like the tick, so the leader finds both with one search.
  *
- * The time of the timer is computed from the group's row. Code that changes the row's escalation or deadlines must call
- * {@link moveOffTick}.
+ * The time of the timer is computed from the group's row. `Transaction.finish` moves the timer when the row changes.
  */
 
 import type { Group } from '../state.ts';
-import type { Transaction } from '../transaction.ts';
 
 /** Marks the key of an off-tick timer. It cannot collide with the key of a group, which begins with a digit. */
 const PREFIX = '+';
@@ -34,20 +32,4 @@ export function offTickAt(group: Group | undefined): number {
     (first, at) => (first === 0 || (at !== 0 && at < first) ? at : first),
     reviewAt,
   );
-}
-
-/**
- * Updates the off-tick timer after the group's row has changed from `before` to `after`. Pass undefined for a group
- * that does not exist.
- */
-export function moveOffTick(
-  tx: Transaction,
-  key: string,
-  before: Group | undefined,
-  after: Group | undefined,
-): void {
-  const [from, to] = [offTickAt(before), offTickAt(after)];
-  if (from === to) return;
-  if (from !== 0) tx.clearTimer('flushTimers', offTickTimer(key), from);
-  if (to !== 0) tx.setTimer('flushTimers', offTickTimer(key), to);
 }

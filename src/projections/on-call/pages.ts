@@ -61,7 +61,5 @@ function tickNow(tx: Transaction, key: string): void {
   // A decision is identified by its tick, so the new tick must be later than the previous decision.
   const nextFlush = Math.max(tx.at, (group.last?.at ?? 0) + 1);
   if (group.nextFlush <= nextFlush) return;
-  tx.clearTimer('flushTimers', key, group.nextFlush);
-  tx.setTimer('flushTimers', key, nextFlush);
   tx.put('groups', key, { ...group, nextFlush });
 }

@@ -17,7 +17,6 @@ import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import { directoryOf } from './directory.ts';
-import { moveOffTick } from './off-ticks.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
@@ -78,9 +77,10 @@ function decideAgain(tx: Transaction, key: string): void {
   const group = tx.get('groups', key);
   if (group?.escalation === undefined) return;
   const reviewAt = Math.min(group.escalation.reviewAt ?? Infinity, tx.at);
-  const after = { ...group, escalation: { ...group.escalation, reviewAt, index: tx.index } };
-  moveOffTick(tx, key, group, after);
-  tx.put('groups', key, after);
+  tx.put('groups', key, {
+    ...group,
+    escalation: { ...group.escalation, reviewAt, index: tx.index },
+  });
 }
 
 /**
@@ -106,7 +106,7 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
   });
   // Sort the keys, because members iterate over a table in different orders.
   for (const key of yield* sortInSteps([...affected.keys()], compareStrings)) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const escalation = affected.get(key)?.escalation;
     if (escalation === undefined) scheduleExtraTick(tx, key);
     // Invalidate any decision in flight: a hand-over that was decided before the override changed may name the wrong
@@ -135,7 +135,5 @@ export function scheduleExtraTick(tx: Transaction, key: string): void {
   // A decision is identified by its tick, so the new tick must be later than the previous decision.
   const tick = Math.max(tx.at, (group.last?.at ?? 0) + 1);
   if (group.nextFlush <= tick) return;
-  tx.clearTimer('flushTimers', key, group.nextFlush);
-  tx.setTimer('flushTimers', key, tick);
   tx.put('groups', key, { ...group, nextFlush: tick, regularTick: group.nextFlush });
 }

@@ -27,7 +27,6 @@ import type { Transaction } from '../transaction.ts';
 import { endAck, handBackInDip, isOccurrenceBefore, subjectOf } from './acks.ts';
 import { isExpectedToReturn, isInDip, lastStepsInDip } from './dips.ts';
 import { startToRecord, withoutEscalation } from './escalations.ts';
-import { moveOffTick } from './off-ticks.ts';
 import { wake } from './pauses.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
@@ -134,7 +133,7 @@ export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void
     escalated.push(alert);
   }
   for (const [key, request] of requests.byGroup) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     makeStepDue(tx, key, request);
   }
   yield* requestStepsInDips(tx, inDip, actor);
@@ -199,7 +198,7 @@ export function* requestStepsOfReturns(tx: Transaction): Steps<void> {
       requests.add(fingerprint, alert, lastSteps);
   }
   for (const [key, request] of requests.byGroup) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const escalation = continuedEscalation(request, tx.at);
     if (escalation === undefined || !isFurther(escalation, request.lastStep ?? BEFORE_STEP_1))
       makeStepDue(tx, key, request);
@@ -221,7 +220,6 @@ function makeStepDue(tx: Transaction, key: string, request: StepRequest): void {
     index: tx.index,
     isStepRequested: true,
   };
-  moveOffTick(tx, key, group, { ...group, escalation });
   tx.put('groups', key, { ...group, escalation });
   if (escalation.pause !== undefined) wake(tx, key);
 }

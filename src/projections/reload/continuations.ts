@@ -70,7 +70,7 @@ export function* findContinuations(tx: Transaction, reload: Reload): Steps<Conti
     return key;
   };
   for (const group of formers) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     yield* routeAlertsInDips(tx, group, awaitedIn, create);
     if (group.pausedDeadlines === undefined || group.escalation !== undefined) continue;
     const node = isEmptied(group) ? routeOfEmptied(tx, before, group) : undefined;
@@ -193,7 +193,6 @@ export function ensureGroup(
     leaving: [],
     last: null,
   });
-  tx.setTimer('flushTimers', key, tx.at);
   created.push(key);
   return key;
 }

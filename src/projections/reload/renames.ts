@@ -13,7 +13,6 @@ import { replaceNotification } from '../notifications/notifications.ts';
 import { digestTimer } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey } from '../on-call/directory.ts';
 import { withPart } from '../on-call/group-parts.ts';
-import { moveOffTick } from '../on-call/off-ticks.ts';
 import { renameOverrides } from '../on-call/schedules/overrides.ts';
 import { renameWatches } from '../on-call/schedules/watches.ts';
 import { withdrawNotice } from '../notifications/notices.ts';
@@ -68,7 +67,7 @@ function* applyRenames(tx: Transaction, pairing: Pairing): Steps<void> {
   const { integrations, policies, receivers, schedules } = pairing;
   if (integrations.size + policies.size + receivers.size + schedules.size === 0) return;
   for (const row of tx.walk('groups')) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     if (row !== undefined) renameGroup(tx, pairing, ...row);
   }
   yield* renameDigests(tx, pairing);
@@ -166,7 +165,6 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
     after = withStepsDue(tx, after, newKeys([...droppedSteps, ...refused]));
     after = withReplacements(tx, after, pairing, { reached, droppedSteps });
   }
-  moveOffTick(tx, key, group, after);
   tx.put('groups', key, after);
 }
 

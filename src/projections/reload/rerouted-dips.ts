@@ -38,7 +38,7 @@ export function* moveDips(tx: Transaction, alerts: ReadonlyMap<string, Alert>): 
   for (const key of yield* sortInSteps([...waiting.keys()], compareStrings))
     yield* moveFrom(tx, key, isInDip, touched);
   for (const key of touched) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     settleEmptied(tx, key);
   }
 }
@@ -59,7 +59,7 @@ function* moveFrom(
   const routing = routingOf(configOf(tx).command.config);
   const alertsByGroup = new Map<string, string[]>([[key, []]]);
   for (const fingerprint of escalation.alerts) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const alert = isInDip(fingerprint) ? tx.get('alerts', fingerprint) : undefined;
     const nodes = (alert === undefined ? [] : routesOfAlert(routing, alert)).filter(
       ({ route }) => route.escalation === escalation.name,
@@ -74,7 +74,7 @@ function* moveFrom(
   if (alertsByGroup.size === 0) return;
   const unsent = yield* unsentResolutionsOf(tx, group, escalation);
   for (const [target, alerts] of alertsByGroup) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     noteMove(tx, key, target, { ...escalation, alerts });
     yield* adoptEscalation(tx, target, group, { ...escalation, alerts }, unsent);
   }
@@ -82,7 +82,7 @@ function* moveFrom(
     staying.length === 0
       ? withoutOwedSteps(tx, withoutEscalationPart(group))
       : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
-  storeAndReview(tx, key, group, rest);
+  storeAndReview(tx, key, rest);
   touched.push(key);
 }
 
@@ -132,10 +132,5 @@ function* adoptEscalation(
     told[integration] = { ...last, ...(leftUntold.length > 0 && { leftUntold }) };
   }
   const paused = { ...former.pausedDeadlines, ...before.pausedDeadlines };
-  storeAndReview(
-    tx,
-    key,
-    before,
-    withPart({ ...before, told, escalation }, 'pausedDeadlines', paused),
-  );
+  storeAndReview(tx, key, withPart({ ...before, told, escalation }, 'pausedDeadlines', paused));
 }

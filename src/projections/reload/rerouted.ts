@@ -6,7 +6,6 @@
 import { inherit } from '../alerts/regroup.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
 import { directoryOf } from '../on-call/directory.ts';
-import { moveOffTick } from '../on-call/off-ticks.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -42,7 +41,7 @@ export function* moveNotified(
   if (moves.every(([target]) => target === key)) return alerts;
   const staying = moves.filter(([target]) => target === key).map(([, share]) => share);
   for (const [target, share] of moves) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const before = tx.get('groups', target);
     if (target === key || before === undefined) continue;
     const { group: after, remainders } = yield* mergeShares(tx, before, [
@@ -74,7 +73,6 @@ function replaceRow(
   row: Group,
   notified: Group,
 ): void {
-  moveOffTick(tx, key, before, undefined);
   const { formerText: _formerText, ...blank } = withoutEscalationPart(
     withIntegrations(row, () => false),
   );

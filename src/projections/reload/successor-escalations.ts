@@ -8,7 +8,6 @@
 import { firingSuccessors } from '../life-cycle/successors.ts';
 import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
-import { moveOffTick } from '../on-call/off-ticks.ts';
 import { wake } from '../on-call/pauses.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
@@ -61,7 +60,7 @@ function* follow(tx: Transaction, key: string): Steps<void> {
   if (successorsByGroup.size === 0) return;
   const stepsDue = owedSteps(tx, group.owed);
   for (const [target, alerts] of successorsByGroup) {
-    yield* tx.yieldWithTimers('flushTimers');
+    yield;
     const before = tx.get('groups', target) as Group;
     const all = [
       { ...escalation, alerts },
@@ -75,19 +74,18 @@ function* follow(tx: Transaction, key: string): Steps<void> {
       ...before.deadlines,
     };
     const after = withPart({ ...before, escalation: furthest }, 'deadlines', deadlines);
-    storeAndReview(tx, target, before, withStepsDue(tx, after, stepsDue));
+    storeAndReview(tx, target, withStepsDue(tx, after, stepsDue));
     if (furthest.pause !== undefined) wake(tx, target);
   }
   const rest =
     staying.length === 0
       ? withoutOwedSteps(tx, withoutEscalationPart(group))
       : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
-  storeAndReview(tx, key, group, rest);
+  storeAndReview(tx, key, rest);
 }
 
-/** Stores a changed group, updates its off-tick timer, and has its escalation reviewed at the end of the entry. */
-export function storeAndReview(tx: Transaction, key: string, before: Group, after: Group): void {
-  moveOffTick(tx, key, before, after);
-  tx.put('groups', key, after);
+/** Stores a changed group, and has its escalation reviewed at the end of the entry. */
+export function storeAndReview(tx: Transaction, key: string, group: Group): void {
+  tx.put('groups', key, group);
   tx.escalationsToReview.add(key);
 }
