@@ -26,7 +26,10 @@ describe.each(PINNED)('the logs of %s', (release) => {
       const logs = readLogs(path.join(LOGS, release, file));
       expect(logs).not.toEqual([]);
       for (const { title, entries, roots } of logs) {
-        expect(rootsOf(statesOf(entries, entries.length >> 1)), title).toEqual(roots);
+        expect({ title, ...rootsOf(statesOf(entries, entries.length >> 1)) }).toEqual({
+          title,
+          ...roots,
+        });
       }
     },
   );
@@ -42,6 +45,6 @@ it('the logs of bbe85f4c have the same root hashes after a restart that reads a 
   });
   expect(restarts.length).toBeGreaterThan(10);
   for (const { title, entries, roots, restartAfter } of restarts) {
-    expect(rootsOf(statesOf(entries, restartAfter)), title).toEqual(roots);
+    expect({ title, ...rootsOf(statesOf(entries, restartAfter)) }).toEqual({ title, ...roots });
   }
 });
