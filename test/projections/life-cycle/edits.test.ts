@@ -48,7 +48,9 @@ describe('an edit that leaves a check in breach', () => {
     desk.config(checks(FORMS[to]));
     expect(firing(desk)).not.toEqual([]);
     expect(resolutions(feed(desk, HIGH, 8))).toEqual([]);
-    expect(firing(feed(desk, LOW, 9))).toEqual([]);
+    // A sum over series is an incomplete total for its first ten minutes, and cannot resolve its own alert until then.
+    const readings = from === 'total' && to === 'total' ? 45 : 9;
+    expect(firing(feed(desk, LOW, readings))).toEqual([]);
     expect(resolutions(desk).toSorted()).toEqual(expect.arrayContaining(pages(desk)));
   });
 
