@@ -1,6 +1,7 @@
 /** A cluster with one source of alerts, and all that can happen to both. Definitions go through the real readers. */
 
 import { stringify } from 'yaml';
+import type { Command } from '../../../src/commands/command.ts';
 import type { DefinitionChange } from '../../../src/commands/config/definitions.ts';
 import { labelsText } from '../../../src/commands/labels.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
@@ -92,12 +93,12 @@ export class World {
 
   /** Changes the setup, by a reload or through the API, depending on where the changed parts are. */
   edit(change: Partial<Setup>): void {
-    const [fileBefore, written] = [this.#file(), this.driver.write(this.setup)];
+    const [filesBefore, written] = [JSON.stringify(this.#files()), this.driver.write(this.setup)];
     const groupingBefore = this.#grouping();
     this.setup = { ...this.setup, ...change };
     if (this.#grouping() !== groupingBefore) this.regroupings++;
     if (!this.setup.isInFile) this.#define(written);
-    if (this.#file().join() !== fileBefore.join()) this.reload();
+    if (JSON.stringify(this.#files()) !== filesBefore) this.reload();
   }
 
   /** The `group_by` of the root route and of the source's own routes, as text. */
@@ -109,19 +110,10 @@ export class World {
   }
 
   reload(): void {
-    const [source, rules] = this.#file();
-    const read = readConfig(source, { file: 'tocsin.yml' });
-    if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    const monitors = read.command.config.monitors.map((monitor) => {
-      const { groups, problems } = readRuleFile(rules, 'rules.yml', false);
-      if (problems.length > 0) throw new Error(JSON.stringify(problems));
-      return { ...monitor, ruleGroups: ruleGroupsOf(monitor, [['rules.yml', groups]]) };
-    });
-    const config = { ...read.command.config, monitors };
-    this.desk.append({ kind: 'config', ...read.command, config });
+    this.desk.append(commandOf(this.#files()));
   }
 
-  #file(): readonly [configuration: string, rules: string] {
+  #files(): Files {
     const { groupBy, groupWait, hasIdleRoute, isInFile, isJson, isReversed } = this.setup;
     const { people = [], ruleGroups, schedules = [], ...items } = this.driver.write(this.setup);
     const { checks = [], heartbeats = [] } = isInFile ? items : {};
@@ -143,13 +135,8 @@ export class World {
       schedules,
       monitors: ruleGroups === undefined ? [] : [{ name: 'prom', prometheus }],
     };
-    const text = (fields: Fields): string => {
-      const ordered = isReversed ? reversed(fields) : fields;
-      return isJson
-        ? JSON.stringify(ordered)
-        : stringify(ordered, { aliasDuplicateObjects: false });
-    };
-    return [text(file), text({ groups: ruleGroups ?? [] })];
+    const ordered = (fields: Fields): unknown => (isReversed ? reversed(fields) : fields);
+    return { configuration: ordered(file), rules: ordered({ groups: ruleGroups ?? [] }), isJson };
   }
 
   #define(before: Written): void {
@@ -213,6 +200,43 @@ interface News {
   readonly subject: string;
   readonly isResolved: boolean;
   readonly notification: ReceivedNotification;
+}
+
+/** The content of the configuration file and of the rule file, and the syntax in which both are written. */
+interface Files {
+  readonly configuration: unknown;
+  readonly rules: unknown;
+  readonly isJson: boolean;
+}
+
+/**
+ * The commands of the files that were read before, by the files' content. Histories share many files, and reading them
+ * again would take up to a third of a test's time.
+ */
+const commands = new Map<string, Command>();
+/** The cache is emptied at this size, because other test files share the process. */
+const COMMANDS_MAX = 512;
+
+/** Returns the command that a reload of these files appends. */
+function commandOf(files: Files): Command {
+  const key = JSON.stringify(files);
+  const command = commands.get(key) ?? readFiles(files);
+  if (commands.size >= COMMANDS_MAX) commands.clear();
+  commands.set(key, command);
+  return command;
+}
+
+function readFiles({ configuration, isJson, rules }: Files): Command {
+  const text = (content: unknown): string =>
+    isJson ? JSON.stringify(content) : stringify(content, { aliasDuplicateObjects: false });
+  const read = readConfig(text(configuration), { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  const monitors = read.command.config.monitors.map((monitor) => {
+    const { groups, problems } = readRuleFile(text(rules), 'rules.yml', false);
+    if (problems.length > 0) throw new Error(JSON.stringify(problems));
+    return { ...monitor, ruleGroups: ruleGroupsOf(monitor, [['rules.yml', groups]]) };
+  });
+  return { kind: 'config', ...read.command, config: { ...read.command.config, monitors } };
 }
 
 /** Routes are tried in their order, and levels are listed from the lowest. */
