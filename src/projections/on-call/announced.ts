@@ -137,19 +137,10 @@ export function withLeftUntold(group: Group, left: ReadonlySet<string>): Group {
   return { ...group, told };
 }
 
-/**
- * Returns the alerts that the integration certainly believes to be firing. Without `send_resolved`, that includes
- * alerts that have resolved for a short time and left the group, because it was never notified of that.
- */
-export function alertsBelievedFiring(
-  { doubts, told }: Group,
-  key: string,
-  { integration }: Recipient,
-): readonly string[] {
+/** Returns the alerts that the integration was certainly notified of, and that have not left the group since. */
+export function alertsKnownTo({ doubts, told }: Group, key: string): readonly string[] {
   const last = told[key];
-  if (last === undefined) return [];
-  const notified = certainlyNotified(last, doubts?.[key]);
-  return integration.sendResolved ? notified : notified.concat(last.leftUntold ?? []);
+  return last === undefined ? [] : certainlyNotified(last, doubts?.[key]);
 }
 
 /**

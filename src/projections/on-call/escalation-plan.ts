@@ -22,7 +22,7 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Escalation } from '../tables/groups.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { isNotifiedOfNewAlerts, alertsBelievedFiring } from './announced.ts';
+import { alertsKnownTo, isNotifiedOfNewAlerts } from './announced.ts';
 import { policyOf, receiverOfKey, recipientOf } from './directory.ts';
 import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
@@ -159,13 +159,18 @@ class Planner {
   }
 
   /**
-   * Schedules a notification for each integration that believes none of the `open` alerts to be firing. Called when a
-   * paused escalation resumes. If the group is waiting for `group_wait`, these notifications wait too.
+   * Schedules the notifications of an escalation that resumes after a pause which has outlasted a tick. If the group is
+   * waiting for `group_wait`, these notifications wait too.
+   *
+   * If the alerts had resolved, their return is news to every integration, also to an SMS that got no resolution: its
+   * person has seen the problem go away. After an inhibition, only an integration that knows none of the `open` alerts
+   * is notified.
    */
   *announceReturn(open: readonly string[]): Steps<void> {
     const { group, isTick, now, state } = this.#input;
     const dueAt = group.flushed || isTick ? now : Math.max(now, group.nextFlush);
     const isOpen = new Set(open);
+    const hadResolved = group.escalation?.pause?.cause === 'resolved';
     this.#hasReturned = true;
     for (const [key, reach] of this.#reached) {
       yield;
@@ -176,8 +181,8 @@ class Planner {
       if (recipient.receiver.name === group.receiver) continue;
       const unconfirmed = group.told[key]?.unconfirmed;
       const lost = new Set(unconfirmed?.isUndelivered === true ? unconfirmed.alerts : []);
-      const taken = alertsBelievedFiring(group, key, recipient);
-      if (taken.some((each) => isOpen.has(each) && !lost.has(each))) continue;
+      const known = hadResolved ? [] : alertsKnownTo(group, key);
+      if (known.some((each) => isOpen.has(each) && !lost.has(each))) continue;
       this.#reached.set(key, { ...reach, dueAt, isDueForReturn: true });
     }
   }

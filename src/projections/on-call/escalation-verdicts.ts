@@ -16,10 +16,10 @@ import type { Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import {
+  alertsKnownTo,
   isNotifiedOfNewAlerts,
   recordedKeys,
   selectionFor,
-  alertsBelievedFiring,
   type CurrentAlerts,
 } from './announced.ts';
 import { recipientOf, type Recipient } from './directory.ts';
@@ -104,7 +104,7 @@ function reasonAtTick(
   const { integration, receiver } = recipient;
   const { alerts, group } = each;
   const selection = selectionFor(group, key, receiver, reach !== undefined, alerts);
-  if (reach !== undefined && hasNewAlert(group, recipient, reach, alerts))
+  if (reach !== undefined && hasNewAlert(each, reach, integration.sendResolved))
     return 'new alerts added';
   if (selection.resolved.length === 0 || !integration.sendResolved) return null;
   return selection.firing.length === 0 ? 'all alerts resolved' : 'some alerts resolved';
@@ -116,16 +116,32 @@ function reasonAtTick(
  * alert or by a later step.
  */
 function hasNewAlert(
-  group: Group,
-  recipient: Recipient,
+  { alerts, group, state }: VerdictInput,
   reach: Reach,
-  { triggering }: CurrentAlerts,
+  sendResolved: boolean,
 ): boolean {
   const last = reach.status === 'refused' ? undefined : group.told[reach.integration];
   const known = new Set(
-    last === undefined
-      ? group.escalation?.alerts
-      : alertsBelievedFiring(group, reach.integration, recipient),
+    last === undefined ? group.escalation?.alerts : alertsKnownTo(group, reach.integration),
   );
-  return triggering.some((fingerprint) => !known.has(fingerprint));
+  // An alert that has left the group is no longer known when it returns. If it could not leave, only its start shows
+  // the return.
+  const returnsAfter = last !== undefined && keepsResolvedAlerts(group) ? last.at : Infinity;
+  return alerts.triggering.some((each) => {
+    const startsAt = get(state.alerts, each)?.startsAt ?? 0;
+    // An alert that returns with its acknowledgement is news only to an integration that was sent its resolution.
+    if ((get(state.acks, each)?.at ?? Infinity) < startsAt) return sendResolved && !known.has(each);
+    return !known.has(each) || startsAt > returnsAfter;
+  });
+}
+
+/** Whether resolved alerts cannot leave the group, because a notification of its last tick is held or not delivered. */
+function keepsResolvedAlerts({ held, last, told }: Group): boolean {
+  if (held !== undefined) return true;
+  return (
+    last?.verdicts.some(
+      ({ integration, notify, reason }) =>
+        reason === STILL_SENDING || (notify && (told[integration]?.at ?? 0) < last.at),
+    ) === true
+  );
 }

@@ -85,10 +85,11 @@ describe('an escalation whose alert dips', () => {
     ]);
   });
 
-  it('rings a delayed call once, after that much firing', () => {
+  it('rings a delayed call after that much firing, and from then on at each return', () => {
     const desk = end(inDip(withCalls()).push(A).at('9:00'), A).at('11:00').push(A).at('20:00');
     expect(to(desk, 'ana/webhook[1]')).toEqual([
       '8:00 ana/webhook[1] | escalation step | firing A',
+      '11:00 ana/webhook[1] | new alerts added | firing A',
     ]);
   });
 

@@ -23,6 +23,7 @@ describe('an SMS to a person, whose alert dips from 0:30 to 2:30,', () => {
   const inDip = () => paged().at('0:30').resolve(A).at('2:00');
   const returned = (site: Site) => site.at('2:30').push(A).at('3:00');
   const PAGE = '0:00 ana-sms escalation step: A';
+  const RETURN = '2:30 ana-sms new alerts added: A';
   const ledger = (site: Site) =>
     site
       .at('9:00')
@@ -30,7 +31,7 @@ describe('an SMS to a person, whose alert dips from 0:30 to 2:30,', () => {
       .filter((line) => !line.includes('chat'));
 
   it('falls back after four minutes of firing if it stays unconfirmed', () => {
-    expect(ledger(returned(inDip()))).toEqual([PAGE, '6:00 mail-box fallback: A']);
+    expect(ledger(returned(inDip()))).toEqual([PAGE, RETURN, '6:00 mail-box fallback: A']);
   });
 
   it('falls back at once if it fails after the dip', () => {
@@ -40,7 +41,7 @@ describe('an SMS to a person, whose alert dips from 0:30 to 2:30,', () => {
 
   it('is sent again and falls back if it fails during the dip', () => {
     expect(ledger(returned(report(inDip(), 'ana-sms', 'rejected')))).toEqual(
-      expect.arrayContaining(['2:30 ana-sms new alerts added: A', '6:00 mail-box fallback: A']),
+      expect.arrayContaining([RETURN, '6:00 mail-box fallback: A']),
     );
   });
 
@@ -53,8 +54,12 @@ describe('an SMS to a person, whose alert dips from 0:30 to 2:30,', () => {
     ]);
   });
 
-  it('needs neither a second SMS nor the fallback if it is delivered during the dip', () => {
-    expect(ledger(returned(report(inDip(), 'ana-sms', 'delivered')))).toEqual([PAGE]);
+  it('leaves the whole deadline to the SMS of the return if it is delivered during the dip', () => {
+    expect(ledger(returned(report(inDip(), 'ana-sms', 'delivered')))).toEqual([
+      PAGE,
+      RETURN,
+      '6:30 mail-box fallback: A',
+    ]);
   });
 });
 

@@ -1,0 +1,117 @@
+/** An alert that a flush has found resolved pages again when it returns. SMS, Slack and e-mail get no resolutions. */
+
+import { describe, expect, it } from 'vitest';
+import type { Config, Receiver } from '../../../src/commands/config/config.ts';
+import { inhibit, receiver, route } from '../../support/scenario-config.ts';
+import { Desk, type Answer } from '../../support/scenario.ts';
+import { A, ack, B, end, MINUTE, onCall, person, toPeople } from './desk.ts';
+
+function withSms(name: string): Receiver {
+  return { ...person(name), integrations: receiver(name, false).integrations };
+}
+
+/** Ana is paged first, and ben after ten minutes. The group has a flush every three minutes. */
+function team(more: Partial<Config> = {}): Config {
+  return onCall({ receivers: [receiver('team'), ...['ana', 'ben', 'cy'].map(withSms)], ...more });
+}
+
+/** How the team's channel answers from 1:00 on. While it fails, resolved alerts stay in their group. */
+const CHANNELS: readonly (readonly [string, Answer])[] = [
+  ['works', 'ok'],
+  ['is down', 503],
+  ['refuses', 400],
+  ['does not answer', 'hangs'],
+];
+
+describe.for(CHANNELS)("while the team's channel %s, a return", ([, answer]) => {
+  const firing = (...alerts: readonly Record<string, string>[]): Desk => {
+    const desk = new Desk({ config: team() }).dies();
+    for (const labels of alerts) desk.push(labels);
+    return desk
+      .leads('node-1')
+      .at('1:00')
+      .answers('team', ...Array<Answer>(999).fill(answer));
+  };
+
+  it('pages the person on call at once, and only once', () => {
+    const desk = end(firing(A).at('2:00'), A).at('22:00').push(A).at('29:00');
+    expect(toPeople(desk)).toEqual([
+      '0:00 ana | escalation step | firing A',
+      '22:00 ana | new alerts added | firing A',
+    ]);
+  });
+
+  it('pages everybody whom the escalation has reached', () => {
+    const desk = end(firing(A).at('11:00'), A).at('31:00').restarts().push(A).at('40:00');
+    expect(toPeople(desk).slice(2)).toEqual([
+      '31:00 ana | new alerts added | firing A',
+      '31:00 ben | new alerts added | firing A',
+    ]);
+  });
+
+  it('pages at the next flush if another alert has kept the escalation running', () => {
+    const desk = end(firing(A, B).at('2:00'), A).at('4:00').push(A).at('9:30');
+    expect(toPeople(desk)).toEqual([
+      '0:00 ana | escalation step | firing A B',
+      '6:00 ana | new alerts added | firing A B',
+    ]);
+  });
+});
+
+it('an alert that flaps pages at each return, and climbs', () => {
+  const desk = new Desk({ config: team() });
+  for (let i = 0; i < 3; i++) end(desk.push(A).wait('4m'), A).wait('4m');
+  expect(toPeople(desk)).toEqual([
+    '0:00 ana | escalation step | firing A',
+    '8:00 ana | new alerts added | firing A',
+    '16:00 ana | new alerts added | firing A',
+    '18:00 ben | escalation step | firing A',
+  ]);
+});
+
+it('a return is retried past the next flush if the SMS fails', () => {
+  const desk = end(new Desk({ config: team() }).push(A).at('2:00'), A).at('22:00');
+  desk
+    .answers('ana', ...Array<Answer>(999).fill(503))
+    .push(A)
+    .at('26:00');
+  expect(toPeople(desk.answers('ana').at('29:00')).slice(1)).toEqual([
+    expect.stringMatching(/ ana \| new alerts added \| firing A$/),
+  ]);
+});
+
+describe('nobody is paged again', () => {
+  const pagesOf = (desk: Desk) => toPeople(desk.at('9:00')).length;
+
+  it('after a dip between two flushes', () => {
+    for (const alerts of [[A], [A, B]]) {
+      const desk = new Desk({ config: team() });
+      for (const labels of alerts) desk.push(labels);
+      const before = toPeople(desk.at('4:00')).length;
+      expect(pagesOf(end(desk, A).at('5:00').push(A))).toBe(before);
+    }
+  });
+
+  it('after a dip under an acknowledgement with a duration', () => {
+    const desk = ack(new Desk({ config: team() }).push(A).at('1:00'), A, 'ana', 60 * MINUTE);
+    expect(pagesOf(end(desk, A).at('7:00').push(A))).toBe(1);
+  });
+
+  it('after such a dip beside an open alert', () => {
+    const desk = new Desk({ config: team() }).push(A).push(B).at('3:30');
+    const before = toPeople(desk).length;
+    end(ack(desk, A, 'ana', 60 * MINUTE), A)
+      .at('7:00')
+      .push(A);
+    expect(pagesOf(desk)).toBe(before);
+  });
+
+  it('after an inhibition', () => {
+    const config = team({
+      inhibitRules: [inhibit('alertname=B', 'alertname=A')],
+      route: { ...onCall().route, routes: [route({ when: ['alertname=B'] })] },
+    });
+    const desk = new Desk({ config }).push(A).at('2:00').push(B, { until: '7:00' });
+    expect(pagesOf(desk)).toBe(1);
+  });
+});
