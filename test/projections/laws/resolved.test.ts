@@ -69,6 +69,7 @@ describe.each(DRIVERS)('a problem that "%s" reports', (_, driver) => {
       const { alerts, groups } = world.run(2).desk.state;
       expect([alerts.size, groups.size], `\n${world.story()}`).toEqual([0, 0]);
     });
-    fc.assert(property, { numRuns: thorough(60, 4) });
+    // A fault that needs levels, two hosts and the right grouping can take 45 histories to show.
+    fc.assert(property, { numRuns: thorough(60, 50) });
   });
 });

@@ -148,6 +148,15 @@ describe('a warning that was notified before it turned critical', () => {
     expect(toldAfterRecovery(desk)).toEqual([...DURING_INCIDENT, allResolvedAt('5:10')]);
   });
 
+  it('is resolved under resolved_contract: always if an edit routes it elsewhere', () => {
+    const chat = { ...WEBHOOK, resolved_contract: 'always' };
+    const routes = [...TO_PAGER, { matchers: ['host="a"'], receiver: 'spare' }];
+    const desk = incident(deskOf({ chat })).config(configOf({ chat, route: { routes } }));
+    expect(toldAfterRecovery(desk).slice(DURING_INCIDENT.length)).toEqual([
+      expect.stringMatching(/all alerts resolved .*\(a,warning\)/),
+    ]);
+  });
+
   it('is shown by explain as notified in each message that lists it', async () => {
     const folder = await recorded(incident(deskOf()));
     const { text } = await ask(explainCommand, folder, '{host="a",severity="warning"}', '--full');
