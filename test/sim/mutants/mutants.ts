@@ -14,8 +14,6 @@ export interface Mutant {
    * seed catches the mutant. If that seed no longer catches it, the search goes on with the next seeds.
    */
   readonly firstSeed?: number;
-  /** Whether `npm run test:all` runs it. Choose only mutants that nearly every seed catches. */
-  readonly isInSample?: true;
   readonly edits: readonly (Edit & { readonly file: string })[];
 }
 
@@ -46,6 +44,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'leadership is confirmed before the connection is made',
+    firstSeed: 23,
     edits: [
       {
         file: 'test/simulator/receivers.ts',
@@ -62,6 +61,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a confirmation of leadership does not grow old',
+    firstSeed: 9,
     attack: 'stops',
     edits: [
       {
@@ -204,6 +204,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'time in which nothing listened counts towards `for`',
+    firstSeed: 10,
     edits: [
       {
         file: 'src/projections/series/breaches.ts',
