@@ -9,18 +9,21 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { FIRST_ACTIONS } from '../simulator/schedule.ts';
 import { simulate } from '../simulator/simulation.ts';
-import { decodeBatch } from '../../src/log/codec.ts';
+import { decodeBatch, encodeCanonical } from '../../src/log/codec.ts';
 import type { LogEntry } from '../../src/log/entry.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import type { State } from '../../src/projections/state.ts';
-import type { StatePage } from '../../src/projections/tables/snapshot-pages.ts';
+import {
+  pagesOf,
+  storedPage,
+  type StatePage,
+} from '../../src/projections/tables/snapshot-pages.ts';
 import * as edits from '../projections/definitions/histories.ts';
 import { CONFIG } from '../sim/runs.ts';
 import { ruleMonitors } from '../support/rule-groups.ts';
 import { expressionCheck, heartbeat } from '../support/scenario-config.ts';
-import { pageBytes } from '../support/scenario-fold.ts';
 import {
   calm,
   ends,
@@ -47,6 +50,10 @@ interface ReleasedFold {
   readonly storedPage?: (page: StatePage) => object;
 }
 
+type Pages = Pick<ReleasedFold, 'encodeCanonical' | 'pagesOf' | 'storedPage'>;
+
+const TODAY: Pages = { encodeCanonical, pagesOf, storedPage };
+
 type Entry = Pick<LogEntry, 'index' | 'data'>;
 
 /** Each release has `snapshot-pages.js` in one of the three folders. */
@@ -69,16 +76,29 @@ async function foldOf(release: Release, skip: TestContext['skip']): Promise<Rele
 /** Folds a log with both builds, and compares all pages after every `nth` entry and after the last one. */
 function expectSameFold(old: ReleasedFold, log: readonly Entry[], nth = 1): void {
   const [before, today] = [new old.Projection(old.INITIAL_STATE), new Projection(INITIAL_STATE)];
+  const [pagesBefore, pagesToday] = [pageReader(old), pageReader(TODAY)];
   for (const [i, { index, data }] of log.entries()) {
     before.apply(index, old.decodeBatch(data));
     today.apply(index, decodeBatch(data));
     if (i % nth !== 0 && i < log.length - 1) continue;
-    const pages = Array.from(old.pagesOf(before.state), (each) => {
-      const bytes = old.encodeCanonical(old.storedPage?.(each) ?? each.page);
-      return [each.path, Buffer.from(bytes).toString('hex')] as const;
-    });
-    expect(pageBytes(today.state), `after entry ${index}`).toEqual(new Map(pages));
+    expect(pagesToday(today.state), `after entry ${index}`).toBe(pagesBefore(before.state));
   }
+}
+
+/**
+ * Returns a function that writes a line for each page of a state: its path, and its bytes in hexadecimal. An entry
+ * changes few pages, so the function encodes each page object only once.
+ */
+function pageReader(build: Pages): (state: State) => string {
+  const known = new WeakMap<object, string>();
+  const lineOf = (each: StatePage): string => {
+    const hex =
+      known.get(each.page) ??
+      Buffer.from(build.encodeCanonical(build.storedPage?.(each) ?? each.page)).toString('hex');
+    known.set(each.page, hex);
+    return `${each.path} ${hex}`;
+  };
+  return (state) => Array.from(build.pagesOf(state), lineOf).toSorted().join('\n');
 }
 
 function entriesOf({ log }: Desk): readonly Entry[] {
