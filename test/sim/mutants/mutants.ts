@@ -225,6 +225,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a leader follows its own clock whatever the clocks of the others show',
+    firstSeed: 116,
     edits: [
       {
         file: 'src/io/node/time/log-clock.ts',
@@ -295,6 +296,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'an uncommitted position of a follower is remembered as one that it holds',
+    firstSeed: 24,
     edits: [
       {
         file: 'src/io/node/cluster/durable-positions.ts',
@@ -325,6 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a torn tail is taken for damage',
+    firstSeed: 61,
     edits: [
       {
         file: 'src/log/recovery.ts',
