@@ -126,7 +126,7 @@ function hasNewAlert(
   );
   // An alert that has left the group is no longer known when it returns. If it could not leave, only its start shows
   // the return.
-  const returnsAfter = last !== undefined && keepsResolvedAlerts(group) ? last.at : Infinity;
+  const returnsAfter = last !== undefined && keepsResolvedAlerts(state, group) ? last.at : Infinity;
   return alerts.triggering.some((each) => {
     const startsAt = get(state.alerts, each)?.startsAt ?? 0;
     // An alert that returns with its acknowledgement is news only to an integration that was sent its resolution.
@@ -135,13 +135,11 @@ function hasNewAlert(
   });
 }
 
-/** Whether resolved alerts cannot leave the group, because a notification of its last tick is held or not delivered. */
-function keepsResolvedAlerts({ held, last, told }: Group): boolean {
-  if (held !== undefined) return true;
+/** Whether resolved alerts cannot leave the group, because a notification is held, not delivered yet, or refused. */
+function keepsResolvedAlerts(state: State, { held, last, owed }: Group): boolean {
+  const isRefused = ({ integration, notify }: Verdict): boolean =>
+    notify && (get(state.failures, integration)?.count ?? 0) > 0;
   return (
-    last?.verdicts.some(
-      ({ integration, notify, reason }) =>
-        reason === STILL_SENDING || (notify && (told[integration]?.at ?? 0) < last.at),
-    ) === true
+    held !== undefined || Object.keys(owed).length > 0 || last?.verdicts.some(isRefused) === true
   );
 }
