@@ -34,6 +34,12 @@ const SOCKETS = below('http', 'http-client', 'lib', 'metrics', 'monitors', 'net'
 const TOOLS = below('cli', 'reference');
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
+/**
+ * Node.js 20 spends much of a test's processor time on optimizing functions that the test hardly calls again. This flag
+ * lets a function run longer before it is optimized. Later versions of Node.js do not have the flag.
+ */
+const OPTIMIZE_LATER = process.version.startsWith('v20.') ? ['--interrupt-budget=1500000'] : [];
+
 const SRC = path.join(import.meta.dirname, 'src/');
 const DIST = path.join(import.meta.dirname, 'dist/');
 
@@ -80,7 +86,11 @@ export default defineConfig({
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     maxWorkers: WORKERS,
     // test/tidy/purity.test.ts links ES modules inside a bare context; Node hides that behind a flag.
-    execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
+    execArgv: [
+      '--experimental-vm-modules',
+      '--disable-warning=ExperimentalWarning',
+      ...OPTIMIZE_LATER,
+    ],
     // Generous: no test measures time, so a timeout only ever means that something hangs.
     testTimeout: 120_000,
     // The default of one second is less than a browser may need on a busy machine.

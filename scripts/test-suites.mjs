@@ -13,7 +13,7 @@ export const QUICK_ANYWAY = [
   'blackbox/one-node.test.ts',
   'blackbox/cluster/cluster.test.ts',
   // One pass through the web interface, and the parts of it that need no browser.
-  'ui/alerts.test.ts',
+  'ui/tour.test.ts',
   ...[
     'definition-words',
     'diff',

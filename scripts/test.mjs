@@ -16,7 +16,7 @@
  */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import path from 'node:path';
 import { ensureDebianTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
@@ -24,6 +24,8 @@ import { filesOfPart, PART_NAMES, SUITES } from './test-suites.mjs';
 
 const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
 if (suite === 'long') process.env.TOCSIN_TEST_LONG = '1';
+// The quick tests seldom wait, and each further worker loads and compiles the program again.
+if (suite === 'quick') process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
 
 await ensureInstalled();
 await ensureBuilt();

@@ -7,7 +7,7 @@ import { PHONE, SCREENS, show, visit, WIDE } from './browser.ts';
 import { expectUsable } from './expectations.ts';
 
 /** One line a view: its address, and a text that shows that its data has arrived. */
-const VIEWS = [
+export const VIEWS = [
   { address: '#/alerts', shows: 'DatabaseDown' },
   // CheckoutLatencyHigh, with its decisions and readings.
   { address: '#/alerts/2ce10c860f6ccedb', shows: 'First notification' },
