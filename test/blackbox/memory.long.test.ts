@@ -50,10 +50,6 @@ it('when more series breach than a heap of 96 MiB has room for alerts, the other
   const dataDir = `${await scratch()}/data`;
   const config = await configFile(await scratch(), CONFIG.replace('max_series: 3', ''));
   const env = { NODE_OPTIONS: '--max-old-space-size=96' };
-  const count = async (of: Daemon, state: string): Promise<number> => {
-    const metrics = await (await fetch(of.url('/metrics'))).text();
-    return Number(new RegExp(`^tocsin_alerts{state="${state}"} (\\d+)`, 'm').exec(metrics)?.[1]);
-  };
   const readAll = async (to: Daemon, value: number): Promise<void> => {
     for (let part = 0; part < 30; part++) {
       const readings = Array.from({ length: 2_000 }, (_, i) => ({
@@ -107,7 +103,7 @@ it('all checks on all series that a heap of 96 MiB has accepted breach at once, 
   expect(metrics).toContain(`tocsin_alerts{state="pending"} ${known * checks.length}\n`);
 }, 120_000);
 
-it('a group whose texts are larger than the heap is notified, also after a restart', async () => {
+it('of alerts whose texts are larger than the heap, all that fit are notified and the rest is deferred, also after a restart', async () => {
   const receiver = await Receiver.listen();
   receiver.answers.push(...Array<number>(100).fill(503));
   const description = `{{ $labels.series }} ${'all of the stack '.repeat(3_500)}`;
@@ -128,15 +124,20 @@ checks: [{name: Hi, series: '*', above: 9, annotations: {description: '${descrip
   await until(() => isReady(daemon));
   const readings = Array.from({ length: 3_000 }, (_, i) => ({ series: `s${i}`, value: 10 }));
   expect((await daemon.post('/tocsin/v1/observations', { readings })).status).toBe(200);
-  await until(() => {
+  await until(async () => {
     expect(daemon.process.signalCode).toBeNull();
-    return receiver.notifications.some((each) => 'count' in each && each.count === 3_000);
+    const fitting = 3_000 - (await count(daemon, 'deferred'));
+    return receiver.notifications.some((each) => 'count' in each && each.count === fitting);
   });
+  expect(await count(daemon, 'firing')).toBeGreaterThan(300);
   // The snapshot has the owed notification, with a copy of the text for each alert.
   expect(await daemon.kill('SIGTERM')).toBe(0);
   receiver.notifications.length = 0;
-  await start({ config, dataDir, env });
+  const again = await start({ config, dataDir, env });
   await until(() => receiver.notifications.length > 0);
+  await expect
+    .poll(async () => (await count(again, 'firing')) + (await count(again, 'deferred')))
+    .toBe(3_000);
 });
 
 it('a reload whose groups do not fit is refused, also at a start, until the heap is larger', async () => {
@@ -173,3 +174,9 @@ it('a reload whose groups do not fit is refused, also at a start, until the heap
   });
   await until(async () => (await metric(larger, 'tocsin_groups')) === '40000');
 }, 120_000);
+
+/** The number of alerts in a state, such as `firing` or `deferred`. */
+async function count(of: Daemon, state: string): Promise<number> {
+  const metrics = await (await fetch(of.url('/metrics'))).text();
+  return Number(new RegExp(`^tocsin_alerts{state="${state}"} (\\d+)`, 'm').exec(metrics)?.[1]);
+}
