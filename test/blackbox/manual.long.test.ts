@@ -54,5 +54,6 @@ it('cluster.md makes a cluster of three that `tocsin status` shows', async () =>
     status = (await page.attempt('tocsin status')).stdout;
     return status.match(/^n\d +(leader|follower) +n\d +yes /gm)?.length === 3;
   });
-  page.showsHeaderOf(status);
+  // The firing alerts, if there are any by now, come before the table.
+  page.showsHeaderOf(status.slice(status.indexOf('NAME')));
 });

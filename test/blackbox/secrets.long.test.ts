@@ -6,6 +6,7 @@ import path from 'node:path';
 import { text as bodyOf } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
+import { FORM_KINDS } from '../../src/io/api/forms.ts';
 import { TOCSIN_API } from '../../src/io/api/operation.ts';
 import { ALERTMANAGER_PAST, OPERATIONS } from '../../src/io/api/operations.ts';
 import { NODE_TOOLS } from '../../src/io/cli/node-tools.ts';
@@ -96,6 +97,13 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     above: 1,
     routes: [printing],
   });
+  // The routes that show one item are asked for the name `Load`.
+  await change('PUT', `${TOCSIN_API}/definitions/people/Load`, {
+    webhook_configs: [{ url: `${mock}${PLANTED}-person` }],
+  });
+  await change('PUT', `${TOCSIN_API}/definitions/escalations/Load`, {
+    steps: [{ notify: ['Load'] }],
+  });
   const channel = { type: 'webhook', description: 'hosted', destination: mock + PLANTED };
   await change('POST', '/v2/notifications/', channel);
   await daemon.carbon('load 2\n');
@@ -130,7 +138,8 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     const own = planted
       .filter(({ section }) => pattern.includes(`/${section}/`))
       .map(({ item }) => String(item['name']));
-    const names = ['Load', ...own, ...own.map((name) => name.replace('item', 'api'))];
+    const kinds = pattern.endsWith('{kind}') ? FORM_KINDS : [];
+    const names = ['Load', ...kinds, ...own, ...own.map((name) => name.replace('item', 'api'))];
     const targets = /[{:]/.test(pattern)
       ? (pattern.endsWith('/message') ? ids : names).map((id) => pattern.replace(/\{\w+\}|:id/, id))
       : ['', query, `${query}&at=now`, '?first=100', '?check=Load'].map((each) => pattern + each);
