@@ -5,8 +5,11 @@ import { readFile } from 'node:fs/promises';
 import { onTestFinished } from 'vitest';
 import { PROGRAM } from '../program.ts';
 
-/** Long enough for the faults and the quiet time after them, also on a busy machine. */
-export const LIMIT_MS = 120_000;
+/**
+ * Long enough for the faults and the quiet time after them. The command sends its load at a fixed rate, so on a busy
+ * machine a run is slower and also has more alerts to deliver.
+ */
+export const LIMIT_MS = 600_000;
 
 export function begun(...args: readonly string[]): ChildProcess {
   const [node = '', ...main] = PROGRAM;
