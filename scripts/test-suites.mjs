@@ -37,18 +37,23 @@ export const SLOW = readFileSync(path.join(root, 'test/slow.txt'), 'utf8')
   .split('\n')
   .filter((line) => line !== '' && !line.startsWith('#'));
 
-/** The parts of `npm run test:long`, each of under 30 minutes on two cores. A file belongs to the first part that has it. */
+/**
+ * The parts of `npm run test:long`. A file belongs to the first part that has it. Split a part that takes over 30
+ * minutes on two cores.
+ */
 export const PARTS = {
   mutants: ['raft/mutants/', 'sim/mutants/'],
   simulator: ['sim/'],
   laws: ['projections/laws/'],
+  conditions: ['projections/conditions/'],
   fold: ['projections/'],
   releases: ['released/'],
   browser: ['ui/'],
   operator: ['blackbox/operator/'],
   clusters: ['blackbox/cluster/', 'chat/', 'phone/'],
   program: ['blackbox/', 'graphite/'],
-  storage: ['raft/', 'log/', 'snapshots/', 'node/', 'daemon/', 'replay/'],
+  replay: ['replay/'],
+  storage: ['raft/', 'log/', 'snapshots/', 'node/', 'daemon/'],
   rest: [''],
 };
 
