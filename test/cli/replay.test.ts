@@ -128,7 +128,8 @@ describe('the time line', () => {
       const range = { from: { kind: 'index', index: from } } as const;
       const { talk } = await replayed(folder, range);
       expect(talk).toContain(`the state was taken from the snapshot at ${from - 1}\n`);
-      expect(talk).toContain(`replayed ${log.length - from + 1} entries`);
+      const count = log.length - from + 1;
+      expect(talk).toContain(`replayed ${count} ${count === 1 ? 'entry' : 'entries'} `);
       const shown = await moments(folder, range);
       // The end of a silence is shown at the first entry after it, with the time of the end.
       expect(shown).toEqual(all.filter(({ index }) => Number(index) >= from));
