@@ -92,7 +92,8 @@ export default defineConfig({
       ...OPTIMIZE_LATER,
     ],
     // Generous: no test measures time, so a timeout only ever means that something hangs.
-    testTimeout: 120_000,
+    // In the long run, one property can compute for minutes.
+    testTimeout: thorough(900_000, 120_000),
     // The default of one second is less than a browser may need on a busy machine.
     expect: { poll: { timeout: 60_000 } },
     hookTimeout: 60_000,
