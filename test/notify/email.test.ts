@@ -304,7 +304,7 @@ const liveDescribe = thorough(
   longDescribe,
 );
 
-liveDescribe('a mail compared with that of Alertmanager', { timeout: 60_000 }, () => {
+liveDescribe('a mail compared with the mail of Alertmanager', { timeout: 60_000 }, () => {
   test.each([
     ['the defaults', 'require_tls: false'],
     [
