@@ -110,8 +110,8 @@ function* unsentResolutionsOf(
 }
 
 /**
- * Merges the escalation `moved` into group `key`. An integration that is sent the resolution of an alert is notified
- * again if the alert fires again. For the other integrations, the alert is recorded in `leftUntold`.
+ * Merges the escalation `moved` into group `key`. For each integration that is not sent the resolution of an alert, the
+ * alert is recorded in `leftUntold`.
  */
 function* adoptEscalation(
   tx: Transaction,
