@@ -233,6 +233,15 @@ function signIn(hour: number, at: number): Command {
   return { kind: 'signIn', id: name, issuer: name, name, email: null, groups: [], endsAt };
 }
 
+/**
+ * The daily reload renames the heartbeat while its alert fires. The alerts under all former names stay in the state
+ * until the job succeeds, because their resolutions are due only then.
+ */
+function jobSuccess(hour: number): Command {
+  const [name = ''] = podsOf(hour - (hour % 24), 1);
+  return { kind: 'ping', heartbeat: name, signal: 'success', exitStatus: null, output: '' };
+}
+
 /** Pods live for two hours. */
 function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   const at = cluster.now;
@@ -241,6 +250,8 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     // Changes of the leader, so many that the gaps reach their limit within ten days.
     ...(hour % 3 === 0 ? [{ kind: 'lead', node: 'node-1', previousAt: at - 2_000 } as const] : []),
     ...(hour % 24 === 0 ? eachDay(hour, at) : []),
+    // So many that the recent pings reach their limit within ten days.
+    ...(hour % 24 === 1 ? Array<Command>(3).fill(jobSuccess(hour)) : []),
     ...(hour % 6 === 0 ? definitions(hour) : []),
     ...(hour % 24 === 0
       ? []

@@ -154,6 +154,15 @@ describe('a reload', () => {
     expect(desk.firing().map(({ labels }) => labels['severity'])).toEqual(['page']);
   });
 
+  it('keeps the alert and the group of each former name until the job succeeds', () => {
+    const desk = deskWith({}).at('15:00');
+    const sizes = () => [desk.state.alerts.size, desk.state.groups.size];
+    for (const name of ['dump', 'export']) desk.config(configWith({ name })).wait('1h');
+    expect(sizes()).toEqual([3, 3]);
+    for (let i = 0; i < 6; i++) desk.ping('export').wait('10m');
+    expect(sizes()).toEqual([0, 0]);
+  });
+
   it('resolves a removed heartbeat, and ignores its pings', () => {
     const desk = deskWith({}).at('15:00').config(configWith()).ping('backup');
     expect(desk.timeline('resolved', 'ignored')).toEqual([
