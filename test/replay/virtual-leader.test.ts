@@ -332,8 +332,11 @@ async function simulated(
 const OF_LEADER: ReadonlySet<Command['kind']> = new Set(['flush', 'attempt', 'outcome', 'clock']);
 
 /**
- * The run up to the first decision with an input between its tick and its entry, or in its sync at the tick. The log does not say whether the
- * node had applied that input when it decided. Both orders are correct, and they lead to different runs.
+ * Returns the run up to the first decision that races with an input, or with an attempt for the same group. Both orders
+ * are correct, and they lead to different runs.
+ *
+ * An input races if it lies between the tick and the entry of the decision, or is being synced at the tick. The log does
+ * not say whether the node had applied that input when it decided.
  */
 function beforeRace(run: SimulatedRun): SimulatedRun {
   const commands = run.entries.flatMap(({ batch }) =>
@@ -347,10 +350,31 @@ function beforeRace(run: SimulatedRun): SimulatedRun {
     const endAt = Math.max(command.tick, at - SYNCS_MS);
     const isRacing = (input: number): boolean =>
       input === at || (input > endAt && input < at) || input === endAt - COMMIT_MS;
-    if (!inputTimes.some(isRacing)) continue;
-    return { ...run, endAt, entries: run.entries.filter(({ batch }) => batch.at < endAt) };
+    if (hasAttemptNear(run, command.group, endAt)) return cutAt(run, endAt - RACE_MARGIN_MS);
+    if (inputTimes.some(isRacing)) return cutAt(run, endAt);
   }
   return run;
+}
+
+/** A run that ends this long before a tick has no part of an attempt that races with the tick. */
+const RACE_MARGIN_MS = ANSWER_MS + 3 * SYNCS_MS;
+
+/**
+ * Whether an attempt for an earlier decision of the group is due, begins or ends within a few syncs of the tick. The
+ * syncs then determine whether the decision finds that attempt running.
+ */
+function hasAttemptNear(run: SimulatedRun, group: string, tick: number): boolean {
+  return run.entries.some(({ transitions }) =>
+    transitions.some((each) => {
+      if (each.kind !== 'notification' || each.row.group !== group) return false;
+      const { decidedAt, lastAt, wakeAt } = each.row;
+      return decidedAt < tick && [lastAt, wakeAt].some((at) => Math.abs(at - tick) <= SYNCS_MS);
+    }),
+  );
+}
+
+function cutAt(run: SimulatedRun, endAt: number): SimulatedRun {
+  return { ...run, endAt, entries: run.entries.filter(({ batch }) => batch.at < endAt) };
 }
 
 /** What the virtual leader makes of the commands that others appended. */
