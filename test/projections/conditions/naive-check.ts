@@ -36,10 +36,18 @@ export interface Sketch {
   readonly isOneInstance: boolean;
 }
 
+interface Reading {
+  readonly at: number;
+  readonly logTime: number;
+  readonly value: number;
+  /** The step that the fold has estimated for the series after this reading, by the name of the input. */
+  readonly foldSteps: Readonly<Record<string, number>>;
+}
+
 interface Series {
   readonly id: number;
   readonly name: string;
-  readonly readings: { readonly at: number; readonly logTime: number; readonly value: number }[];
+  readonly readings: Reading[];
 }
 
 interface Level {
@@ -90,10 +98,11 @@ export class NaiveCheck {
     if (sketch.isOneInstance) this.#begin('', now);
   }
 
-  read(name: string, id: number, value: number, now: number, logTime: number): void {
+  read(name: string, id: number, reading: Reading): void {
+    const now = reading.at;
     const series = this.#series.get(name) ?? { id, name, readings: [] };
     this.#series.set(name, series);
-    series.readings.push({ at: now, logTime, value });
+    series.readings.push(reading);
     for (const [, key] of this.#sketch.feeds(name)) {
       if (key === null) continue;
       const instance = this.instances.get(key) ?? this.#begin(key, now);
@@ -227,7 +236,7 @@ export class NaiveCheck {
       case 'window': {
         const readings = this.#seriesOf(tree.input, scope)[0]?.readings ?? [];
         if (tree.name !== 'missing') {
-          const step = stepOf(readings);
+          const step = stepOf(readings, tree.input);
           const emptyAfterMs =
             tree.ms +
             (step === 0
@@ -236,7 +245,7 @@ export class NaiveCheck {
                   Math.min(1.5 * step, Math.max(tree.ms, this.#sketch.check.staleAfterMs)),
                 ));
           const isEmpty = this.#isOver(readings.at(-1)?.at ?? -Infinity, emptyAfterMs, now);
-          return overTime(tree.name, isEmpty ? [] : readings, tree.ms);
+          return overTime(tree.name, tree.input, isEmpty ? [] : readings, tree.ms);
         }
         return Number(this.#isOver(readings.at(-1)?.at ?? instance.began, tree.ms, now));
       }
@@ -270,16 +279,26 @@ export class NaiveCheck {
   }
 }
 
-/** The median of the last three distances between readings; of two distances the shorter; 0 without one. */
-function stepOf(readings: Series['readings']): number {
+/**
+ * Returns the median of the last three distances between readings, the shorter of two distances, or 0 without any.
+ *
+ * The fold may keep only the last four readings. If some of these readings have the same time, the fold sees fewer than
+ * three distances, so it may choose any of the three.
+ */
+function stepOf(readings: Series['readings'], input: string): number {
   const times = [...new Set(readings.map(({ logTime }) => logTime))].slice(-4);
   const distances = times.slice(1).map((time, i) => time - (times[i] as number));
+  const lastFour = readings.slice(-4);
+  const hasRepeatedTime = new Set(lastFour.map(({ logTime }) => logTime)).size < lastFour.length;
+  const foldStep = readings.at(-1)?.foldSteps[input] ?? 0;
+  if (hasRepeatedTime && distances.includes(foldStep)) return foldStep;
   return distances.sort((a, b) => a - b)[distances.length === 3 ? 1 : 0] ?? 0;
 }
 
 /** The time of a reading is its arrival. A sum or a count reaches back over what a gap has lost. */
 function overTime(
   name: Aggregate | 'rate' | 'delta',
+  input: string,
   readings: Series['readings'],
   ms: number,
 ): Value {
@@ -287,7 +306,7 @@ function overTime(
   let edge = (all.at(-1)?.logTime ?? 0) - ms;
   for (const [i, { at, before, logTime }] of [...all.entries()].reverse()) {
     if (before === undefined || logTime <= edge || (name !== 'sum' && name !== 'count')) break;
-    const [step, silentMs] = [stepOf(readings.slice(0, i)), logTime - before.logTime];
+    const [step, silentMs] = [stepOf(readings.slice(0, i), input), logTime - before.logTime];
     if (silentMs > at - before.at && step > 0 && silentMs > 1.5 * step) edge -= silentMs - step;
   }
   const steps = all.filter(({ logTime }) => logTime > edge);
@@ -302,7 +321,7 @@ function overTime(
     // A counter also rises while no node listens.
     const fell = name === 'rate' && value < before.value;
     const [rise, spanMs] = [fell ? value : value - before.value, logTime - before.logTime];
-    const step = stepOf(readings.slice(0, readings.indexOf(before) + 1));
+    const step = stepOf(readings.slice(0, readings.indexOf(before) + 1), input);
     const isHole = spanMs > at - before.at && step > 0 && spanMs > 1.5 * step;
     const isCut = name === 'delta' && isHole && before.logTime < edge;
     return [{ rise: isCut ? (rise * (logTime - edge)) / spanMs : rise, ms: spanMs }];

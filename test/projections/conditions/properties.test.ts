@@ -13,8 +13,10 @@ import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { listeningTime } from '../../../src/projections/time/gaps.ts';
 import { seriesGenerationOf } from '../../../src/projections/series/series-ids.ts';
 import { valueOf } from '../../../src/projections/series/values.ts';
+import { rowAt } from '../../../src/projections/store/pages.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
+import { STEP } from '../../../src/projections/windows/layout.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -170,7 +172,13 @@ function compare(sketch: Sketch, all: readonly Step[]): number {
     if (step.is === 'gap' && step.ms > 10_000) naive.resumptions.push(history.listened);
     if (step.is === 'forget') naive.forget(step.series);
     for (const [name, value] of step.is === 'readings' ? step.values : []) {
-      naive.read(name, history.projection.seriesId(name), value, history.listened, history.now);
+      const id = history.projection.seriesId(name);
+      const foldSteps = Object.fromEntries(
+        (rowAt(history.projection.state.tracks, id) ?? [])
+          .filter((track) => track.checkId === checkId)
+          .map(({ input, samples }) => [random.inputs[input]?.name ?? '', samples[STEP] ?? 0]),
+      );
+      naive.read(name, id, { at: history.listened, logTime: history.now, value, foldSteps });
     }
     tick();
   }
