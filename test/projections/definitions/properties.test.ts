@@ -123,11 +123,13 @@ function expectOthersUntouched(entry: Entry, { changes }: Define): void {
   const idle = folded(entry.before, entry, { kind: 'clock' });
   const isChanged = (alert: string, state: State): boolean =>
     changes.some(
-      ({ name }) => name === labelValue(existing(state.alerts, alert).labels, 'alertname'),
+      ({ name }) => name === labelValue(get(state.alerts, alert)?.labels ?? [], 'alertname'),
     );
   for (const [key, group] of entries(idle.groups)) {
     const now = get(entry.after.groups, key);
-    const concerns = [...group.alerts, ...(group.departed ?? [])].some((each) =>
+    // An escalation that waits for a resolved alert to return moves with the routes of that alert.
+    const escalated = [group, now].flatMap((each) => each?.escalation?.alerts ?? []);
+    const concerns = [...group.alerts, ...(group.departed ?? []), ...escalated].some((each) =>
       isChanged(each, idle),
     );
     // A deferred alert may take the capacity that the change has freed.
