@@ -127,3 +127,46 @@ longIt('a reload that strands an override says so in its answer and in the log',
   expect(await answer.text()).toMatch(/^OK\n[^]*warning: the override .* has no person "ben"/);
   await daemon.logged(String.raw`has no person \"ben\"`);
 });
+
+it('an edit that moves a running shift says so, by whichever way it comes', async () => {
+  const folder = await scratch();
+  const people = ['ana', 'ben', 'cem', 'dia'].map((name) => ({
+    name,
+    webhook_configs: [{ url: `http://127.0.0.1:1/${name}` }],
+  }));
+  const schedules = (name: string, person: string) => [
+    { name, rotations: [{ people: [person], start: '2020-01-06T09:00', shift: '1w' }] },
+  ];
+  const head = { route: { receiver: 'team' }, receivers: [{ name: 'team' }], people };
+  const write = (person: string): Promise<string> =>
+    configFile(folder, JSON.stringify({ ...head, schedules: schedules('primary', person) }));
+  const options = { config: await write('ana'), dataDir: path.join(folder, 'data') };
+  let daemon = await start(options);
+  const logged = () =>
+    daemon.log.flatMap(
+      (line) => /\w+ from \w+ to \w+(?= \(hint)/.exec(line.replaceAll('\\"', '')) ?? [],
+    );
+  await daemon.getWhenReady('/tocsin/v1/schedules');
+
+  await write('ben');
+  expect(await (await daemon.post('/-/reload', '')).text()).toMatch(
+    /^OK\nwarning: .*"primary" from "ana" to "ben"/,
+  );
+  expect(await (await daemon.post('/-/reload', '')).text()).toBe('OK\n');
+  await write('cem');
+  daemon.process.kill('SIGHUP');
+  await until(() => logged().length >= 2);
+  expect(logged()).toEqual(['primary from ana to ben', 'primary from ben to cem']);
+
+  await daemon.kill('SIGKILL');
+  await write('dia');
+  daemon = await start(options);
+  await until(() => logged().length > 0 && isReady(daemon));
+  await daemon.define('definitions/schedules/second', { ...schedules('second', 'ana')[0] });
+  const edit = JSON.stringify({ schedules: schedules('second', 'ben') });
+  const file = await configFile(await scratch(), edit);
+  const applied = await tocsin('definition', 'apply', file, '--url', daemon.url(''));
+  expect(applied.stderr).toMatch(/warning: .*"second" from "ana" to "ben"/);
+  await until(() => logged().length >= 2);
+  expect(logged()).toEqual(['primary from cem to dia', 'second from ana to ben']);
+});

@@ -34,6 +34,40 @@ export const schedulePreviewSchema = z.object({
   to: time.optional().describe('Default: 4 weeks after `from`.'),
 });
 
+export const onCallDraftSchema = z.object({
+  kind: z.enum(['schedules', 'time_intervals']),
+  name: z.string().describe('The name of the definition that the draft would replace.'),
+  definition: z.record(z.string(), z.unknown()).describe('The draft, with the keys of the file.'),
+});
+
+const movedShiftSchema = z.object({
+  schedule: z.string(),
+  from: z.array(z.string()).describe('The people whom the rotations put on call now.'),
+  to: z.array(z.string()).describe('The people who would get the shift. Empty for nobody.'),
+  warning: z.string().describe('The warning that saving would give.'),
+});
+
+export type MovedShift = z.infer<typeof movedShiftSchema>;
+
+const onCallPreviewSchema = z.object({
+  movedShifts: z.array(movedShiftSchema),
+  endedRotations: z
+    .array(z.number())
+    .describe("The positions of the draft's rotations that have ended, counted from 0."),
+  deferred: z
+    .object({
+      definition: z.record(z.string(), z.unknown()),
+      from: time.describe('When the first new list of people applies.'),
+      movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
+    })
+    .nullable()
+    .describe(
+      'The draft, rewritten so that new lists of people apply from the next change of shifts. Null if that is not needed or not possible.',
+    ),
+});
+
+export type OnCallPreview = z.infer<typeof onCallPreviewSchema>;
+
 const setupSchema = z.object({
   receiver: z.string().nullable().describe('A receiver that has an integration, or null.'),
   person: z.string().nullable().describe('A person, or null if there is none.'),
@@ -73,6 +107,15 @@ export const FORM_OPERATIONS: readonly Operation[] = [
     summary: 'The shifts that a schedule would have if it were saved. Changes nothing.',
     body: json(schedulePreviewSchema),
     answer: json(z.array(shiftSchema)),
+  },
+  {
+    method: 'POST',
+    path: '/on-call-preview',
+    scope: 'read',
+    summary:
+      'The running shifts that saving a schedule or time interval would move to other people. Changes nothing.',
+    body: json(onCallDraftSchema),
+    answer: json(onCallPreviewSchema),
   },
   {
     method: 'GET',

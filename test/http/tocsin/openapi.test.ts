@@ -107,6 +107,10 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
   'POST /receivers/{name}/test': { path: '/receivers/team/test', body: {} },
   'GET /forms/{kind}': { path: '/forms/people' },
   'POST /schedule-preview': { path: '/schedule-preview', body: { schedule: DEFINED.schedules } },
+  'POST /on-call-preview': {
+    path: '/on-call-preview',
+    body: { kind: 'schedules', name: 'primary', definition: DEFINED.schedules },
+  },
   'POST /acks': { path: '/acks', body: { alerts: [LOUD], author: 'ann', duration: '1h' } },
   'DELETE /acks/{fingerprint}': { path: `/acks/${LOUD}` },
   'POST /pages': { path: '/pages', body: { to: 'ben', summary: 'help', author: 'ann' } },

@@ -145,6 +145,8 @@ class Review {
     if (elsewhere.length === 0 || isRare || (end === null && cycleMs > YEAR_MS)) return null;
     const who = `${listed(elsewhere)} ${elsewhere.length === 1 ? 'has' : 'have'} no shift`;
     if (cycleMs > range[1] - range[0]) {
+      // The early end is intended if another rotation starts then. That is how a team changes its list of people.
+      if (schedule.rotations.some((each) => each.start === end)) return null;
       return {
         message: `${who} before the rotation ends`,
         hint: 'write a later end or a shorter shift',

@@ -22,6 +22,7 @@ import type { NodeConfiguration } from '../../node/options.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
@@ -61,6 +62,12 @@ const HELD_BACK =
 /** How many outcomes of `config` entries are kept for reloads that still wait for their result. */
 const OUTCOMES_KEPT = 16;
 
+/** What the fold did with a file. The warnings about moved shifts are computed in turns, so they come later. */
+interface Outcome {
+  readonly reloaded: Reloaded;
+  readonly moved: Promise<readonly string[]>;
+}
+
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
@@ -75,7 +82,7 @@ export class ConfigFile implements NodeConfiguration {
   #waiting: Promise<void> | null = null;
   readonly #details = new WeakMap<Config, ReadDetails>();
   /** The outcomes of the latest `config` entries, by log index. */
-  readonly #outcomes = new Map<number, Reloaded>();
+  readonly #outcomes = new Map<number, Outcome>();
   /** The parsed `global` sections of recent configuration texts, newest first. */
   #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
 
@@ -204,11 +211,18 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /**
-   * Called with each applied entry and the state after it. Every member logs the warnings, whichever member applied the
-   * file: about API definitions that the file replaced, and about on-call overrides whose schedule or person it
-   * removed.
+   * Called with each applied entry, and the configuration before that entry. Every member logs the warnings, whichever
+   * member made the change: about running shifts that a file or a definition moved, about API definitions that a file
+   * replaced, and about on-call overrides whose schedule or person a file removed.
    */
-  applied({ batch, index, transitions }: AppliedEntry, state: State): void {
+  applied(
+    { batch, index, transitions }: AppliedEntry,
+    before: Config | undefined,
+    node: Pick<NodeHandle, 'time' | 'view'>,
+  ): void {
+    if (!batch.commands.some(({ kind }) => kind === 'config' || kind === 'define')) return;
+    const { state } = node.view();
+    const moved = this.#warnOfMovedShifts(before, state, batch.at + node.time().offsetMs);
     if (!batch.commands.some(({ kind }) => kind === 'config')) return;
     const replaced = transitions.flatMap((each) =>
       each.kind === 'definition' && each.isReplaced ? { kind: each.of, name: each.name } : [],
@@ -223,9 +237,23 @@ export class ConfigFile implements NodeConfiguration {
       each.kind === 'ignored' && each.command === 'config' ? each.why : [],
     );
     const isApplied = message === undefined || transitions.some(({ kind }) => kind === 'config');
-    this.#outcomes.set(index, isApplied ? { ok: true, warnings } : { ok: false, message });
+    const reloaded: Reloaded = isApplied ? { ok: true, warnings } : { ok: false, message };
+    this.#outcomes.set(index, { reloaded, moved });
     const [oldest = 0] = this.#outcomes.keys();
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
+  }
+
+  /** Logs and returns the warnings about the shifts that are running at `now`, and have other people than `before`. */
+  async #warnOfMovedShifts(
+    before: Config | undefined,
+    { config }: State,
+    now: number,
+  ): Promise<readonly string[]> {
+    if (before?.schedules === undefined || config === null) return [];
+    const steps = movedShiftWarnings(before, config.command.config, now);
+    const warnings = await runInTurns(this.#modules.clock, steps);
+    this.#warn(warnings);
+    return warnings;
   }
 
   /**
@@ -263,15 +291,16 @@ export class ConfigFile implements NodeConfiguration {
       const refusal = this.#refuse(result.message, result.code === 'indeterminate');
       return TEMPORARY.includes(result.code) ? { ...refusal, isTemporary: true } : refusal;
     }
-    const outcome = this.#outcomes.get(result.index) ?? { ok: true };
-    if (!outcome.ok) return this.#refuse(outcome.message);
+    const outcome = this.#outcomes.get(result.index);
+    const reloaded = outcome?.reloaded ?? { ok: true };
+    if (!reloaded.ok) return this.#refuse(reloaded.message);
     this.#accept();
     this.#command = config.command;
     this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
     logger.info('configuration applied', { file: this.#options.file });
     const missing = missingRuleWarnings(config.command.config, config.warnings);
-    if (missing.length === 0) return outcome;
-    return { ok: true, warnings: [...(outcome.warnings ?? []), ...missing] };
+    const warnings = [...((await outcome?.moved) ?? []), ...(reloaded.warnings ?? []), ...missing];
+    return warnings.length === 0 ? reloaded : { ok: true, warnings };
   }
 
   async #waitFor(node: Pick<NodeHandle, 'ready'>): Promise<void> {

@@ -163,7 +163,10 @@ export class DefinitionChanges implements Definitions {
     const { changes } = prepared;
     const { at, offsetMs } = node.time();
     const now = at + offsetMs;
-    const warnings = [...prepared.warnings, ...(await scheduleWarnings(before, changes, now))];
+    const warnings = [
+      ...(await scheduleWarnings(before, changes, now, clock)),
+      ...prepared.warnings,
+    ];
     const [first] = wanted;
     const done = {
       ok: true,

@@ -14,6 +14,9 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { sentenceOf } from '../../config/definitions/read.ts';
 import { warnOfGaps } from '../../config/schedule-gaps.ts';
 import { warnOfRotations } from '../../config/warnings/rotations.ts';
+import { runInTurns } from '../../lib/turns.ts';
+import type { Clock } from '../../ports/system.ts';
+import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 
 /**
  * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns
@@ -45,13 +48,14 @@ export function* refusalOfOverrides(
 }
 
 /**
- * Returns the warnings of gaps and suspicious rotations that a file would get. They cover the changed schedules, and
- * the schedules that use a changed time interval.
+ * Returns the warnings of moved shifts, gaps and suspicious rotations that a reload would get. They cover the changed
+ * schedules, and the schedules that use a changed time interval.
  */
 export async function scheduleWarnings(
   state: State,
   changes: readonly DefinitionChange[],
   now: number,
+  clock: Clock,
 ): Promise<readonly string[]> {
   const [changed, intervals] = [namesOf(changes, 'schedules'), namesOf(changes, 'time_intervals')];
   if (changed.size + intervals.size === 0) return [];
@@ -77,7 +81,8 @@ export async function scheduleWarnings(
     ...(await warnOfGaps(config, places, now)),
     ...(await warnOfRotations(config, places, now)),
   ];
-  return warnings.map((warning) => sentenceOf('schedules', warning));
+  const moved = await runInTurns(clock, movedShiftWarnings(before, after, now));
+  return [...moved, ...warnings.map((warning) => sentenceOf('schedules', warning))];
 }
 
 function namesOf(

@@ -12,6 +12,7 @@ import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { validatedDraft } from './definition-changes.ts';
+import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
 
 export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
@@ -22,6 +23,7 @@ export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     return c.json({ ...modules.formOf(kind), canRename: RENAMED_KINDS.includes(kind) } as object);
   });
   app.post('/schedule-preview', (c) => postSchedulePreview(c, modules));
+  app.post('/on-call-preview', (c) => postOnCallPreview(c, modules));
   app.get('/setup', async (c) => {
     const { state } = modules.node.view();
     if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');

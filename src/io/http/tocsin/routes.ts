@@ -101,6 +101,7 @@ export function tocsinRoutes(
     '/routing/*',
     '/setup',
     '/schedule-preview',
+    '/on-call-preview',
     '/on-call',
     '/schedules/*',
     '/calendar-links',

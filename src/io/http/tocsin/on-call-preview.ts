@@ -1,0 +1,82 @@
+/** Serves the dry run of a change of a schedule or time interval: which running shifts the change would move. */
+
+import type { Context } from 'hono';
+import type { Config } from '../../../commands/config/config.ts';
+import type { Model } from '../../../commands/config/definitions.ts';
+import { configOf } from '../../../projections/match/routing.ts';
+import {
+  firstInstantAtLocalTime,
+  latestLocalTime,
+} from '../../../projections/on-call/schedules/schedules.ts';
+import { onCallDraftSchema, type MovedShift, type OnCallPreview } from '../../api/forms.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { deferNewPeople } from '../../queries/on-call/deferred-people.ts';
+import { movedShifts } from '../../queries/on-call/moved-shifts.ts';
+import { problem } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import { clientTime, type HttpModules } from '../modules.ts';
+import { validatedDraft } from './definition-changes.ts';
+
+const BAD_BODY =
+  'the body must be {"kind": "schedules" or "time_intervals", "name": "NAME", "definition": {…}}';
+
+export async function postOnCallPreview(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+): Promise<Response> {
+  const { definitions, localTimeIn, node, random } = modules;
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const asked = onCallDraftSchema.safeParse(body.value);
+  if (!asked.success) return problem(c, 400, BAD_BODY);
+  const { definition, kind, name } = asked.data;
+  // Validate the draft under an unused name, because its own name may belong to a definition of the file.
+  const { name: _name, ...value } = definition;
+  const unused = { kind, name: random.uuid() };
+  const draft = await validatedDraft(c, modules, { ...unused, value });
+  if (draft instanceof Response) return draft;
+  const { config } = configOf(node.view().state).command;
+  const [now, work] = [clientTime(node), c.get('work')];
+  const movedBy = async (model: Model): Promise<MovedShift[]> => [
+    ...(await work.steps(movedShifts(config, withDraft(config, name, model), now))),
+  ];
+  const preview: OnCallPreview = {
+    movedShifts: await movedBy(draft.model),
+    endedRotations: [],
+    deferred: null,
+  };
+  if (draft.model.schedules === undefined) return c.json(preview);
+
+  const { rotations, zone } = draft.model.schedules;
+  const shown = latestLocalTime(now, zone, localTimeIn);
+  preview.endedRotations = rotations.flatMap(({ end }, i) => ((end ?? Infinity) <= shown ? i : []));
+  const stored = config.schedules?.find((each) => each.name === name)?.rotations ?? [];
+  const written = value['rotations'] as readonly object[];
+  const deferral = await work.steps(deferNewPeople(stored, rotations, written, shown));
+  if (deferral === null) return c.json(preview);
+  const changed = { rotations: deferral.rotations };
+  // The rewritten schedule can be invalid, for example if it has one rotation too many.
+  const deferred = await definitions.validate({ ...unused, value: { ...value, ...changed } });
+  if (!deferred.ok) return c.json(preview);
+  preview.deferred = {
+    definition: { ...definition, ...changed },
+    from: timeText(firstInstantAtLocalTime(deferral.from, zone, localTimeIn)),
+    movedShifts: await movedBy(deferred.model),
+  };
+  return c.json(preview);
+}
+
+/** Returns the configuration in which the draft replaces the schedule or time interval that is called `name`. */
+function withDraft(config: Config, name: string, draft: Model): Config {
+  const replaced = <Item extends { readonly name: string }>(
+    items: readonly Item[],
+    item: Item | undefined,
+  ): readonly Item[] =>
+    items.map((each) => (item && each.name === name ? { ...item, name } : each));
+  return {
+    ...config,
+    schedules: replaced(config.schedules ?? [], draft.schedules),
+    timeIntervals: replaced(config.timeIntervals, draft.timeIntervals),
+  };
+}

@@ -1,0 +1,120 @@
+/**
+ * Finds the running shifts that a change of the configuration gives to other people, and words the warnings about them.
+ *
+ * Turns are counted from the start of a rotation, so even appending a person can change who is on call now.
+ */
+
+import type { Config } from '../../../commands/config/config.ts';
+import type { OnCallSchedule, Rotation } from '../../../commands/on-call/schedules.ts';
+import {
+  activeRotation,
+  hasSamePeople,
+  latestLocalTime,
+  peopleOfRotations,
+  shiftNumber,
+} from '../../../projections/on-call/schedules/schedules.ts';
+import {
+  newName,
+  NOTHING_CHANGED,
+  pairingOf,
+  type Pairing,
+} from '../../../projections/reload/pairing.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import type { MovedShift } from '../../api/forms.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
+
+/** The most moved shifts that get a separate warning. One further warning counts the rest. */
+const NAMED_MAX = 100;
+
+/**
+ * Returns the schedules whose rotations have somebody on call at the wall-clock time `now` under `before`, and other
+ * people or nobody under `after`. Overrides are ignored, because an override may end before the shift does.
+ */
+export function* movedShifts(
+  before: Config,
+  after: Config,
+  now: number,
+): Steps<readonly MovedShift[]> {
+  if (before.schedules === after.schedules && before.timeIntervals === after.timeIntervals)
+    return [];
+  // Recognizing renames is expensive, so first look whether any name on call differs.
+  const differences = yield* compareSchedules(before, after, NOTHING_CHANGED, now);
+  if (differences.length === 0) return [];
+  return yield* compareSchedules(before, after, yield* pairingOf(before, after), now);
+}
+
+/** Returns the warnings about {@link movedShifts}, for the log and for the answer to the change. */
+export function* movedShiftWarnings(
+  before: Config,
+  after: Config,
+  now: number,
+): Steps<readonly string[]> {
+  const moved = yield* movedShifts(before, after, now);
+  const warnings = moved.slice(0, NAMED_MAX).map(({ warning }) => warning);
+  if (moved.length <= NAMED_MAX) return warnings;
+  return [...warnings, `in all, this change moves the running shifts of ${moved.length} schedules`];
+}
+
+function* compareSchedules(
+  before: Config,
+  after: Config,
+  renames: Pairing,
+  now: number,
+): Steps<readonly MovedShift[]> {
+  const schedules = new Map(after.schedules?.map((each) => [each.name, each]));
+  const notified = new Set<string>();
+  for (const { steps } of before.escalations ?? [])
+    yield steps.forEach(({ notify }) => notify.forEach((name) => notified.add(name)));
+  const moved: MovedShift[] = [];
+  for (const former of before.schedules ?? []) {
+    yield;
+    const name = newName(renames.schedules, former.name);
+    const schedule = schedules.get(name);
+    // Deleting a schedule that no policy notifies takes no pages from anybody.
+    if (schedule === undefined && !notified.has(former.name)) continue;
+    const from = peopleOfRotations(before, former, now, localTimeIn).map((person) =>
+      newName(renames.receivers, person),
+    );
+    const to = schedule ? [...peopleOfRotations(after, schedule, now, localTimeIn)] : [];
+    if (from.length === 0 || hasSamePeople(from.toSorted(), to.toSorted())) continue;
+    const warning =
+      `this change moves the running shift of the schedule ${JSON.stringify(name)} ` +
+      `from ${peopleText(from)} to ${peopleText(to)} ` +
+      `(hint: to leave the shift with ${peopleText(from)}, ${remedyFor(before, former, schedule, now)})`;
+    moved.push({ schedule: name, from, to, warning });
+  }
+  return moved;
+}
+
+/** Says how to make the change without moving the running shift. `schedule` is undefined if the change deletes it. */
+function remedyFor(
+  before: Config,
+  former: OnCallSchedule,
+  schedule: OnCallSchedule | undefined,
+  now: number,
+): string {
+  if (schedule === undefined) return 'restore the schedule, and delete it when the shift has ended';
+  const shown = latestLocalTime(now, former.zone, localTimeIn);
+  const rotation = activeRotation(before, former, { at: now, shown }, localTimeIn);
+  const written = JSON.stringify(rotation);
+  const isRotationKept = schedule.rotations.some((each) => JSON.stringify(each) === written);
+  if (rotation === undefined || isRotationKept || schedule.zone !== former.zone)
+    return 'add an override, or undo the change and make it when the shift has ended';
+  const end = localTimeText(endOfShift(rotation, shown));
+  return `keep the old rotation with end: ${end}, and put the change into a new rotation with start: ${end}`;
+}
+
+/** Returns the local time at which the rotation's shift that contains the local time `shown` ends. */
+export function endOfShift(rotation: Rotation, shown: number): number {
+  const { end, shiftMs, start } = rotation;
+  return Math.min(end ?? Infinity, start + (shiftNumber(rotation, shown) + 1) * shiftMs);
+}
+
+/** Writes a local time as the keys `start` and `end` take it, such as `2027-01-04T09:00`. */
+export function localTimeText(local: number): string {
+  return new Date(local).toISOString().replace(/(?::00)?\.\d+Z$/, '');
+}
+
+function peopleText(people: readonly string[]): string {
+  return people.map((name) => JSON.stringify(name)).join(' and ') || 'nobody';
+}
