@@ -192,6 +192,49 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     });
   });
 
+  it('leave the running shift with its person, or say before saving who gets it', async () => {
+    const { button, channel, field, open, page, put, save, stored } = await start();
+    for (const name of ['ana', 'ben', 'cem', 'gone'])
+      await put(`people/${name}`, { webhook_configs: [{ url: `${channel.url}/${name}` }] });
+    const now = Date.now();
+    const day = (days: number) => new Date(now + days * 86_400_000).toISOString().slice(0, 16);
+    const running = { people: ['ana', 'ben'], start: day(-24), shift: '1w' };
+    const ended = { people: ['gone'], start: day(-50), end: day(-24), shift: '1w' };
+    await put('schedules/primary', { rotations: [ended, running] });
+    await open('edit=schedules&name=primary');
+    await page.getByText('Rotations that have ended are not shown').waitFor();
+    await button('Add person').click();
+    await field('Person 3').selectOption('cem');
+    const calendar = page.getByRole('region', { name: 'Calendar' });
+    const deferral = page.getByRole('checkbox', { name: /from the next change of shifts/ });
+    await deferral.uncheck();
+    await textOf(page.locator('.closing')).toContain('running shift of primary from ben to ana');
+    await textOf(calendar).toContain('ana is on call now');
+    await expectUsableOnScreens(page);
+    await deferral.check();
+    await textOf(calendar).toMatch(/ben is on call now.*cem from.*ana from/);
+    await save('The schedule primary is saved.');
+    const rotations = [
+      { ...running, end: day(4) },
+      { people: ['cem', 'ana', 'ben'], start: day(4), shift: '1w' },
+    ];
+    expect(await stored('schedules/primary')).toEqual({ name: 'primary', rotations });
+
+    // The user saves before the form has had time to warn.
+    await open('edit=schedules&name=primary');
+    await field('Each shift lasts').first().focus();
+    await page.evaluate(`(async () => {
+      const input = document.activeElement;
+      input.value = '10d';
+      input.dispatchEvent(new Event('input', { bubbles: true }));
+      await new Promise((resolve) => setTimeout(resolve));
+      input.form.requestSubmit();
+    })()`);
+    await page.getByText('from ben to ana. Save again').waitFor();
+    expect(await stored('schedules/primary')).toMatchObject({ rotations });
+    await save('from "ben" to "ana"');
+  });
+
   longIt('show the curl line of a heartbeat, whose URL takes pings', async () => {
     const { button, field, open, page, save, stored } = await start();
     await open('edit=heartbeats');

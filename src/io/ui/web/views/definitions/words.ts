@@ -81,9 +81,10 @@ export function channelsText(receiver: Definition): string {
 export function rotationsText({ rotations }: Definition): string {
   const turnText = (turn: unknown): string => [turn].flat().map(textOf).join(' + ');
   return mapsOf(rotations)
-    .map(
-      ({ people, shift }) => `${[people].flat().map(turnText).join(', ')}, ${textOf(shift)} each`,
-    )
+    .map(({ end = null, people, shift }) => {
+      const until = end === null ? '' : `, until ${textOf(end).replace('T', ' ')}`;
+      return `${[people].flat().map(turnText).join(', ')}, ${textOf(shift)} each${until}`;
+    })
     .join('; ');
 }
 

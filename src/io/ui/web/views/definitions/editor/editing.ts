@@ -25,6 +25,8 @@ export interface Subject {
   readonly item: DefinitionItem | null;
   /** The initial draft. */
   readonly first: Definition;
+  /** Turns the draft into the definition to store. If it rejects, nothing is saved, and the editor shows the error. */
+  readonly prepare?: (draft: Definition) => Promise<Definition>;
 }
 
 interface Draft {
@@ -56,7 +58,7 @@ const WARNINGS_MAX = 3;
 const READING = 'The text is being read.';
 let parser: typeof readYaml | null = null;
 
-export function useEditing({ first, item, kind }: Subject) {
+export function useEditing({ first, item, kind, prepare }: Subject) {
   const [base, setBase] = useState(item);
   const [draft, setDraft] = useState(draftOf(first));
   const [conflict, setConflict] = useState<Conflict | null>(null);
@@ -101,7 +103,8 @@ export function useEditing({ first, item, kind }: Subject) {
     setProblems([]);
     const from = location.hash;
     try {
-      const saved = await writeItem(kind, name, next, over);
+      const prepared = next !== null && prepare !== undefined ? await prepare(next) : next;
+      const saved = await writeItem(kind, name, prepared, over);
       if (saved !== null) keepDraftTest(next, name, saved.version);
       showMessage(`The ${KINDS[kind].noun} ${name} is ${next === null ? 'deleted' : 'saved'}.`);
       for (const warning of (saved?.warnings ?? []).slice(0, WARNINGS_MAX))

@@ -13,7 +13,7 @@ import { missingScopeMessage } from '../../../core/access.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { go, leaving, linkTo } from '../../../core/router.ts';
 import { KINDS, linkAfterEditing } from '../kinds.ts';
-import { sectionText } from '../words.ts';
+import { sectionText, type Definition } from '../words.ts';
 import { Conflict } from './conflict.tsx';
 import type { Editing } from './editing.ts';
 import { FieldErrors } from './fields.tsx';
@@ -36,13 +36,22 @@ function whyNoSaving({ base, conflict, kind }: Editing): string | null {
   return missingScopeMessage(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
-/** The frame around an editor. `refusal` is the server's message if the draft is known to be invalid. */
+/**
+ * The frame around an editor. `refusal` is the server's message if the draft is known to be invalid. `notice` stays in
+ * view above the button Save. `outcome` is the definition that saving would store, if it differs from the draft.
+ */
 export function Frame({
   children,
   editing,
   isReadOnly = false,
+  notice,
+  outcome = editing.definition,
   refusal,
-}: FrameProps & { readonly refusal?: string | undefined }) {
+}: FrameProps & {
+  readonly outcome?: Definition;
+  readonly notice?: ComponentChildren;
+  readonly refusal?: string | undefined;
+}) {
   const { base, conflict, isBusy, isChanged, kind, name, problems, refusals } = editing;
   const { noun } = KINDS[kind];
   const form = useRef<HTMLFormElement>(null);
@@ -103,6 +112,7 @@ export function Frame({
       {conflict !== null && <Conflict editing={editing} theirs={conflict.theirs} />}
       {children}
       <div class="closing">
+        {notice}
         {problems.map(({ key, text }) => key === '' && <Problem key={text} message={text} />)}
         <div class="bar">
           <Button kind="primary" type="submit" icon={why === null ? 'check' : 'copy'}>
@@ -139,7 +149,7 @@ export function Frame({
       {dialog === 'yaml' && (
         <Yaml
           refusal={refusal}
-          text={sectionText(kind, editing.definition)}
+          text={sectionText(kind, outcome)}
           onCopied={() => setCopied(editing.text)}
           onClose={() => setDialog(null)}
         />

@@ -18,6 +18,7 @@ import { DraftContext, type Draft } from './draft-context.ts';
 import { faultOf } from './faults.ts';
 import { GroupFields } from './fields.tsx';
 import './forms.css';
+import { RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
 import { ShiftsPreview } from './shifts-preview.tsx';
 import { maskIn } from '../editor/masks.ts';
 import { proposalOf } from './values.ts';
@@ -30,16 +31,30 @@ interface FormEditorProps {
 
 export function FormEditor({ item, kind }: FormEditorProps) {
   const { problem, refresh, value } = useData<FormField>(`tocsin/v1/forms/${kind}`);
-  if (value !== null) return <Loaded {...{ item, kind }} form={value} />;
+  const { isBusy, trimmed } = useWithoutEndedRotations(kind, item);
+  if (value !== null && !isBusy) return <Loaded {...{ item, kind, trimmed }} form={value} />;
   return problem === null ? <Loading /> : <Problem message={problem} onRetry={refresh} />;
 }
 
-function Loaded({ form, item, kind }: FormEditorProps & { readonly form: FormField }) {
-  const first = item?.definition ?? {
-    ...(proposalOf(form) as Definition),
-    ...(kind === 'heartbeats' && proposedRoutes()),
-  };
-  const editing = useEditing({ kind, item, first });
+interface LoadedProps extends FormEditorProps {
+  readonly form: FormField;
+  /** The stored schedule without its ended rotations, or null if the form drops no rotation. */
+  readonly trimmed: Definition | null;
+}
+
+function Loaded({ form, item, kind, trimmed }: LoadedProps) {
+  const first = trimmed ??
+    item?.definition ?? {
+      ...(proposalOf(form) as Definition),
+      ...(kind === 'heartbeats' && proposedRoutes()),
+    };
+  const editing: Editing = useEditing({
+    kind,
+    item,
+    first,
+    prepare: (edited) => shift.prepare(edited),
+  });
+  const shift = useRunningShift(editing);
   const { definition, isTyped, text, unreadable } = editing;
   const problems = editing.problems.filter(({ key }) => key !== '');
   const isReadOnly = editing.base?.owner === 'file';
@@ -51,7 +66,17 @@ function Loaded({ form, item, kind }: FormEditorProps & { readonly form: FormFie
     canRename: form.canRename === true,
   };
   return (
-    <Frame editing={editing} isReadOnly={isReadOnly}>
+    <Frame
+      editing={editing}
+      isReadOnly={isReadOnly}
+      outcome={shift.outcome}
+      notice={<RunningShiftNotice shift={shift} />}
+    >
+      {trimmed !== null && editing.base === item && (
+        <p class="notice tone-info">
+          Rotations that have ended are not shown. Saving removes them from the schedule.
+        </p>
+      )}
       <div class="generated">
         <fieldset class="card stack" disabled={isReadOnly || unreadable !== null} aria-label="Form">
           {unreadable !== null && (
@@ -62,7 +87,11 @@ function Loaded({ form, item, kind }: FormEditorProps & { readonly form: FormFie
           </DraftContext.Provider>
         </fieldset>
         <div class="stack">
-          <Trial editing={editing} />
+          {kind === 'schedules' ? (
+            <ShiftsPreview schedule={shift.outcome} />
+          ) : (
+            <Trial editing={editing} />
+          )}
           <TextPanel editing={editing} problems={isTyped ? problems : []} isReadOnly={isReadOnly}>
             The form and this text are the same definition, with the keys of the configuration file.
             {maskIn(text) !== undefined && !isReadOnly && (
@@ -81,7 +110,6 @@ function Loaded({ form, item, kind }: FormEditorProps & { readonly form: FormFie
 /** Lets the user try the draft before saving it. */
 function Trial({ editing }: { readonly editing: Editing }) {
   const { base, definition, kind, name } = editing;
-  if (kind === 'schedules') return <ShiftsPreview schedule={definition} />;
   if (kind === 'heartbeats') {
     return (
       <div class="card">

@@ -28,7 +28,7 @@ interface Span {
 }
 
 /** Returns the draft without the rows in which no person is chosen yet, or null if it has no person at all. */
-function withoutBlanks(schedule: Definition): Definition | null {
+export function withoutBlanks(schedule: Definition): Definition | null {
   const rotations = listOf(schedule['rotations'])
     .filter(isMap)
     .map((each) => ({ ...each, people: listOf(each['people']).filter((name) => name !== '') }))
