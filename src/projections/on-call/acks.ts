@@ -1,80 +1,26 @@
 /**
- * Folds acknowledgements, by which a person says that they are handling an alert.
+ * Stores and ends acknowledgements, by which a person says that they are handling an alert.
  *
  * An acknowledgement applies to one occurrence of one alert. If its author gave it a duration, it also survives a dip,
- * in which the alert resolves and soon fires again. If two people acknowledge the same alert, the first author in the
- * log wins, and only that author can change the acknowledgement.
+ * in which the alert resolves and soon fires again.
  */
 
-import type { Acknowledge, SetLinkKey, Unacknowledge } from '../../commands/on-call/acks.ts';
+import type { SetLinkKey, Unacknowledge } from '../../commands/on-call/acks.ts';
 import { labelsText } from '../../commands/labels.ts';
 import { interactiveIntegrations } from '../answers/interactive.ts';
-import { audit } from '../cluster/audit.ts';
 import { definedRecipients } from '../definitions/lists.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, State } from '../state.ts';
-import { compareStrings } from '../store/compare-strings.ts';
-import { sortInSteps, type Steps } from '../store/steps.ts';
+import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { HandBack } from '../tables/alerts.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
-import {
-  isExpectedToReturn,
-  lastStepsInDip,
-  suspendedAck,
-  withAckInDip,
-  withHandBack,
-} from './dips.ts';
+import { isExpectedToReturn, suspendedAck, withHandBack } from './dips.ts';
 import { canEscalate, directoryOf } from './directory.ts';
 import { scheduleExtraTick } from './pauses.ts';
-
-/** The number of alerts to fold before yielding to the event loop. */
-const ALERTS_PER_YIELD = 256;
-
-/** Folds an `ack` command. Alerts that another author has already acknowledged are skipped. */
-export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
-  const { actor, author, comment } = command;
-  const durationMs = command.durationMs ?? tx.config?.command.config.ackTimeoutMs;
-  const expiresAt = durationMs === undefined ? 0 : tx.at + durationMs;
-  const outlastsDips = command.durationMs !== null && hasRule(tx, 'pauses');
-  const terms = { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
-  const taken: Alert[] = [];
-  for (const [i, fingerprint] of command.alerts.entries()) {
-    if (i % ALERTS_PER_YIELD === 0) yield;
-    const alert = tx.get('alerts', fingerprint);
-    const before = tx.get('acks', fingerprint);
-    if (canAcknowledgeInDip(alert, command.before, tx.at)) {
-      acknowledgeInDip(tx, fingerprint, alert, terms, actor ?? null);
-      taken.push(alert);
-      continue;
-    }
-    if (!isOccurrenceBefore(alert, command.before) || (before?.author ?? author) !== author)
-      continue;
-    if (before !== undefined) clearExpiry(tx, fingerprint, before.expiresAt);
-    else tx.acknowledgedAlerts.add(fingerprint);
-    const lastSteps = before?.lastSteps;
-    const ack = { ...terms, at: before?.at ?? tx.at, ...(lastSteps && { lastSteps }) };
-    tx.put('acks', fingerprint, ack);
-    if (expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), expiresAt);
-    tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: actor ?? null });
-    for (const group of alert.groups) tx.escalationsToReview.add(group);
-    taken.push(alert);
-  }
-  if (taken.some(({ resolved }) => resolved)) yield* reviewAcknowledgedDips(tx);
-  if (taken.length > 0)
-    audit(tx, {
-      action: 'acknowledge',
-      subject: subjectOf(taken),
-      detail: comment,
-      actor,
-      createdBy: author,
-    });
-  else
-    ignore(tx, command, 'none of its alerts fires without the acknowledgement of another author');
-}
 
 /**
  * Whether a resolved alert can still be acknowledged. That is the case if a paused escalation is waiting for the alert
@@ -86,58 +32,6 @@ export function canAcknowledgeInDip(
   now: number,
 ): alert is Alert & { readonly resolved: true } {
   return isExpectedToReturn(alert, now) && (alert.firedIndex ?? 0) < index;
-}
-
-/**
- * Acknowledges an alert that is resolved at the moment. The result is the same as if the acknowledgement had come just
- * before the resolution: it ends at once, or is suspended if it has a duration.
- */
-function acknowledgeInDip(
-  tx: Transaction,
-  fingerprint: string,
-  alert: Alert,
-  ack: Ack,
-  actor: NonNullable<Acknowledge['actor']> | null,
-): void {
-  const about = { fingerprint, labels: alert.labels, ack };
-  const lastSteps = lastStepsInDip(alert);
-  const kept = lastSteps.length === 0 ? ack : { ...ack, lastSteps };
-  tx.put('alerts', fingerprint, withAckInDip(tx, alert, kept));
-  tx.acknowledgedAlerts.add(fingerprint);
-  tx.note({ kind: 'acknowledged', ...about, actor });
-  const cause = ack.outlastsDips === true ? 'suspended' : 'resolved';
-  tx.note({ kind: 'unacknowledged', ...about, cause, actor: null });
-}
-
-/**
- * Schedules a review of each escalation that has an alert which this entry has acknowledged. All groups are
- * searched, because a resolved alert may have left its groups, and then its row no longer names them.
- */
-function* reviewAcknowledgedDips(tx: Transaction): Steps<void> {
-  const answered = yield* tx.selected(
-    'groups',
-    ({ escalation }) => escalation?.alerts.some((each) => tx.acknowledgedAlerts.has(each)) === true,
-  );
-  // Sort the keys, because members iterate over a table in different orders.
-  for (const key of yield* sortInSteps([...answered.keys()], compareStrings))
-    tx.escalationsToReview.add(key);
-}
-
-/** Folds an `unack` command, which withdraws the acknowledgements of its alerts, also if they are suspended. */
-export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
-  const { actor } = command;
-  const freed: Alert[] = [];
-  for (const [i, fingerprint] of command.alerts.entries()) {
-    if (i % ALERTS_PER_YIELD === 0) yield;
-    const alert = tx.get('alerts', fingerprint);
-    if (alert === undefined) continue;
-    if (suspendedAck(alert.dip, tx.at) !== undefined) {
-      handBackInDip(tx, fingerprint, alert, { lastSteps: lastStepsInDip(alert) }, actor);
-      freed.push(alert);
-    } else if (endAck(tx, fingerprint, 'by hand', actor)) freed.push(alert);
-  }
-  if (freed.length > 0) audit(tx, { action: 'unacknowledge', subject: subjectOf(freed), actor });
-  else ignore(tx, command, 'none of its alerts is acknowledged');
 }
 
 /** Records that a person has unacknowledged or escalated an alert during its dip, and ends its suspended acknowledgement. */
@@ -248,7 +142,7 @@ export function ackTimer(fingerprint: string): string {
   return `ack:${fingerprint}`;
 }
 
-function clearExpiry(tx: Transaction, fingerprint: string, expiresAt: number): void {
+export function clearExpiry(tx: Transaction, fingerprint: string, expiresAt: number): void {
   if (expiresAt !== 0) tx.clearTimer('foldTimers', ackTimer(fingerprint), expiresAt);
 }
 
@@ -256,8 +150,4 @@ function clearExpiry(tx: Transaction, fingerprint: string, expiresAt: number): v
 export function subjectOf([first, ...others]: readonly Alert[]): string {
   const text = labelsText(first?.labels ?? []);
   return others.length === 0 ? text : `${others.length + 1} alerts, such as ${text}`;
-}
-
-function ignore(tx: Transaction, { alerts, kind }: Acknowledge | Unacknowledge, why: string): void {
-  tx.note({ kind: 'ignored', command: kind, subject: alerts[0] ?? '', why });
 }
