@@ -32,6 +32,7 @@ import { addFallbackVerdicts } from './on-call/fallback-verdicts.ts';
 import { addEscalationVerdicts } from './on-call/escalation-verdicts.ts';
 import { canEscalate } from './on-call/directory.ts';
 import { usesOnCall } from './on-call/group-parts.ts';
+import { addHoldVerdicts } from './on-call/hold-verdicts.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
 import { OnCallNow } from './on-call/schedules/on-call-now.ts';
 import { isAlertStale } from './prometheus/stale.ts';
@@ -205,7 +206,11 @@ function* flushOf(
           reasonFor(state, now, { ...selection, triggering, group, name, node, integration }),
       },
     );
-    verdicts = yield* digests.applyLimits(all.slice(0, VERDICTS_MAX), group, triggering);
+    verdicts =
+      isTick && group.ackHolds !== undefined
+        ? yield* addHoldVerdicts(all, { ...input, onCall })
+        : all;
+    verdicts = yield* digests.applyLimits(verdicts.slice(0, VERDICTS_MAX), group, triggering);
     // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
     // notification.
     if (group.alerts.length === 0)

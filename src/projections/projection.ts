@@ -40,6 +40,7 @@ import { attempt, notificationDue, outcome } from './notifications/notifications
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { acknowledge, unacknowledge } from './on-call/ack-commands.ts';
 import { ackDue, postponeAcks, setLinkKey } from './on-call/acks.ts';
+import { reviewAllHeld } from './on-call/held-alerts.ts';
 import { closePage, openPage } from './on-call/pages.ts';
 import { requestNextStep, requestStepsOfReturns } from './on-call/requested-steps.ts';
 import { createCalendarLink, revokeCalendarLink } from './on-call/schedules/calendar-links.ts';
@@ -210,6 +211,7 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
   if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
+  if (tx.config !== tx.base.config || tx.hasReplacedAlerts) yield* reviewAllHeld(tx);
   if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
   if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);

@@ -440,6 +440,27 @@ export const RULES = {
         (each) => (each.email ?? each.slackId ?? each.telegramId) !== undefined,
       ),
   },
+
+  /** An acknowledgement also covers alike alerts that fire later: see `on-call/ack-holds.ts`. */
+  ackHolds: {
+    since: 10,
+    setting: 'ack_hold of an escalation',
+    usedBy: ({ config }) =>
+      config.escalations?.some(({ ackHoldMs }) => ackHoldMs !== undefined) === true,
+  },
+  /** A policy of low urgency sends only quiet messages, and an integration of a person can serve one urgency. */
+  urgency: {
+    since: 10,
+    setting: 'urgency of an escalation or of an integration',
+    usedBy: ({ config: { escalations = [], receivers } }) =>
+      [...escalations, ...receivers.flatMap(({ integrations }) => integrations)].some(
+        ({ urgency }) => urgency !== undefined,
+      ),
+  },
+  /** A person can take over the acknowledgement of another author. */
+  ackTakeOvers: { since: 10, fields: ['take'] },
+  /** An escalation records who has pressed Escalate in its current round, to spare them their delayed integrations. */
+  stepRequesters: { since: 10 },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {

@@ -319,9 +319,15 @@ type AckChanged = {
 
 /**
  * Why an acknowledgement ended. `suspended` means that the alert has resolved, and the acknowledgement applies again if
- * the alert fires again soon.
+ * the alert fires again soon. `hold ended` means that the hold of a held alert has ended before its time.
  */
-export type AckEndCause = 'by hand' | 'escalated' | 'expired' | 'resolved' | 'suspended';
+export type AckEndCause =
+  | 'by hand'
+  | 'escalated'
+  | 'expired'
+  | 'hold ended'
+  | 'resolved'
+  | 'suspended';
 
 /** A person has opened or closed a page by hand. `author` is always the person who opened the page. */
 type PageChanged = PageByHand & {

@@ -28,6 +28,7 @@ import {
   firstForgetAt,
   overridesTimer,
 } from '../../src/projections/on-call/schedules/overrides.ts';
+import { isHeldByGroups } from './holds.ts';
 import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
 import { rowAt, rowsOf } from '../../src/projections/store/pages.ts';
 import { hasRule } from '../../src/projections/rules.ts';
@@ -472,14 +473,19 @@ function checkDigestsAndDepartures({
 /**
  * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, and
  * lists each integration once. Unless it is paused, it has notified an alert that is still firing and unacknowledged.
- * The group of a page by hand has only a page to its own name.
+ * The group of a page by hand has only a page to its own name. Each group with a policy holds a held alert.
  */
 function checkEscalations(state: State): void {
   for (const [key, { alerts, pageTo }] of entries(state.groups)) {
     const isOwn = alerts.every((each) => get(state.alerts, each)?.page?.to === pageTo);
     hold(17, pageTo === undefined || isOwn, `${key} pages ${pageTo} for another alert`);
   }
-  for (const [key] of entries(state.acks)) {
+  for (const [key, ack] of entries(state.acks)) {
+    hold(
+      17,
+      ack.isHeld !== true || isHeldByGroups(state, key, ack),
+      `${key} is held without a hold`,
+    );
     hold(
       17,
       get(state.alerts, key)?.resolved === false,

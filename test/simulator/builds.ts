@@ -33,7 +33,8 @@ const BUILDS: readonly SimulatedBuild[] = [
   { version: 'simulated-7', reducersMax: 6, framesLevel: 2 },
   { version: 'simulated-8', reducersMax: 7, framesLevel: 2 },
   { version: 'simulated-9', reducersMax: 8, framesLevel: 4 },
-  { version: 'simulated-10', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
+  { version: 'simulated-10', reducersMax: 9, framesLevel: 4 },
+  { version: 'simulated-11', ...THIS_CODE, framesLevel: FRAMES_LEVEL },
 ];
 
 /** The index of this code's build. Scenarios create clusters with it, and every schedule of faults ends with it. */
@@ -91,6 +92,7 @@ export function canRead(index: number, command: Command): boolean {
   if (command.kind === 'observe' && (command.times ?? command.replaces) !== undefined) {
     return reducersMax >= 9;
   }
+  if (command.kind === 'ack' && command.take !== undefined) return reducersMax >= 10;
   if (command.kind === 'admin' && command.action === 'finalizeUpgrade') return reducersMax >= 8;
   if (command.kind === 'silence' && command.updatedAt !== undefined) return reducersMax >= 8;
   if (command.kind === 'ping' && (command.runId ?? command.outputEnd) !== undefined) {

@@ -36,7 +36,9 @@ import {
   end,
   escalateCommand,
   fingerprintOf,
+  holding,
   onCall,
+  take,
 } from '../projections/on-call/desk.ts';
 import { RELEASES } from '../released/from-git.ts';
 import { Desk } from '../support/scenario.ts';
@@ -78,6 +80,7 @@ const CURRENT = (
     { suffix: '-fold-8', reducers: 8, story: slowReceiver },
     { suffix: '-fold-9', reducers: 9, story: editsDuringAnIncident },
     { suffix: '-fold-9-dips', reducers: 9, story: answersDuringDips },
+    { suffix: '-fold-10', reducers: 10, story: heldAlerts },
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
@@ -196,6 +199,14 @@ function aBitOfEverything(reducers: number, onHalf: (desk: Desk) => void): Desk 
     .at('5:31')
     .reading('servers.a.cpu', 40)
     .reading('servers.c.cpu', 91);
+}
+
+/** What version 10 keeps: a hold with its alerts, a take-over, and who has asked for a step. */
+function heldAlerts(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const desk = ack(new Desk({ reducers, config: holding() }).push(A).at('1:00'), A);
+  desk.push({ ...A, host: 'b' }).at('4:00');
+  onHalf(desk);
+  return take(desk, A, 'ben').push(B).at('7:00').append(escalateCommand(B));
 }
 
 /** What versions 5 and 6 keep for different times: ends that are refused, doubts and imports. */

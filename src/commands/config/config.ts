@@ -13,7 +13,7 @@ import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
 import { heartbeatSchema, HEARTBEATS_MAX } from '../input/heartbeats.ts';
 import { annotationsSchema, labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
-import { escalationPolicySchema, ESCALATIONS_MAX } from '../on-call/escalations.ts';
+import { escalationPolicySchema, ESCALATIONS_MAX, URGENCIES } from '../on-call/escalations.ts';
 import { onCallScheduleSchema, SCHEDULES_MAX } from '../on-call/schedules.ts';
 import { matchersSchema, type Matcher } from '../matchers.ts';
 import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
@@ -102,6 +102,8 @@ const integrationSchema = record(
     afterMs: span,
     /** True for `send_acknowledged: true`; absent otherwise. */
     sendAcknowledged: flag,
+    /** Only for a person's integration: the urgency of the policies that it serves. If absent, it serves all policies. */
+    urgency: oneOf(URGENCIES),
   },
 );
 

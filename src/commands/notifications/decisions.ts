@@ -24,6 +24,8 @@ export const NOTIFY_REASONS = [
   'digest',
   'shift',
   'acknowledged',
+  'covered by acknowledgement',
+  'taken over',
 ] as const;
 
 /** The reasons for not notifying an integration. These strings are stored in the log, so they never change. */
@@ -49,8 +51,16 @@ export function isNotifyReason(reason: Reason): boolean {
 
 /** Whether a notification with this reason only informs. A notice is no page: see `projections/notifications/notices.ts`. */
 export function isNotice(reason: string): boolean {
-  return reason === 'shift' || reason === 'acknowledged';
+  return reason === 'shift' || isAckNotice(reason);
 }
+
+/** Whether a notification with this reason is a notice that says who has acknowledged its alerts. */
+export function isAckNotice(reason: string): boolean {
+  return reason === 'acknowledged' || reason === 'taken over';
+}
+
+/** The reason of the quiet message that announces the alerts which a hold has acknowledged. */
+export const COVERED = 'covered by acknowledgement' satisfies Reason;
 
 const fingerprints = list(text(16), LIMITS.alertsPerGroup);
 

@@ -25,19 +25,25 @@ export const ACK_COMMENT_MAX = 1_024;
 
 const fingerprints = list(text(16), ACKS_PER_COMMAND);
 
-export const ackSchema = record({
-  alerts: fingerprints,
-  author: text(LIMITS.name),
-  comment: text(ACK_COMMENT_MAX),
-  /** How long the acknowledgement lasts. Null means that `ack_timeout` of the configuration applies. */
-  durationMs: optional(span),
-  /**
-   * A log index. Only alerts that began to fire before this index are acknowledged. So an old request cannot
-   * acknowledge an alert that has resolved and fired again.
-   */
-  before: time,
-  actor: actorField,
-});
+export const ackSchema = record(
+  {
+    alerts: fingerprints,
+    author: text(LIMITS.name),
+    comment: text(ACK_COMMENT_MAX),
+    /** How long the acknowledgement lasts. Null means that `ack_timeout` of the configuration applies. */
+    durationMs: optional(span),
+    /**
+     * A log index. Only alerts that began to fire before this index are acknowledged. So an old request cannot
+     * acknowledge an alert that has resolved and fired again.
+     */
+    before: time,
+    actor: actorField,
+  },
+  {
+    /** True if the author also takes over the alerts that another author has acknowledged. */
+    take: flag,
+  },
+);
 
 export type Acknowledge = { readonly kind: 'ack' } & WithOptional<typeof ackSchema, 'actor'>;
 

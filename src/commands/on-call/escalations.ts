@@ -1,7 +1,7 @@
 /** Defines the model of an escalation policy in the configuration. */
 
 import { LIMITS } from '../limits.ts';
-import { list, optional, record, span, text, type TypeOf } from '../schema.ts';
+import { list, oneOf, optional, record, span, text, type TypeOf } from '../schema.ts';
 
 export const ESCALATIONS_MAX = 4_096;
 export const STEPS_MAX = 64;
@@ -17,6 +17,10 @@ const stepSchema = record({
   waitMs: optional(span),
 });
 
+export const URGENCIES = ['high', 'low'] as const;
+
+export type Urgency = (typeof URGENCIES)[number];
+
 export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
 
 export const escalationPolicySchema = record(
@@ -24,6 +28,10 @@ export const escalationPolicySchema = record(
   {
     /** How long a paused escalation can still resume. If absent, {@link RESUME_WITHIN_MS_DEFAULT} applies. */
     resumeWithinMs: span,
+    /** How long an acknowledgement also covers alike alerts that fire later. Absent for `ack_hold: 0s`. */
+    ackHoldMs: span,
+    /** Absent for high urgency. */
+    urgency: oneOf(['low']),
   },
 );
 

@@ -14,6 +14,12 @@ export const ackSchema = z.object({
   comment: z.string(),
   at: time,
   expiresAt: optionalTime.describe('Null if the acknowledgement lasts until the alert resolves.'),
+  held: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if `ack_hold` has acknowledged the alert in the name of `author`. `expiresAt` is then the end of the hold.',
+    ),
   suspended: z
     .literal(true)
     .optional()
@@ -43,6 +49,12 @@ export const ackRequestSchema = z.object({
     .string()
     .optional()
     .describe('How long the acknowledgement lasts, such as 2h. Default: `ack_timeout`.'),
+  take: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `true`, the author also takes over the alerts that somebody else has acknowledged, and their holds.',
+    ),
 });
 
 export type AckRequest = z.infer<typeof ackRequestSchema>;
@@ -117,7 +129,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     path: '/acks',
     scope: 'silence',
     summary:
-      'Acknowledges firing alerts, and returns their acknowledgements. An alert that somebody else has acknowledged keeps that author.',
+      'Acknowledges firing alerts, and returns their acknowledgements. An alert that somebody else has acknowledged by hand keeps that author, unless `take` is true.',
     body: json(ackRequestSchema),
     answer: json(z.array(ackSchema)),
   },

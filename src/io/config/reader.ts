@@ -16,6 +16,14 @@ import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './fil
 /** The maximum number of problems that are reported. A broken file often has the same problem many times. */
 const PROBLEMS_MAX = 200;
 
+/** The fixes for the keys of a policy that people write elsewhere, such as on a route. */
+const HINTS_OF_MISPLACED: ReadonlyMap<string, string> = new Map(
+  ['ack_hold', 'urgency', 'resume_within'].map((key) => [
+    key,
+    `${key} is a key of an escalation policy: write it beside the name of a policy in escalations`,
+  ]),
+);
+
 export class Reader {
   readonly file: string;
   readonly labels: LabelFields;
@@ -144,7 +152,10 @@ export class Reader {
   unknownKey(path: Path, key: string, known: readonly string[]): void {
     const at = [...path, key];
     const hint =
-      hintOfDialect(key, known) || didYouMean(key, known) || `known keys: ${known.join(', ')}`;
+      HINTS_OF_MISPLACED.get(key) ||
+      hintOfDialect(key, known) ||
+      didYouMean(key, known) ||
+      `known keys: ${known.join(', ')}`;
     const place = this.#yaml.locateKey(at);
     const message = 'unknown key';
     this.#problems.push({ file: this.file, ...place, path: pathText(at), message, hint });

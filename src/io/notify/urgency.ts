@@ -1,13 +1,14 @@
 /** Decides whether a notification may call somebody or use the highest priority of its service. */
 
-import { isNotice } from '../../commands/notifications/decisions.ts';
+import { COVERED, isNotice } from '../../commands/notifications/decisions.ts';
 import type { Notification } from '../../projections/state.ts';
 
 /**
  * A notice is not urgent. Neither is a notification that only reports resolved alerts, even if other alerts of its
- * group still fire.
+ * group still fire. The announcement of a held alert, and each message of a policy of low urgency, are quiet too.
  */
-export function isUrgent({ reason }: Pick<Notification, 'reason'>): boolean {
+export function isUrgent({ onCall, reason }: Pick<Notification, 'onCall' | 'reason'>): boolean {
+  if (onCall?.isQuiet === true || reason === COVERED) return false;
   return !isNotice(reason) && reason !== 'some alerts resolved' && reason !== 'all alerts resolved';
 }
 

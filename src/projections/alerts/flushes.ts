@@ -6,7 +6,7 @@
  */
 
 import { integrationKey } from '../../commands/config/config.ts';
-import type { Flush, Verdict } from '../../commands/notifications/decisions.ts';
+import { COVERED, type Flush, type Verdict } from '../../commands/notifications/decisions.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { gapsSince } from '../time/gaps.ts';
 import {
@@ -20,6 +20,7 @@ import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
 import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
 import { Contents } from '../notifications/contents.ts';
+import { tickHolds } from '../on-call/ack-holds.ts';
 import { isGuaranteedResolutions, withoutOwedResolutions } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
 import { isHoldOutdated, windowMs, withHeld } from '../on-call/digest-windows.ts';
@@ -102,6 +103,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   yield* command.isOffTick === true
     ? foldOffTick(tx, escalated, command)
     : foldTick(tx, escalated, command);
+  if (group.ackHolds !== undefined && command.isOffTick !== true) yield* tickHolds(tx, command);
   if (group.departed !== undefined) yield* reviewDeparted(tx, key);
 }
 
@@ -154,7 +156,8 @@ function* createNotifications(
     if (verdict.isReached === true) after = withSupersededDoubt(after, integration);
     const before = { doubt: after.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
     oweNotification(tx, id, content, before);
-    if (isInUse && content.firing.length > 0) after = withDeadline(tx, after, integration);
+    if (isInUse && content.firing.length > 0 && reason !== COVERED)
+      after = withDeadline(tx, after, integration);
   }
   return after;
 }

@@ -61,6 +61,10 @@ export function* postponeGroups(tx: Transaction, jumpMs: number): Steps<void> {
         row.escalation = castDraft(postponedEscalation(group.escalation, jumpMs));
       if (group.deadlines !== undefined)
         row.deadlines = postponedDeadlines(group.deadlines, jumpMs);
+      for (const hold of row.ackHolds ?? []) {
+        hold.until += jumpMs;
+        if (hold.ackExpiresAt !== 0) hold.ackExpiresAt += jumpMs;
+      }
     });
   }
   yield* postponeDigests(tx, jumpMs);

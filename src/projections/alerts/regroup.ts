@@ -274,7 +274,7 @@ function* keepForResolutions(tx: Transaction, key: string, old: Group): Steps<bo
 
 /**
  * Stores `group` under `key`, carrying over from `old` its past and owed notifications, held digests, deadlines,
- * fallbacks and escalation.
+ * fallbacks and escalation. The holds of acknowledgements end if the alerts were regrouped.
  */
 export function inherit(
   tx: Transaction,
@@ -294,6 +294,7 @@ export function inherit(
     last,
     ...(old.formerText !== undefined && { formerText: old.formerText }),
     ...(old.pausedDeadlines !== undefined && { pausedDeadlines: old.pausedDeadlines }),
+    ...(old.ackHolds !== undefined && old.text === group.text && { ackHolds: old.ackHolds }),
     ...(doubts === undefined ? {} : { doubts }),
     ...(escalation === undefined ? {} : { escalation }),
     ...(deadlines === undefined ? {} : { deadlines }),

@@ -1,5 +1,6 @@
 /**
- * Creates the notices of `send_acknowledged`, which tell an integration who has acknowledged an alert.
+ * Creates the notices that say who has acknowledged an alert. They go to each integration with `send_acknowledged`, and
+ * after a take-over to the former author.
  *
  * The fold creates them in the entry of the acknowledgement. So they need no decision, and no failover loses or repeats
  * them.
@@ -7,14 +8,17 @@
 
 import { integrationKey, type Config, type Receiver } from '../../commands/config/config.ts';
 import { labelsFrom } from '../../commands/labels.ts';
-import { routeOfGroup } from '../match/routing.ts';
+import { routeOfGroup, routingOf } from '../match/routing.ts';
 import { recordedKeys } from '../on-call/announced.ts';
+import { directoryOf, policyOfGroup } from '../on-call/directory.ts';
+import { serves } from '../on-call/urgency.ts';
 import type { Group } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
+import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import { alertsOf } from './contents.ts';
 import { confirmedAlerts } from './followed.ts';
-import { oweNotice } from './notices.ts';
+import { informsQuietly, oweNotice } from './notices.ts';
 
 /**
  * If one request acknowledges alerts in more groups than this, an integration gets a single notice about all of them.
@@ -29,6 +33,7 @@ interface Telling {
   readonly integration: string;
   readonly receiver: Receiver;
   readonly author: string;
+  readonly reason: 'acknowledged' | 'taken over';
   /** The fingerprints of the alerts. An alert that the integration got in two groups is listed once. */
   readonly alerts: Set<string>;
   readonly byGroup: Map<Group, string[]>;
@@ -53,10 +58,18 @@ function listenersOf(config: Config): ReadonlyMap<string, Receiver> {
 
 /** Creates the notices for the alerts that this entry has acknowledged. */
 export function* announceAcks(tx: Transaction): Steps<void> {
-  const listeners = tx.config === null ? undefined : listenersOf(tx.config.command.config);
-  if (listeners === undefined || listeners.size === 0) return;
+  if (tx.config === null) return;
+  const { config } = tx.config.command;
+  const listeners = listenersOf(config);
+  if (listeners.size === 0 && !directoryOf(config).isInUse) return;
   const tellings = new Map<string, Telling>();
-  for (const [key, authors] of yield* authorsByGroup(tx)) {
+  const tellingOf = (about: Omit<Telling, 'alerts' | 'byGroup'>): Telling => {
+    const name = JSON.stringify([about.integration, about.author, about.reason]);
+    const telling = tellings.get(name) ?? { ...about, alerts: new Set(), byGroup: new Map() };
+    tellings.set(name, telling);
+    return telling;
+  };
+  for (const [key, acks] of yield* acksByGroup(tx)) {
     yield;
     const group = tx.get('groups', key);
     if (group === undefined) continue;
@@ -65,12 +78,28 @@ export function* announceAcks(tx: Transaction): Steps<void> {
       if (receiver === undefined) continue;
       for (const fingerprint of alertsKnownTo(tx, group, integration)) {
         yield;
-        const author = authors.get(fingerprint);
-        if (author === undefined) continue;
-        const name = JSON.stringify([integration, author]);
-        const telling = tellings.get(name) ?? { integration, receiver, author, ...noAlerts() };
-        tellings.set(name, telling);
-        addAlert(telling, group, fingerprint);
+        const { author, takenFrom } = acks.get(fingerprint) ?? {};
+        if (author === undefined || (receiver.isPerson === true && takenFrom === receiver.name))
+          continue;
+        addAlert(
+          tellingOf({ integration, receiver, author, reason: 'acknowledged' }),
+          group,
+          fingerprint,
+        );
+      }
+    }
+    for (const [fingerprint, { author, takenFrom = '' }] of acks) {
+      yield;
+      const receiver = routingOf(config).receivers.get(takenFrom);
+      if (receiver?.isPerson !== true) continue;
+      for (const each of receiver.integrations) {
+        if (!informsQuietly(each) || !serves(each, policyOfGroup(tx, group))) continue;
+        const integration = integrationKey(receiver.name, each);
+        addAlert(
+          tellingOf({ integration, receiver, author, reason: 'taken over' }),
+          group,
+          fingerprint,
+        );
       }
     }
   }
@@ -80,25 +109,21 @@ export function* announceAcks(tx: Transaction): Steps<void> {
   }
 }
 
-function noAlerts(): Pick<Telling, 'alerts' | 'byGroup'> {
-  return { alerts: new Set(), byGroup: new Map() };
-}
-
 function addAlert({ alerts, byGroup }: Telling, group: Group, fingerprint: string): void {
   if (alerts.has(fingerprint)) return;
   alerts.add(fingerprint);
   if (byGroup.get(group)?.push(fingerprint) === undefined) byGroup.set(group, [fingerprint]);
 }
 
-/** Returns the authors of the entry's acknowledgements that are still in force, by group key and by fingerprint. */
-function* authorsByGroup(tx: Transaction): Steps<ReadonlyMap<string, ReadonlyMap<string, string>>> {
-  const byGroup = new Map<string, Map<string, string>>();
+/** Returns the entry's acknowledgements by hand that are still in force, by group key and by fingerprint. */
+function* acksByGroup(tx: Transaction): Steps<ReadonlyMap<string, ReadonlyMap<string, Ack>>> {
+  const byGroup = new Map<string, Map<string, Ack>>();
   for (const fingerprint of tx.acknowledgedAlerts) {
     yield;
-    const author = tx.get('acks', fingerprint)?.author;
-    if (author === undefined) continue;
+    const ack = tx.get('acks', fingerprint);
+    if (ack === undefined || ack.isHeld === true) continue;
     for (const key of tx.get('alerts', fingerprint)?.groups ?? [])
-      byGroup.set(key, (byGroup.get(key) ?? new Map<string, string>()).set(fingerprint, author));
+      byGroup.set(key, (byGroup.get(key) ?? new Map<string, Ack>()).set(fingerprint, ack));
   }
   return byGroup;
 }
@@ -122,7 +147,7 @@ function alertsKnownTo(tx: Transaction, group: Group, integration: string): read
 /** Creates one notice. `group` is absent if the alerts come from many groups. */
 function* tell(
   tx: Transaction,
-  { author, integration, receiver }: Telling,
+  { author, integration, reason, receiver }: Telling,
   firing: readonly string[],
   group?: Group,
 ): Steps<void> {
@@ -133,7 +158,7 @@ function* tell(
     groupLabels: group?.labels ?? labelsFrom([]),
     receiver: receiver.name,
     integration,
-    reason: 'acknowledged',
+    reason,
     ...(yield* alertsOf(tx, { firing, resolved: [] })),
     onCall: {
       ...(escalation !== undefined && { escalation }),

@@ -3,7 +3,12 @@
  * they may be newer than what the leader saw.
  */
 
-import type { Flush, Reason, Verdict } from '../../commands/notifications/decisions.ts';
+import {
+  COVERED,
+  type Flush,
+  type Reason,
+  type Verdict,
+} from '../../commands/notifications/decisions.ts';
 import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
 import { byClientClock } from '../time/client-time.ts';
 import { isOver } from '../life-cycle/successors.ts';
@@ -50,7 +55,7 @@ export class Contents {
             group,
             integration,
             receiver,
-            (verdict.via ?? verdict.fallbackFor) !== undefined,
+            (verdict.via ?? verdict.fallbackFor) !== undefined || verdict.reason === COVERED,
             (this.#decided ??= yield* this.#decidedAlerts()),
           );
     const isAll =

@@ -8,6 +8,7 @@
 
 import type { Integration } from '../../commands/config/config.ts';
 import { configOf } from '../match/routing.ts';
+import { isCall } from '../on-call/urgency.ts';
 import { INCIDENT_TYPES } from '../reload/destinations.ts';
 import type { Transaction } from '../transaction.ts';
 import { isForward } from './forwards.ts';
@@ -23,9 +24,13 @@ export function sendsMessages(type: string): boolean {
 }
 
 /** Whether an integration sends plain messages. A notice must not start a call, or open or close an incident. */
-export function takesNotices({ settings, type }: Integration): boolean {
-  if (!sendsMessages(type)) return false;
-  return type !== 'twilio' || (JSON.parse(settings) as { readonly type?: string }).type !== 'call';
+export function takesNotices(integration: Integration): boolean {
+  return sendsMessages(integration.type) && !isCall(integration);
+}
+
+/** Whether an integration can tell its person something at once and without paging them. */
+export function informsQuietly(integration: Integration): boolean {
+  return integration.afterMs === undefined && takesNotices(integration);
 }
 
 /** Creates a notice for which no attempt starts after the log time `expiresAt`. Returns the id of the notice. */

@@ -449,7 +449,7 @@ function finish(
 
 function withoutAuthors(row: Notification): Notification {
   if (row.onCall?.acknowledged === undefined) return row;
-  const { acknowledged: _authors, ...onCall } = row.onCall;
+  const { acknowledged: _authors, held: _held, ...onCall } = row.onCall;
   return { ...row, onCall };
 }
 

@@ -1,6 +1,6 @@
 /** Decides whether a notification is still worth an attempt. */
 
-import { isNotice } from '../../commands/notifications/decisions.ts';
+import { isAckNotice, isNotice } from '../../commands/notifications/decisions.ts';
 import type { Notification } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
@@ -39,7 +39,7 @@ export function isDetached({ group, reason }: Pick<Notification, 'group' | 'reas
  */
 export function withoutOutdated(tx: Transaction, row: Notification): Notification | null {
   if ((row.expiresAt ?? Infinity) <= tx.at) return null;
-  if (row.reason !== 'acknowledged') return row;
+  if (!isAckNotice(row.reason)) return row;
   // An acknowledgement that is newer than the notice has its own notice.
   const isInForce = (key: string): boolean =>
     (tx.get('acks', key)?.at ?? Infinity) <= row.decidedAt;

@@ -1,6 +1,6 @@
 /**
  * Folds the commands `ack` and `unack`. If two people acknowledge the same alert, the first author in the log wins, and
- * only that author can change the acknowledgement.
+ * only that author can change the acknowledgement, until somebody takes it over.
  */
 
 import type { Acknowledge, Unacknowledge } from '../../commands/on-call/acks.ts';
@@ -12,27 +12,29 @@ import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import {
-  ackTimer,
   canAcknowledgeInDip,
-  clearExpiry,
   endAck,
   handBackInDip,
   isOccurrenceBefore,
+  putAck,
   subjectOf,
 } from './acks.ts';
 import { lastStepsInDip, suspendedAck, withAckInDip } from './dips.ts';
+import { beginHolds, endHoldsBegunBy } from './ack-holds.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
 const ALERTS_PER_YIELD = 256;
 
-/** Folds an `ack` command. Alerts that another author has already acknowledged are skipped. */
+/** Folds an `ack` command. Without `take`, it skips the alerts that another author has acknowledged by hand. */
 export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
   const { actor, author, comment } = command;
   const durationMs = command.durationMs ?? tx.config?.command.config.ackTimeoutMs;
   const expiresAt = durationMs === undefined ? 0 : tx.at + durationMs;
   const outlastsDips = command.durationMs !== null && hasRule(tx, 'pauses');
   const terms = { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
+  const takes = command.take === true && hasRule(tx, 'ackTakeOvers');
   const taken: Alert[] = [];
+  const acks = new Map<string, Ack>();
   for (const [i, fingerprint] of command.alerts.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
@@ -40,20 +42,27 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     if (canAcknowledgeInDip(alert, command.before, tx.at)) {
       acknowledgeInDip(tx, fingerprint, alert, terms, actor ?? null);
       taken.push(alert);
+      acks.set(fingerprint, terms);
       continue;
     }
-    if (!isOccurrenceBefore(alert, command.before) || (before?.author ?? author) !== author)
-      continue;
-    if (before !== undefined) clearExpiry(tx, fingerprint, before.expiresAt);
-    else tx.acknowledgedAlerts.add(fingerprint);
-    const lastSteps = before?.lastSteps;
-    const ack = { ...terms, at: before?.at ?? tx.at, ...(lastSteps && { lastSteps }) };
-    tx.put('acks', fingerprint, ack);
-    if (expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), expiresAt);
+    if (!isOccurrenceBefore(alert, command.before)) continue;
+    const isOfOther = before !== undefined && before.author !== author;
+    if (isOfOther && !takes && before.isHeld !== true) continue;
+    const isNew = before === undefined || isOfOther || before.isHeld === true;
+    if (isNew) tx.acknowledgedAlerts.add(fingerprint);
+    const ack = {
+      ...terms,
+      at: isNew ? tx.at : before.at,
+      ...(before?.lastSteps && { lastSteps: before.lastSteps }),
+      ...(isOfOther && takes && { takenFrom: before.author }),
+    };
+    putAck(tx, fingerprint, ack);
     tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: actor ?? null });
     for (const group of alert.groups) tx.escalationsToReview.add(group);
     taken.push(alert);
+    acks.set(fingerprint, ack);
   }
+  yield* beginHolds(tx, acks);
   if (taken.some(({ resolved }) => resolved)) yield* reviewAcknowledgedDips(tx);
   if (taken.length > 0)
     audit(tx, {
@@ -105,17 +114,19 @@ function* reviewAcknowledgedDips(tx: Transaction): Steps<void> {
 /** Folds an `unack` command, which withdraws the acknowledgements of its alerts, also if they are suspended. */
 export function* unacknowledge(tx: Transaction, command: Unacknowledge): Steps<void> {
   const { actor } = command;
-  const freed: Alert[] = [];
+  const freed = new Map<string, Alert>();
   for (const [i, fingerprint] of command.alerts.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined) continue;
     if (suspendedAck(alert.dip, tx.at) !== undefined) {
       handBackInDip(tx, fingerprint, alert, { lastSteps: lastStepsInDip(alert) }, actor);
-      freed.push(alert);
-    } else if (endAck(tx, fingerprint, 'by hand', actor)) freed.push(alert);
+      freed.set(fingerprint, alert);
+    } else if (endAck(tx, fingerprint, 'by hand', actor)) freed.set(fingerprint, alert);
   }
-  if (freed.length > 0) audit(tx, { action: 'unacknowledge', subject: subjectOf(freed), actor });
+  yield* endHoldsBegunBy(tx, freed);
+  if (freed.size > 0)
+    audit(tx, { action: 'unacknowledge', subject: subjectOf([...freed.values()]), actor });
   else ignore(tx, command, 'none of its alerts is acknowledged');
 }
 

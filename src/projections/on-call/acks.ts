@@ -79,6 +79,13 @@ export function isOccurrenceBefore(alert: Alert | undefined, index: number): ale
   return alert !== undefined && !alert.resolved && (alert.firedIndex ?? 0) < index;
 }
 
+/** Stores the acknowledgement of an alert, in place of the acknowledgement that the alert may have. */
+export function putAck(tx: Transaction, fingerprint: string, ack: Ack): void {
+  clearExpiry(tx, fingerprint, tx.get('acks', fingerprint)?.expiresAt ?? 0);
+  tx.put('acks', fingerprint, ack);
+  if (ack.expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt);
+}
+
 /** Removes the acknowledgement of an alert. Returns false if the alert had none. */
 export function endAck(
   tx: Transaction,
@@ -91,7 +98,7 @@ export function endAck(
   if (cause !== 'expired') clearExpiry(tx, fingerprint, ack.expiresAt);
   tx.remove('acks', fingerprint);
   const { groups = [], labels = [] } = tx.get('alerts', fingerprint) ?? {};
-  if (cause === 'expired' || cause === 'by hand')
+  if (cause === 'expired' || cause === 'by hand' || cause === 'hold ended')
     for (const key of groups) scheduleExtraTick(tx, key);
   tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
   return true;
@@ -120,10 +127,7 @@ export function passAck(tx: Transaction, from: string, to: string): void {
 export function* postponeAcks(tx: Transaction, jumpMs: number): Steps<void> {
   for (const [fingerprint, ack] of tx.entries('acks')) {
     yield;
-    if (ack.expiresAt === 0) continue;
-    clearExpiry(tx, fingerprint, ack.expiresAt);
-    tx.put('acks', fingerprint, { ...ack, expiresAt: ack.expiresAt + jumpMs });
-    tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt + jumpMs);
+    if (ack.expiresAt !== 0) putAck(tx, fingerprint, { ...ack, expiresAt: ack.expiresAt + jumpMs });
   }
 }
 
@@ -142,7 +146,7 @@ export function ackTimer(fingerprint: string): string {
   return `ack:${fingerprint}`;
 }
 
-export function clearExpiry(tx: Transaction, fingerprint: string, expiresAt: number): void {
+function clearExpiry(tx: Transaction, fingerprint: string, expiresAt: number): void {
   if (expiresAt !== 0) tx.clearTimer('foldTimers', ackTimer(fingerprint), expiresAt);
 }
 

@@ -1,7 +1,7 @@
 /** Decides, on the leader, which notifications are sent now and which are held back for a digest. */
 
 import type { Matcher } from '../../commands/matchers.ts';
-import type { Reason, Verdict } from '../../commands/notifications/decisions.ts';
+import { COVERED, type Reason, type Verdict } from '../../commands/notifications/decisions.ts';
 import { matchesAll } from '../match/matching.ts';
 import { configOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
@@ -75,8 +75,9 @@ export class DigestCounts {
     // This notification replaces an undelivered notification. Both together count once in this window.
     if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
     const added = this.#added.get(integration) ?? 0;
-    const isStep = reason === 'escalation step' || reason === 'hand-over';
-    if (!isStep && (count + added >= limit || group.held?.[integration] !== undefined))
+    // A digest is not quiet, so it cannot stand in for the announcement of a held alert.
+    const isExempt = reason === 'escalation step' || reason === 'hand-over' || reason === COVERED;
+    if (!isExempt && (count + added >= limit || group.held?.[integration] !== undefined))
       return { ...verdict, notify: false, reason: HELD };
     this.#added.set(integration, added + 1);
     return { ...verdict, isCounted: true };

@@ -11,8 +11,14 @@ import {
 } from '../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import type { OnCallSchedule } from '../../commands/on-call/schedules.ts';
-import { routingOf } from '../match/routing.ts';
-import type { State } from '../state.ts';
+import {
+  configOf,
+  routeOfGroup,
+  routesOfAlert,
+  routingOf,
+  type RouteNode,
+} from '../match/routing.ts';
+import type { Alert, Group, State } from '../state.ts';
 
 export interface Directory {
   readonly schedules: ReadonlyMap<string, OnCallSchedule>;
@@ -27,6 +33,8 @@ export interface Directory {
    * `resolved_contract` or `digest`.
    */
   readonly isInUse: boolean;
+  /** Whether any policy has `ack_hold`. */
+  readonly hasAckHolds: boolean;
 }
 
 export interface Recipient {
@@ -49,6 +57,7 @@ export function directoryOf(config: Config): Directory {
     schedules: new Map(schedules.map((each) => [each.name, each])),
     policies: new Map(escalations.map((each) => [each.name, each])),
     hasEscalationsOrFallbacks,
+    hasAckHolds: escalations.some(({ ackHoldMs }) => ackHoldMs !== undefined),
     isInUse:
       hasEscalationsOrFallbacks ||
       hasKeys ||
@@ -91,7 +100,25 @@ export function policyOf(config: Config, name: string | undefined): EscalationPo
   return { name, steps: [{ notify: [name], waitMs: PAGE_WAIT_MS }] };
 }
 
+/** Returns the escalation policy of a group's route, or undefined if the route has none or was removed. */
+export function policyOfGroup(
+  state: Pick<State, 'config'>,
+  group: Group,
+): EscalationPolicy | undefined {
+  if (group.formerIntervalMs !== undefined) return undefined;
+  return policyOf(configOf(state).command.config, routeOfGroup(state, group).route.escalation);
+}
+
 /** Whether the configuration has an escalation policy, or a schedule or person that a page by hand can escalate to. */
 export function canEscalate({ config }: Pick<State, 'config'>): boolean {
   return config !== null && routingOf(config.command.config).pages.names.size > 0;
+}
+
+/** Returns the routes of an alert that have an escalation policy. An alert in a dip may have left their groups. */
+export function escalatingRoutesOf(
+  state: Pick<State, 'config'>,
+  alert: Alert,
+): readonly RouteNode[] {
+  const routing = routingOf(configOf(state).command.config);
+  return routesOfAlert(routing, alert).filter(({ route }) => route.escalation !== undefined);
 }

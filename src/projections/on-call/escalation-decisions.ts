@@ -12,6 +12,7 @@ import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { isExpectedToReturn } from './dips.ts';
+import { policyOfGroup } from './directory.ts';
 import { withoutOwedSteps, withPause } from './escalation-ends.ts';
 import { startToRecord, withoutEscalation } from './escalations.ts';
 import { mutedAmong, resumeWithinMsOf, type MutedAlerts } from './pauses.ts';
@@ -47,6 +48,10 @@ export function* applyEscalationChange(
       ? before.alerts
       : yield* withAwaited(tx, before, command, firing);
   const startedAt = change.isStart ? startToRecord(tx, group) : before?.startedAt;
+  const isSameRound = !change.isStart && before?.round === round;
+  const isStep = !isSameRound || before.step !== step;
+  const hasHold = policyOfGroup(tx, group)?.ackHoldMs !== undefined;
+  const stepIndex = isStep ? tx.index : before.stepIndex;
   const escalation = {
     name,
     round,
@@ -57,18 +62,18 @@ export function* applyEscalationChange(
     index: tx.index,
     ...(reviewAt !== undefined && { reviewAt }),
     ...(startedAt !== undefined && { startedAt }),
+    ...(isSameRound && before.requestedBy !== undefined && { requestedBy: before.requestedBy }),
+    ...(hasHold && stepIndex !== undefined && { stepIndex }),
   };
   const about = { group: key, groupLabels: group.labels };
   if (before?.pause !== undefined && !change.isStart) {
     // The decision that resumes the escalation may also take the next step. The transition then reports the position
     // before that step.
-    const isStepTaken = before.round !== round || before.step !== step;
     const position = { round: before.round, step: before.step, nextAt: tx.at };
-    const resumed = isStepTaken ? { ...escalation, ...position } : escalation;
+    const resumed = isStep ? { ...escalation, ...position } : escalation;
     tx.note({ kind: 'escalationResumed', ...about, escalation: resumed });
   }
-  if (change.isStart || before?.round !== round || before.step !== step)
-    tx.note({ kind: 'escalated', ...about, escalation });
+  if (isStep) tx.note({ kind: 'escalated', ...about, escalation });
   const after = { ...rest, escalation };
   return reached.some(({ isOffCall }) => isOffCall === true) ? withoutOwedSteps(tx, after) : after;
 }

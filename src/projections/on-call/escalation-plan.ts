@@ -6,7 +6,7 @@
  * unacknowledged) alert. One decision takes at most one step that notifies somebody, however late the decision is.
  */
 
-import { integrationKey, type Route } from '../../commands/config/config.ts';
+import { integrationKey, type Integration, type Route } from '../../commands/config/config.ts';
 import {
   REACHED_MAX,
   type EscalationChange,
@@ -28,6 +28,7 @@ import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumeWithinMsOf } from './pauses.ts';
 import { hasAnybody, stepAfter, targetsOf, type StepTarget } from './step-targets.ts';
+import { serves } from './urgency.ts';
 
 export interface EscalationPlan {
   /** How the escalation changes. Undefined if the group has no escalation, and none starts. */
@@ -135,6 +136,8 @@ class Planner {
   readonly #policy: EscalationPolicy;
   readonly #reached: Map<string, Reach>;
   readonly #isStepRequested: boolean;
+  /** The authors who have asked for a step in the current round. */
+  #requesters: readonly string[];
   #round: number;
   #step: number;
   #nextAt: number;
@@ -146,9 +149,14 @@ class Planner {
       before?.pause === undefined
         ? before
         : postponedEscalation(before, Math.max(0, each.now - before.pause.since));
-    const reached = (running?.reached ?? []).filter(
-      ({ integration }) => recipientOf(config, integration) !== undefined,
-    );
+    this.#requesters = running?.requestedBy ?? [];
+    const reached = (running?.reached ?? []).flatMap((reach) => {
+      const recipient = recipientOf(config, reach.integration);
+      if (recipient === undefined || !serves(recipient.integration, policy)) return [];
+      if (!this.#isSpared(recipient.receiver.name, recipient.integration)) return reach;
+      if (reach.status === 'waiting') return [];
+      return reach.isDueForReturn === true ? reach : { ...reach, dueAt: 0 };
+    });
     this.#input = each;
     this.#policy = policy;
     this.#reached = new Map(reached.map((reach) => [reach.integration, reach]));
@@ -156,6 +164,11 @@ class Planner {
     this.#round = running?.round ?? 1;
     this.#step = running?.step ?? 0;
     this.#nextAt = running?.nextAt ?? each.now;
+  }
+
+  /** Whether an integration is skipped because it has `after`, and its person has passed the alert on in this round. */
+  #isSpared(name: string, { afterMs }: Integration): boolean {
+    return afterMs !== undefined && this.#requesters.includes(name);
   }
 
   /**
@@ -318,6 +331,7 @@ class Planner {
   #takeStep(): void {
     const last = { round: this.#round, step: this.#step };
     const next = stepAfter(this.#input, this.#policy, last, this.#isStepRequested);
+    if (next.round !== this.#round) this.#requesters = [];
     [this.#round, this.#step] = [next.round, next.step];
     for (const each of next.targets) this.#reach(each, next.step, 'escalation step');
     const waitMs = this.#policy.steps[next.step - 1]?.waitMs ?? this.#input.route.repeatIntervalMs;
@@ -334,7 +348,8 @@ class Planner {
     for (let step = 1; step <= this.#step; step++) {
       for (const [{ integrations, name }, schedule] of this.#namedBy(step)) {
         yield;
-        for (const integration of integrations.map((each) => integrationKey(name, each))) {
+        const used = integrations.filter((each) => !this.#isSpared(name, each));
+        for (const integration of used.map((each) => integrationKey(name, each))) {
           const knowsAlert = told[integration]?.firing.some((each) => isOpen.has(each)) === true;
           if (!knowsAlert && owed[integration] === undefined) continue;
           const reach = { integration, round: this.#round, step, schedule };
@@ -363,6 +378,7 @@ class Planner {
   /** Notifies the integrations of a receiver or person, and schedules the integrations that have an `after` delay. */
   #reach([receiver, schedule]: StepTarget, step: number, reason: Reason): void {
     for (const each of receiver.integrations) {
+      if (this.#isSpared(receiver.name, each)) continue;
       const integration = integrationKey(receiver.name, each);
       const before = this.#reached.get(integration);
       const reach = { integration, round: this.#round, step, schedule };

@@ -129,8 +129,11 @@ function hasNewAlert(
   const returnsAfter = last !== undefined && keepsResolvedAlerts(state, group) ? last.at : Infinity;
   return alerts.triggering.some((each) => {
     const startsAt = get(state.alerts, each)?.startsAt ?? 0;
+    const ack = get(state.acks, each);
+    // A held alert pages nobody: see `hold-verdicts.ts`.
+    if (ack?.isHeld === true) return false;
     // An alert that returns with its acknowledgement is news only to an integration that was sent its resolution.
-    if ((get(state.acks, each)?.at ?? Infinity) < startsAt) return sendResolved && !known.has(each);
+    if ((ack?.at ?? Infinity) < startsAt) return sendResolved && !known.has(each);
     return !known.has(each) || startsAt > returnsAfter;
   });
 }

@@ -11,7 +11,7 @@ import { configOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Group, Notification } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
-import type { Escalation } from '../tables/groups.ts';
+import type { Escalation, LastStep } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
@@ -125,4 +125,8 @@ export function postponedEscalation(escalation: Escalation, jumpMs: number): Esc
  */
 export function startToRecord(tx: Transaction, { told }: Group): number | undefined {
   return hasRule(tx, 'ownDeliveries') && Object.keys(told).length > 0 ? tx.at : undefined;
+}
+
+export function lastStepOf({ name, round, startedAt, step }: Escalation): LastStep {
+  return { name, round, step, ...(startedAt !== undefined && { startedAt }) };
 }

@@ -16,8 +16,9 @@ import type { Group } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import { isNotifiedOfNewAlerts } from './announced.ts';
 import { DIP_MS_MAX } from './dips.ts';
-import { receiverOfKey, recipientOf } from './directory.ts';
+import { policyOf, receiverOfKey, recipientOf } from './directory.ts';
 import { filterRecord, withPart } from './group-parts.ts';
+import { isCall, isOfRouteReceiver } from './urgency.ts';
 
 /** The value stored in `deadlines` once an integration has missed its deadline and its fallback is in use. */
 export const DEADLINE_MISSED = 0;
@@ -66,6 +67,7 @@ export function recipientsOf(
   const left = new Set([...missed, ...overdue]);
   /** The receivers whose fallback was added. Each is added once, however many of its integrations fail. */
   const replaced = new Set<string>();
+  const isLowUrgency = policyOf(config, group.escalation?.name)?.urgency === 'low';
   // A fallback can have a fallback of its own. Repeat until an iteration finds nothing new.
   for (let before = Infinity; left.size < before;) {
     before = left.size;
@@ -75,8 +77,13 @@ export function recipientsOf(
       const { fallback, name = '' } = recipientOf(config, key)?.receiver ?? {};
       if (fallback === undefined || replaced.has(name)) continue;
       replaced.add(name);
-      for (const each of integrationsOf(routingOf(config), fallback.receiver))
-        activeFallbacks.set(integrationKey(fallback.receiver, each), key);
+      const isQuiet = isLowUrgency && !isOfRouteReceiver(config, group, key);
+      for (const each of integrationsOf(routingOf(config), fallback.receiver)) {
+        const integration = integrationKey(fallback.receiver, each);
+        // If the fallback also stands in for the route's receiver, it stays as urgent as that receiver.
+        if (isQuiet && (isCall(each) || activeFallbacks.has(integration))) continue;
+        activeFallbacks.set(integration, key);
+      }
     }
   }
   return { has, activeFallbacks };

@@ -8,7 +8,7 @@ import type { Group } from '../state.ts';
 import { isEmpty } from '../store/pages.ts';
 import { directoryOf } from './directory.ts';
 
-type Part = 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';
+type Part = 'ackHolds' | 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';
 
 /** Returns the group with the field `name` set to `part`, or without that field if `part` is empty. */
 export function withPart<Name extends Part>(

@@ -4,11 +4,14 @@
  */
 
 import type { Receiver } from '../../commands/config/config.ts';
-import type { Verdict } from '../../commands/notifications/decisions.ts';
-import { routeOfGroup } from '../match/routing.ts';
+import { COVERED, type Verdict } from '../../commands/notifications/decisions.ts';
+import { configOf, routeOfGroup } from '../match/routing.ts';
 import type { Group } from '../state.ts';
 import type { OnCallContext } from '../tables/notifications.ts';
 import type { Transaction } from '../transaction.ts';
+import { alertsKnownTo } from './announced.ts';
+import { policyOfGroup, receiverOfKey } from './directory.ts';
+import { isOfRouteReceiver } from './urgency.ts';
 
 /**
  * Returns the on-call context, or undefined for an ordinary notification that involves no escalation, fallback or
@@ -39,5 +42,36 @@ export function contextOf(
     ...(receiver.isPerson === true ? { person: receiver.name } : {}),
     ...(acknowledged.length === 0 ? {} : { acknowledged }),
     ...(fallbackFor === undefined ? {} : { fallbackFor }),
+    ...(verdict.reason === COVERED && heldContextOf(tx, group, integration, firing)),
+    ...(isOfLowUrgency(tx, group, verdict, fallbackFor) && { isQuiet: true }),
   };
+}
+
+/** Returns the held alerts that are news to the integration, and the time at which the first of their holds ends. */
+function heldContextOf(
+  tx: Transaction,
+  group: Group,
+  integration: string,
+  firing: readonly string[],
+): Pick<OnCallContext, 'held' | 'heldUntil'> {
+  const announced = new Set(group.ackHolds?.flatMap((hold) => hold.announced));
+  const known = new Set(alertsKnownTo(group, integration));
+  const all = firing.filter((each) => tx.get('acks', each)?.isHeld === true);
+  const news = all.filter((each) => !announced.has(each) || !known.has(each));
+  const held = news.length > 0 ? news : all;
+  const ends = held.map((each) => tx.get('acks', each)?.expiresAt ?? 0);
+  return held.length === 0 ? {} : { held, heldUntil: ends.reduce((a, b) => Math.min(a, b)) };
+}
+
+/** Whether a policy of low urgency sends the notification. What the route itself sends is unaffected by the policy. */
+function isOfLowUrgency(
+  tx: Transaction,
+  group: Group,
+  { integration, reason }: Verdict,
+  fallbackFor: string | undefined,
+): boolean {
+  if (policyOfGroup(tx, group)?.urgency !== 'low') return false;
+  if (fallbackFor !== undefined)
+    return !isOfRouteReceiver(configOf(tx).command.config, group, fallbackFor);
+  return receiverOfKey(integration) !== group.receiver || reason === 'escalation step';
 }

@@ -10,27 +10,25 @@
 
 import type { Escalate } from '../../commands/on-call/acks.ts';
 import { audit } from '../cluster/audit.ts';
-import {
-  configOf,
-  groupOf,
-  routeOfGroup,
-  routesOfAlert,
-  routingOf,
-  type RouteNode,
-} from '../match/routing.ts';
+import { groupOf, routeOfGroup } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
-import type { Ack, LastStep } from '../tables/on-call/acks.ts';
-import type { Escalation } from '../tables/groups.ts';
+import type { Ack } from '../tables/on-call/acks.ts';
+import type { Escalation, LastStep } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
+import { endHolds } from './ack-holds.ts';
 import { endAck, handBackInDip, isOccurrenceBefore, subjectOf } from './acks.ts';
 import { isExpectedToReturn, isInDip, lastStepsInDip } from './dips.ts';
-import { startToRecord, withoutEscalation } from './escalations.ts';
+import { escalatingRoutesOf } from './directory.ts';
+import { lastStepOf, startToRecord, withoutEscalation } from './escalations.ts';
 import { wake } from './pauses.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
 const ALERTS_PER_YIELD = 256;
+
+/** The most authors that an escalation remembers as having asked for a step. Beyond it, the earliest are forgotten. */
+const REQUESTERS_MAX = 64;
 
 type Position = Pick<LastStep, 'round' | 'step'>;
 
@@ -112,7 +110,7 @@ export function continuedEscalation(
 export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void> {
   const { actor, author } = command;
   const requests = new StepRequests(tx, (key) => tx.get('groups', key));
-  const escalated: Alert[] = [];
+  const escalated = new Map<string, Alert>();
   const inDip = new Map<string, Alert>();
   for (const [i, fingerprint] of [...new Set(command.alerts)].entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
@@ -130,35 +128,32 @@ export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void
     endAck(tx, fingerprint, 'escalated', actor);
     // An acknowledgement earlier in this entry must not end the escalation when the entry is reviewed.
     tx.acknowledgedAlerts.delete(fingerprint);
-    escalated.push(alert);
+    escalated.set(fingerprint, alert);
   }
   for (const [key, request] of requests.byGroup) {
     yield;
-    makeStepDue(tx, key, request);
+    makeStepDue(tx, key, request, [author]);
   }
-  yield* requestStepsInDips(tx, inDip, actor);
-  if (escalated.length > 0) {
-    audit(tx, { action: 'escalate', subject: subjectOf(escalated), actor, createdBy: author });
+  yield* requestStepsInDips(tx, inDip, command);
+  yield* endHolds(tx, escalated.keys());
+  if (escalated.size > 0) {
+    audit(tx, {
+      action: 'escalate',
+      subject: subjectOf([...escalated.values()]),
+      actor,
+      createdBy: author,
+    });
     return;
   }
   const why = 'none of its alerts fires on a route with an escalation policy';
   tx.note({ kind: 'ignored', command: 'escalate', subject: command.alerts[0] ?? '', why });
 }
 
-/** Returns the routes of an alert that have an escalation policy. An alert in a dip may have left their groups. */
-export function escalatingRoutesOf(
-  state: Pick<State, 'config'>,
-  alert: Alert,
-): readonly RouteNode[] {
-  const routing = routingOf(configOf(state).command.config);
-  return routesOfAlert(routing, alert).filter(({ route }) => route.escalation !== undefined);
-}
-
 /** Stores a request for the next step in each of `alerts`, which are in a dip, together with the last step taken. */
 function* requestStepsInDips(
   tx: Transaction,
   alerts: ReadonlyMap<string, Alert>,
-  actor: Escalate['actor'],
+  { actor, author }: Escalate,
 ): Steps<void> {
   const requests = new StepRequests(tx, (key) => tx.get('groups', key));
   const groupsOf = (alert: Alert): readonly string[] =>
@@ -180,7 +175,14 @@ function* requestStepsInDips(
       current.every((each) => each.name !== name),
     );
     const lastSteps = [...current, ...earlier];
-    handBackInDip(tx, fingerprint, alert, { lastSteps, isStepRequested: true }, actor);
+    const requester = hasRule(tx, 'stepRequesters') && { requestedBy: author };
+    handBackInDip(
+      tx,
+      fingerprint,
+      alert,
+      { lastSteps, isStepRequested: true, ...requester },
+      actor,
+    );
   }
 }
 
@@ -200,13 +202,21 @@ export function* requestStepsOfReturns(tx: Transaction): Steps<void> {
   for (const [key, request] of requests.byGroup) {
     yield;
     const escalation = continuedEscalation(request, tx.at);
+    const authors = request.alerts.flatMap(
+      (each) => tx.escalatedReturns.get(each)?.requestedBy ?? [],
+    );
     if (escalation === undefined || !isFurther(escalation, request.lastStep ?? BEFORE_STEP_1))
-      makeStepDue(tx, key, request);
+      makeStepDue(tx, key, request, authors);
   }
 }
 
 /** Makes the next step of a group due now. If the group has no escalation to continue, creates the escalation. */
-function makeStepDue(tx: Transaction, key: string, request: StepRequest): void {
+function makeStepDue(
+  tx: Transaction,
+  key: string,
+  request: StepRequest,
+  authors: readonly string[],
+): void {
   const continued = continuedEscalation(request, tx.at);
   const before = continued ?? newEscalation(tx, request);
   const group =
@@ -219,6 +229,9 @@ function makeStepDue(tx: Transaction, key: string, request: StepRequest): void {
     // Changing `index` makes the fold ignore any decision that the leader made before the request.
     index: tx.index,
     isStepRequested: true,
+    ...(hasRule(tx, 'stepRequesters') && {
+      requestedBy: [...new Set([...(before.requestedBy ?? []), ...authors])].slice(-REQUESTERS_MAX),
+    }),
   };
   tx.put('groups', key, { ...group, escalation });
   if (escalation.pause !== undefined) wake(tx, key);
@@ -233,10 +246,6 @@ function newEscalation(tx: Transaction, { group, lastStep, policy }: StepRequest
     isExpectedToReturn(tx.get('alerts', each), tx.at),
   );
   return { ...position, name: policy, nextAt: tx.at, reached: [], alerts, index: tx.index };
-}
-
-function lastStepOf({ name, round, startedAt, step }: Escalation): LastStep {
-  return { name, round, step, ...(startedAt !== undefined && { startedAt }) };
 }
 
 /**

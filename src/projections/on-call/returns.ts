@@ -1,7 +1,7 @@
 /**
  * Handles the on-call effects of an alert that begins to fire: it may wake a paused escalation, restore an
  * acknowledgement that was suspended while the alert was briefly resolved, or apply an Unacknowledge or Escalate that a
- * person gave during that dip.
+ * person gave during that dip. A hold may also acknowledge the alert.
  */
 
 import type { Alert } from '../state.ts';
@@ -9,6 +9,7 @@ import type { Transaction } from '../transaction.ts';
 import { restoreAck } from './acks.ts';
 import { isExpectedToReturn, suspendedAck } from './dips.ts';
 import { scheduleExtraTick, wake } from './pauses.ts';
+import { holdAlert } from './held-alerts.ts';
 
 /**
  * Call this after the alert has begun to fire and has joined its groups. `before` is the alert's previous row, if it
@@ -25,8 +26,10 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   const hasAckExpired = ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0);
   const isAckWithdrawn = handBack !== undefined && handBack.isStepRequested !== true;
   let isSameOccurrence = ack !== undefined || handBack !== undefined;
+  let isInHoldingGroup = false;
   for (const each of alert.groups) {
-    const escalation = tx.get('groups', each)?.escalation;
+    const { ackHolds, escalation } = tx.get('groups', each) ?? {};
+    if (ackHolds !== undefined) isInHoldingGroup = true;
     if (escalation !== undefined && isAwaited) isSameOccurrence = true;
     if (escalation?.pause !== undefined && (isAwaited || !escalation.pause.hasTicked))
       wake(tx, each);
@@ -36,4 +39,7 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   if (isSameOccurrence && alert.firedIndex !== undefined)
     tx.put('alerts', key, { ...alert, firedIndex: before?.firedIndex ?? 0 });
   if (ack !== undefined) restoreAck(tx, key, ack);
+  // During an edit, the alert's groups are not final, and a successor inherits its acknowledgement instead.
+  else if (isInHoldingGroup && handBack === undefined && tx.begunAlerts === null)
+    holdAlert(tx, key, alert);
 }

@@ -6,12 +6,16 @@ import { configOf, routingOf } from '../match/routing.ts';
 import type { State } from '../state.ts';
 import { directoryOf } from './directory.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
+import { serves } from './urgency.ts';
 
 /**
  * A receiver or person that a step notifies, and the schedule that selected them (null if the step names them
  * directly).
  */
-export type StepTarget = readonly [receiver: Receiver, schedule: string | null];
+export type StepTarget = readonly [
+  receiver: Pick<Receiver, 'integrations' | 'name'>,
+  schedule: string | null,
+];
 
 interface Staff {
   readonly state: State;
@@ -52,8 +56,8 @@ export function hasAnybody(staff: Staff, policy: EscalationPolicy): boolean {
 }
 
 /**
- * Returns the receivers and people that a step notifies now, without duplicates. Receivers without integrations are
- * left out.
+ * Returns the receivers and people that a step notifies now, without duplicates. Each has only the integrations that
+ * serve the urgency of the policy, and is left out if it has none.
  */
 export function targetsOf(
   { onCall, state }: Staff,
@@ -66,8 +70,9 @@ export function targetsOf(
     const schedule = directoryOf(config).schedules.has(name) ? name : null;
     for (const each of schedule === null ? [name] : onCall.people(name)) {
       const receiver = routingOf(config).receivers.get(each);
-      if (receiver === undefined || receiver.integrations.length === 0 || named.has(each)) continue;
-      named.set(each, [receiver, schedule]);
+      const integrations = receiver?.integrations.filter((one) => serves(one, policy)) ?? [];
+      if (integrations.length === 0 || named.has(each)) continue;
+      named.set(each, [{ name: each, integrations }, schedule]);
     }
   }
   return [...named.values()];

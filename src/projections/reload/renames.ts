@@ -145,6 +145,11 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
   after = withPart(after, 'pausedDeadlines', rekeyByIntegration(pairing, group.pausedDeadlines));
   after = withPart(after, 'fallbacks', Object.fromEntries(fallbacks));
   after = withPart(after, 'held', rekeyByIntegration(pairing, group.held));
+  const holds = (group.ackHolds ?? []).map((each) => ({
+    ...each,
+    author: newName(pairing.receivers, each.author),
+  }));
+  after = withPart(after, 'ackHolds', holds);
   if (group.escalation !== undefined) {
     const { name, reached } = group.escalation;
     const escalation = {
@@ -176,6 +181,7 @@ function isConcerned(pairing: Pairing, group: Group): boolean {
     integrations.has(integration);
   return (
     receivers.has(receiver) ||
+    group.ackHolds?.some(({ author }) => receivers.has(author)) === true ||
     policies.has(escalation?.name ?? '') ||
     escalation?.reached.some((each) => isChanged(each) || schedules.has(each.schedule ?? '')) ===
       true ||

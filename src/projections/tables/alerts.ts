@@ -6,7 +6,8 @@
 import { labelsText, type Labels } from '../../commands/labels.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import { entries, type Table } from '../store/table.ts';
-import type { Ack, LastStep } from './on-call/acks.ts';
+import type { LastStep } from './groups.ts';
+import type { Ack } from './on-call/acks.ts';
 import { keyed, section } from './layout.ts';
 
 export interface Alert extends ByClientClock {
@@ -108,6 +109,8 @@ export interface HandBack {
   readonly lastSteps: readonly LastStep[];
   /** Present if the person has asked for the step after `lastSteps`. */
   readonly isStepRequested?: true;
+  /** The author who has asked for the next step. */
+  readonly requestedBy?: string;
 }
 
 /** One source of an alert, with the annotations and URL that this source gives it. */

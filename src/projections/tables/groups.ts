@@ -51,6 +51,8 @@ export interface Group {
    * alerts have left.
    */
   readonly escalation?: Escalation;
+  /** The holds that acknowledgements have begun. An expired hold stays until the next tick. Absent if there are none. */
+  readonly ackHolds?: readonly AckHold[];
   /**
    * The delivery deadline of each integration, by key: if it has not delivered by then, its fallback is notified. 0
    * once the deadline was missed. This field and the following ones are absent when empty.
@@ -83,6 +85,28 @@ export interface Group {
    */
   readonly formerIntervalMs?: number;
 }
+
+/** A hold acknowledges the alerts of its group that have its `alertname` and `severity`: see `on-call/ack-holds.ts`. */
+export interface AckHold {
+  readonly alertname: string;
+  readonly severity: string;
+  readonly author: string;
+  readonly comment: string;
+  readonly since: number;
+  /** When `ack_hold` has passed. */
+  readonly until: number;
+  /** When the acknowledgement that began the hold expires; 0 if it lasts until its alert resolves. */
+  readonly ackExpiresAt: number;
+  /** The alerts whose acknowledgement began the hold, or took it over. */
+  readonly begunBy: readonly string[];
+  /** The held alerts that the group's last tick listed as firing. They need no further announcement. */
+  readonly announced: readonly string[];
+  /** How far the incident had escalated. If a person escalates a held alert, the policy continues from there. */
+  readonly lastSteps: readonly LastStep[];
+}
+
+/** The last step that an escalation has taken. `name` is the name of the policy. */
+export type LastStep = Pick<Escalation, 'name' | 'round' | 'step' | 'startedAt'>;
 
 interface PausedDeadline {
   readonly leftMs: number;
@@ -130,6 +154,13 @@ export interface Escalation extends NonNullable<EscalationChange['next']> {
    * that time `step` can be 0, which means that no step was taken yet.
    */
   readonly isStepRequested?: true;
+  /** The authors who have asked for a step in this round. Their integrations with `after` are not notified. */
+  readonly requestedBy?: readonly string[];
+  /**
+   * The log index of the last step. No step has announced an alert that began to fire later. Present only if the policy
+   * has `ack_hold`.
+   */
+  readonly stepIndex?: number;
 }
 
 export interface Pause {

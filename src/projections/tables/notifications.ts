@@ -79,6 +79,15 @@ export interface OnCallContext {
   readonly person?: string;
   /** The acknowledged alerts and who acknowledged each. Removed when the notification reaches a final status. */
   readonly acknowledged?: readonly (readonly [fingerprint: string, author: string])[];
+  /**
+   * For the reason `covered by acknowledgement`, the held alerts that the notification announces. Removed together with
+   * `acknowledged`.
+   */
+  readonly held?: readonly string[];
+  /** The log time at which the first of the `held` alerts escalates, if it still fires. */
+  readonly heldUntil?: number;
+  /** Present if a policy of low urgency sends the notification. It then has at most normal priority. */
+  readonly isQuiet?: true;
   /** For a fallback notification, the key of the integration that did not deliver in time. */
   readonly fallbackFor?: string;
   /** For a digest, the number of groups and alerts in it. A digest has no group labels and no acknowledgement link. */

@@ -44,6 +44,15 @@ export function onCall(more: Partial<Config> = {}): Config {
   });
 }
 
+/** The policy has `ack_hold: 30m`, and ana has a second integration with `after: 5m`. */
+export function holding(more: Partial<Config> = {}): Config {
+  return onCall({
+    receivers: [receiver('team'), person('ana', 5 * MINUTE), person('ben'), person('cy')],
+    escalations: (onCall().escalations ?? []).map((each) => ({ ...each, ackHoldMs: 30 * MINUTE })),
+    ...more,
+  });
+}
+
 export const policy = (...steps: readonly (readonly string[])[]): Partial<Config> => ({
   escalations: [{ name: 'ops', steps: steps.map((notify) => ({ notify, waitMs: 10 * MINUTE })) }],
 });
@@ -58,6 +67,11 @@ export function ack(
 ): Desk {
   const alerts = [fingerprint(labelsFrom(Object.entries(labels)))];
   return desk.append({ kind: 'ack', alerts, author, comment: '', durationMs, before: 2 ** 40 });
+}
+
+export function take(desk: Desk, labels: object, author: string): Desk {
+  const terms = { author, comment: '', durationMs: null, before: 2 ** 40 };
+  return desk.append({ kind: 'ack', alerts: [fingerprintOf(labels)], ...terms, take: true });
 }
 
 export const end = (desk: Desk, labels: Record<string, string>) =>

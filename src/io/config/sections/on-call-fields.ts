@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
-import { NAMES_PER_STEP_MAX, STEPS_MAX } from '../../../commands/on-call/escalations.ts';
+import { NAMES_PER_STEP_MAX, STEPS_MAX, URGENCIES } from '../../../commands/on-call/escalations.ts';
 import { PEOPLE_PER_SHIFT_MAX, ROTATIONS_MAX } from '../../../commands/on-call/schedules.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
@@ -45,15 +45,27 @@ function periodUpTo(daysMax: number): z.ZodType<number> {
 /** The key `shift_notice` of a person. */
 export const shiftNoticeField = maybe(periodUpTo(LOOK_AHEAD_DAYS_MAX));
 
-const periodOrZero: z.ZodType<number> = duration.superRefine((ms, context) => {
-  if (ms > 0 && ms < SECOND_MS)
-    refuse(
-      context,
-      [],
-      'must be 0s or at least 1s',
-      'write for example 30m, or 0s to never resume',
-    );
-});
+function periodOrZero(hint: string): z.ZodType<number> {
+  return duration.superRefine((ms, context) => {
+    if (ms > 0 && ms < SECOND_MS) refuse(context, [], 'must be 0s or at least 1s', hint);
+  });
+}
+
+/** Returns the schema of a key that takes one of `choices`. `noun` names such a value in an error message. */
+function choice<Value extends string>(noun: string, choices: readonly Value[]): z.ZodType<Value> {
+  return leaf(
+    (text) => {
+      const found = choices.find((each) => each === text);
+      if (found !== undefined) return good(found);
+      return bad(`"${text}" is not ${noun}`, `write ${choices.join(' or ')}`);
+    },
+    undefined,
+    { ...TEXT, enum: choices },
+  );
+}
+
+/** The key `urgency` of a policy, and of a person's integration. */
+export const urgencyField = maybe(choice('an urgency', URGENCIES));
 
 /** Parses a local date and time. The result is in epoch milliseconds, as if the time were in UTC. */
 const localTime = leaf(
@@ -122,7 +134,9 @@ export function scheduleFields(localZone?: string) {
 
 export const escalationFields = fields({
   name: anyName,
-  resume_within: maybe(periodOrZero),
+  urgency: urgencyField,
+  ack_hold: maybe(periodOrZero('write for example 1h, or 0s to hold no alerts')),
+  resume_within: maybe(periodOrZero('write for example 30m, or 0s to never resume')),
   steps: oneTo(
     STEPS_MAX,
     fields({ notify: oneTo(NAMES_PER_STEP_MAX, anyName), wait: maybe(period) }),
@@ -135,16 +149,6 @@ export const escalationFields = fields({
   }),
 });
 
-const contract = leaf(
-  (text) => {
-    const found = CONTRACTS.find((each) => each === text);
-    if (found !== undefined) return good(found);
-    return bad(`"${text}" is not a contract`, `write ${CONTRACTS.join(' or ')}`);
-  },
-  undefined,
-  { ...TEXT, enum: CONTRACTS },
-);
-
 /** Returns the schemas of the delivery keys that Tocsin adds to receivers and people. */
 export function deliveryFields({ matchers }: LabelFields) {
   const except = matchers.superRefine(({ length }, context) => {
@@ -153,7 +157,7 @@ export function deliveryFields({ matchers }: LabelFields) {
   return {
     deliver_within: maybe(period),
     fallback: maybe(anyName),
-    resolved_contract: maybe(contract),
+    resolved_contract: maybe(choice('a contract', CONTRACTS)),
     digest: maybe(
       fields({ limit: whole(1, DIGEST_LIMIT_MAX), per: period, except: maybe(except) }),
     ),

@@ -99,8 +99,16 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
       }
       return { notify, waitMs: wait };
     });
-    const { name, resume_within: resumeWithinMs } = given;
-    return [{ name, steps, ...(resumeWithinMs !== undefined && { resumeWithinMs }) }];
+    const { ack_hold: ackHoldMs = 0, name, resume_within: resumeWithinMs, urgency } = given;
+    return [
+      {
+        name,
+        steps,
+        ...(resumeWithinMs !== undefined && { resumeWithinMs }),
+        ...(ackHoldMs > 0 && { ackHoldMs }),
+        ...(urgency === 'low' && { urgency }),
+      },
+    ];
   });
 }
 

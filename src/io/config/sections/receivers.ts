@@ -14,7 +14,7 @@ import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
-import { isFields, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import { isFields, scalarText, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import type { GlobalConfig } from './global.ts';
 import { withFilesIn } from '../../schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
@@ -23,9 +23,14 @@ import type { Reader } from '../reader.ts';
 import { warnOfIntegration } from '../warnings/integrations.ts';
 import { warnOfReceivers } from '../warnings/receivers.ts';
 import { IDENTITY_FIELDS, readIdentities, refuseSharedIdentities } from './identities.ts';
-import { sendsMessages, takesNotices } from '../../../projections/notifications/notices.ts';
+import {
+  informsQuietly,
+  sendsMessages,
+  takesNotices,
+} from '../../../projections/notifications/notices.ts';
+import { serves } from '../../../projections/on-call/urgency.ts';
 import { NOTIFIED, type Names } from './names.ts';
-import { period, deliveryFields, shiftNoticeField } from './on-call-fields.ts';
+import { period, deliveryFields, shiftNoticeField, urgencyField } from './on-call-fields.ts';
 import {
   refuseFallbackCycles,
   warnOfEmptyFallbacks,
@@ -85,7 +90,7 @@ export function receiverFields(labels: LabelFields, section: 'receivers' | 'peop
 function sharedKeysOf(type: string, isPerson: boolean): Readonly<Record<string, z.ZodType>> {
   return {
     ...(sendsMessages(type) && { send_acknowledged: sendAcknowledgedField }),
-    ...(isPerson && { after: afterField }),
+    ...(isPerson && { after: afterField, urgency: urgencyField }),
   };
 }
 
@@ -136,7 +141,7 @@ function readShiftNotice(
   const at = [...path, 'shift_notice'];
   const shiftNoticeMs = reader.read(shiftNoticeField, value['shift_notice'], at);
   if (shiftNoticeMs === undefined) return {};
-  if (!integrations.some((each) => each.afterMs === undefined && takesNotices(each))) {
+  if (!integrations.some(informsQuietly)) {
     const message =
       'this person gets no shift notices, because a notice is never a call or an incident';
     reader.warning(at, message, 'add an integration that sends messages, and that has no after');
@@ -149,7 +154,7 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
   const known = isPerson ? PERSON_KEYS : KNOWN_KEYS;
   for (const key of Object.keys(value)) {
     if (known.includes(key)) continue;
-    if (key === 'after') refuseAfter(reader, path);
+    if (key === 'after' || key === 'urgency') refusePersonKey(reader, path, key);
     else reader.unknownKey(path, key, known);
   }
   const receiverName = reader.read(name(LIMITS.name), value['name'], [...path, 'name']) ?? '';
@@ -163,9 +168,17 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
       .items(value[key], [...path, key])
       .map(([item, at], position): Item => ({ schema, position, value: item, path: at }));
   });
-  if (isPerson && items.every((item) => afterOf(item) !== null)) {
+  const immediate = items.filter((item) => keyOf(item, 'after') === null);
+  if (isPerson && immediate.length === 0) {
     const message = `the person "${receiverName}" has no integration without after`;
     reader.problem(path, message, 'add one: a step must reach a person at once');
+  } else if (isPerson && immediate.every((item) => scalarText(keyOf(item, 'urgency')) === 'low')) {
+    const message = `the person "${receiverName}" has no integration without after for high urgency`;
+    reader.problem(
+      path,
+      message,
+      'add one, or remove urgency: low from an integration: an urgent step must reach a person at once',
+    );
   }
   const integrations = items.flatMap((item) => readItem(item, context) ?? []);
   const person = isPerson && {
@@ -185,22 +198,37 @@ interface Item {
   readonly path: Path;
 }
 
-function afterOf({ value }: Item): Value {
-  return isFields(value) ? (value['after'] ?? null) : null;
+function keyOf({ value }: Item, key: string): Value {
+  return isFields(value) ? (value[key] ?? null) : null;
 }
 
-function refuseAfter(reader: Reader, path: Path): void {
-  const hint = 'to notify a receiver later, name it in a later step of an escalation';
-  reader.problem([...path, 'after'], 'only an integration of a person can have after', hint);
+/** The keys that only an integration of a person can have, each with the fix for writing it elsewhere. */
+const PERSON_ONLY = {
+  after: 'to notify a receiver later, name it in a later step of an escalation',
+  urgency:
+    'write urgency: low on a policy in escalations, or move the key into an integration in people',
+} as const;
+
+function refusePersonKey(reader: Reader, path: Path, key: keyof typeof PERSON_ONLY): void {
+  reader.problem(
+    [...path, key],
+    `only an integration of a person can have ${key}`,
+    PERSON_ONLY[key],
+  );
 }
 
 function readItem(item: Item, context: Context): Integration | undefined {
   const { isPerson, reader } = context;
   const { path, position, schema, value } = item;
-  const hasAfter = isFields(value) && 'after' in value;
-  if (hasAfter && !isPerson) refuseAfter(reader, path);
-  const afterMs = isPerson ? reader.read(afterField, afterOf(item), [...path, 'after']) : undefined;
-  const isOwn = ([key]: readonly [string, Value]) => key !== 'after' && key !== 'send_acknowledged';
+  const readOfPerson = <T>(key: keyof typeof PERSON_ONLY, field: z.ZodType<T>): T | undefined => {
+    if (isPerson) return reader.read(field, keyOf(item, key), [...path, key]);
+    if (isFields(value) && key in value) refusePersonKey(reader, path, key);
+    return undefined;
+  };
+  const afterMs = readOfPerson('after', afterField);
+  const urgency = readOfPerson('urgency', urgencyField);
+  const isOwn = ([key]: readonly [string, Value]) =>
+    !Object.hasOwn(PERSON_ONLY, key) && key !== 'send_acknowledged';
   const own = isFields(value) ? asObject(Object.entries(value).filter(isOwn)) : value;
   const read = readIntegration({ ...item, value: own }, context);
   if (read === undefined) return undefined;
@@ -215,7 +243,13 @@ function readItem(item: Item, context: Context): Integration | undefined {
     sendResolved,
     settings,
     ...(afterMs !== undefined && { afterMs }),
+    ...(urgency !== undefined && { urgency }),
   };
+  if (urgency === 'low' && !serves(stored, { urgency })) {
+    const message =
+      'no policy uses this integration, because low urgency places no call and uses no integration with after';
+    reader.warning([...path, 'urgency'], message, 'remove urgency: low');
+  }
   return wantsAcknowledgements(reader, item, stored)
     ? { ...stored, sendAcknowledged: true }
     : stored;

@@ -8,6 +8,9 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
+import { directoryOf } from '../../../projections/on-call/directory.ts';
+import { serves } from '../../../projections/on-call/urgency.ts';
+import type { Path } from '../../schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
@@ -137,7 +140,7 @@ export function warnOfSteps(reader: Reader, config: Config): void {
   const silent = silentReceiversOf(config);
   const items = reader.presentItems(reader.sections['escalations'], ['escalations']);
   const originals = originalsOf(config.schedules ?? []);
-  for (const [i, { steps }] of (config.escalations ?? []).entries()) {
+  for (const [i, { steps, urgency }] of (config.escalations ?? []).entries()) {
     /** The schedules that the policy has named so far. Identical schedules share one key. */
     const named = new Map<string, string>();
     for (const [position, { notify }] of steps.entries()) {
@@ -149,6 +152,7 @@ export function warnOfSteps(reader: Reader, config: Config): void {
           'name a person or a schedule; to delay the first step, use group_wait on the route',
         );
       }
+      if (urgency === 'low') warnOfSkipped(reader, path, config, notify);
       for (const name of notify) {
         const original = originals.get(name);
         if (original === undefined) continue;
@@ -162,6 +166,29 @@ export function warnOfSteps(reader: Reader, config: Config): void {
         );
       }
     }
+  }
+}
+
+/** Warns of each person or receiver whom a step of low urgency names, but can send no quiet message. */
+function warnOfSkipped(
+  reader: Reader,
+  path: Path,
+  config: Config,
+  notify: readonly string[],
+): void {
+  const { schedules } = directoryOf(config);
+  const named = notify.flatMap(
+    (name) => schedules.get(name)?.rotations.flatMap(({ people }) => people.flat()) ?? name,
+  );
+  for (const name of new Set(named)) {
+    const integrations = routingOf(config).receivers.get(name)?.integrations ?? [];
+    if (integrations.length === 0 || integrations.some((each) => serves(each, { urgency: 'low' })))
+      continue;
+    reader.warning(
+      path,
+      `this step of low urgency skips "${name}", who has no integration for quiet messages`,
+      `give "${name}" an integration that is no call, and has neither after nor urgency: high`,
+    );
   }
 }
 

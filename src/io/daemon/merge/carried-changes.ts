@@ -115,7 +115,7 @@ export function revokedCalendarLinks(state: State): readonly string[] {
  * acknowledged.
  */
 export function carriedAck(
-  [fingerprint, { at, author, comment, expiresAt }]: readonly [string, Ack],
+  [fingerprint, { at, author, comment, expiresAt, isHeld }]: readonly [string, Ack],
   states: MergeStates,
   actor: Actor,
 ): Carried<Acknowledge> {
@@ -125,6 +125,8 @@ export function carriedAck(
   if (hasExpired || get(present.acks, fingerprint) !== undefined) return 'known';
   if (alert === undefined || alert.resolved || logTimeOf(alert.startsAt, alert) > at)
     return 'stale';
+  // A held acknowledgement must not become an acknowledgement by hand, which would begin a new hold.
+  if (isHeld === true) return 'stale';
   if (mayBeRemoved([labelsText(alert.labels), SEVERAL_ALERTS], at, states)) return 'stale';
   const durationMs = expiresAt === 0 ? null : expiresAt - now;
   const before = (alert.firedIndex ?? 0) + 1;

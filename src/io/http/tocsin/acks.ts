@@ -55,6 +55,7 @@ export type AckTerms = Pick<Acknowledge, 'comment' | 'durationMs'>;
 
 interface Asked extends AckTerms {
   readonly author: string;
+  readonly take?: true;
   readonly selected:
     | { readonly fingerprints: readonly string[] }
     | { readonly matchers: readonly Matcher[] };
@@ -84,6 +85,8 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (refusal !== null) return refusal;
   const { selected, ...terms } = asked.value;
   const [{ index, state }, now] = [node.view(), logTimeNow(node)];
+  const tooNew = terms.take === true ? ruleRefusal(state, 'ackTakeOvers', 'take') : null;
+  if (tooNew !== null) return problem(c, 409, tooNew);
   const found = await c.get('work').steps(selectAlerts({ state, now }, selected, isFiring));
   if (!found.ok) return problem(c, 400, found.message);
   const alerts = await c.get('work').steps(firingAmong(state, now, found.value));
@@ -168,14 +171,17 @@ export function readRequest(
     const [issue] = parsed.error.issues;
     return bad(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`);
   }
-  const { alerts, author = '', comment = '', duration, filter } = parsed.data;
+  const { alerts, author = '', comment = '', duration, filter, take } = parsed.data;
   if (author.trim() === '') return bad('author is required: say who makes this request');
   if (author.length > LIMITS.name) return bad(`author is longer than ${LIMITS.name} characters`);
   const terms = readTerms(comment, duration);
   if (!terms.ok) return terms;
   const selected = readSelection(alerts, filter, modules);
   if (!selected.ok) return selected;
-  return { ok: true, value: { ...terms.value, author, selected: selected.value } };
+  return {
+    ok: true,
+    value: { ...terms.value, author, selected: selected.value, ...(take === true && { take }) },
+  };
 }
 
 function readSelection(

@@ -49,6 +49,7 @@ function rowOf(state: State, fingerprint: string, ack: Ack): AckAnswer {
     comment: ack.comment,
     at: new Date(ack.at).toISOString(),
     expiresAt: timeOrNull(ack.expiresAt),
+    ...(ack.isHeld === true && { held: true }),
   };
 }
 

@@ -2,13 +2,9 @@
 
 import { configOf } from '../../../projections/match/routing.ts';
 import { dipEndOf, isInDip } from '../../../projections/on-call/dips.ts';
-import { policyOf } from '../../../projections/on-call/directory.ts';
+import { escalatingRoutesOf, policyOf } from '../../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import {
-  continuedEscalation,
-  escalatingRoutesOf,
-  StepRequests,
-} from '../../../projections/on-call/requested-steps.ts';
+import { continuedEscalation, StepRequests } from '../../../projections/on-call/requested-steps.ts';
 import { hasAnybody, stepAfter } from '../../../projections/on-call/step-targets.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { Alert } from '../../../projections/state.ts';

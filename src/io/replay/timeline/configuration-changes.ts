@@ -169,11 +169,11 @@ function schedulesIn({ schedules = [] }: Pick<Config, 'schedules'>): readonly Na
 }
 
 function escalationsIn({ escalations = [] }: Pick<Config, 'escalations'>): readonly Named[] {
-  return escalations.map(({ name, resumeWithinMs, steps }) => {
+  return escalations.map(({ ackHoldMs, name, resumeWithinMs, steps, urgency }) => {
     const texts = steps.map(({ notify, waitMs }) =>
       [...notify, ...(waitMs === null ? [] : [`wait ${durationText(waitMs)}`])].join(', '),
     );
-    return { name, steps: `[${texts.join('; ')}]`, resumeWithinMs };
+    return { name, steps: `[${texts.join('; ')}]`, resumeWithinMs, ackHoldMs, urgency };
   });
 }
 

@@ -68,6 +68,7 @@ const CAUSES = Object.keys({
   'notice outdated': true,
   suspended: true,
   'by hand': true,
+  'hold ended': true,
   escalated: true,
   closed: true,
   'page expired': true,

@@ -1,7 +1,7 @@
 /** The table of acknowledgements, keyed by the fingerprint of the alert. A row is removed when its alert resolves. */
 
 import { entries, type Table } from '../../store/table.ts';
-import type { Escalation } from '../groups.ts';
+import type { LastStep } from '../groups.ts';
 import { keyed, section } from '../layout.ts';
 
 export interface Ack {
@@ -23,10 +23,11 @@ export interface Ack {
    * continues from there. Absent if no step was taken.
    */
   readonly lastSteps?: readonly LastStep[];
+  /** Present if a hold has acknowledged the alert in the name of `author`. `expiresAt` is then the end of the hold. */
+  readonly isHeld?: true;
+  /** The former author, if `author` has taken the alert over. */
+  readonly takenFrom?: string;
 }
-
-/** The last step that an escalation has taken. `name` is the name of the policy. */
-export type LastStep = Pick<Escalation, 'name' | 'round' | 'step' | 'startedAt'>;
 
 export const ACKS = {
   ...keyed<Ack>(),

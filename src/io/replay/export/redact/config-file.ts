@@ -264,7 +264,7 @@ export function receiverOf(receiver: Receiver, { names, patterns }: Context): ob
 function integrationListsOf(integrations: Receiver['integrations'], names: Pseudonyms): object {
   const lists: Record<string, object[]> = {};
   for (const integration of integrations) {
-    const { afterMs, sendAcknowledged, sendResolved, type } = integration;
+    const { afterMs, sendAcknowledged, sendResolved, type, urgency } = integration;
     const destination = names.of('destination', destinationOf(integration));
     const after = afterMs === undefined ? undefined : durationText(afterMs);
     const settings = {
@@ -272,6 +272,7 @@ function integrationListsOf(integrations: Receiver['integrations'], names: Pseud
       send_resolved: sendResolved,
       send_acknowledged: sendAcknowledged,
       after,
+      urgency,
     };
     (lists[`${type}_configs`] ??= []).push(settings);
   }

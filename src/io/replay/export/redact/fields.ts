@@ -48,7 +48,7 @@ export const SENDER_TERMS: Redactors<SenderTerms> = { cluster: keep, shards: eac
 
 export const FIRING_AND_RESOLVED = { firing: fingerprints, resolved: fingerprints };
 export const AUTHOR_AND_COMMENT = { author: person, comment: pseudonym('comment') };
-export const ACK = { ...AUTHOR_AND_COMMENT, lastSteps: { name: escalation } };
+export const ACK = { ...AUTHOR_AND_COMMENT, lastSteps: { name: escalation }, takenFrom: person };
 export const PAGE = { to: escalation, author: person };
 export const OVERRIDE = { id: keep, ...AUTHOR_AND_COMMENT, person };
 /** The time zone of a schedule is kept, as in the redacted configuration. */

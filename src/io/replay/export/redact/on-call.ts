@@ -26,11 +26,13 @@ export function scheduleOf(
 }
 
 export function policyOf(
-  { name, resumeWithinMs, steps }: EscalationPolicy,
+  { ackHoldMs, name, resumeWithinMs, steps, urgency }: EscalationPolicy,
   names: Pseudonyms,
 ): object {
   return {
     name: names.of('escalation', name),
+    urgency,
+    ack_hold: ackHoldMs === undefined ? undefined : durationText(ackHoldMs),
     resume_within: resumeWithinMs === undefined ? undefined : durationText(resumeWithinMs),
     steps: steps.map(({ notify, waitMs }) => ({
       notify: notify.map((each) => names.of('receiver', each)),

@@ -3,6 +3,7 @@
  * a program wrote is replaced with a pseudonym or left out.
  */
 
+import { isAckNotice } from '../../../../commands/notifications/decisions.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/notifications/ack-notices.ts';
 import type { Config } from '../../../../commands/config/config.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
@@ -110,7 +111,10 @@ const ALERT: Redactors<Alert, RowContext> = {
   origin: ORIGIN,
   page: field.PAGE,
   groups: each(groupKey),
-  dip: { suspended: { ack: field.ACK }, handBack: { lastSteps: field.ACK.lastSteps } },
+  dip: {
+    suspended: { ack: field.ACK },
+    handBack: { lastSteps: field.ACK.lastSteps, requestedBy: field.person },
+  },
   others: { origin: ORIGIN, annotations: emptyList, generatorUrl },
   formerOrigins: ORIGIN,
   replacedBy: fingerprints,
@@ -137,7 +141,20 @@ const GROUP: Redactors<Group, RowContext> = {
   doubts: mapOf(integration, { notification: keep, surely: fingerprints, maybe: fingerprints }),
   owed: redactIntegrationKeys,
   leaving: fingerprints,
-  escalation: { ...field.RUNNING_ESCALATION, alerts: fingerprints },
+  escalation: {
+    ...field.RUNNING_ESCALATION,
+    alerts: fingerprints,
+    requestedBy: each(field.person),
+  },
+  ackHolds: {
+    alertname: field.alertName,
+    severity: field.valueOfLabel('severity'),
+    author: field.ACK.author,
+    comment: field.ACK.comment,
+    begunBy: fingerprints,
+    announced: fingerprints,
+    lastSteps: field.ACK.lastSteps,
+  },
   deadlines: redactIntegrationKeys,
   pausedDeadlines: mapOf(integration, {}),
   fallbacks: mapOf(integration, { standsFor: integration }),
@@ -153,7 +170,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
   group: groupKey,
   groupText(text, { groups }, { group, reason }) {
     // This notice belongs to no group, but its text has the labels of a group.
-    if (reason === 'acknowledged') return MANY_GROUPS_TEXT;
+    if (isAckNotice(reason)) return MANY_GROUPS_TEXT;
     return reason === 'digest' || reason === 'shift' ? text : groups(group).text;
   },
   groupLabels: labels,
@@ -168,6 +185,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
     schedule: field.schedule,
     person: field.person,
     fallbackFor: integration,
+    held: fingerprints,
     shift: { period: field.PERIOD, override: { id: keep, person: field.person } },
     acknowledged: (list, context) =>
       list.map(([key, author]) => [fingerprint(key, context), field.person(author, context)]),

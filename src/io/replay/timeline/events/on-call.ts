@@ -97,6 +97,7 @@ const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
   'by hand': 'was withdrawn',
   escalated: 'ended because the alert was escalated',
   expired: 'expired',
+  'hold ended': 'ended with its hold',
   resolved: 'ended with the alert',
   suspended: `applies again if the alert returns within ${durationText(DIP_MS_MAX)}`,
 };

@@ -1,0 +1,206 @@
+/**
+ * Begins and ends holds. Under a policy with `ack_hold`, an acknowledgement by hand covers the incident for a bounded
+ * time: it begins a hold, which acknowledges the alike alerts of the group that fire later. Alerts are alike if they
+ * have the same `alertname` and `severity`.
+ *
+ * A hold is stored in the row of its group, and needs no timer: the acknowledgement of each held alert expires at the
+ * end of the hold, and the alert then escalates like any alert whose acknowledgement has expired.
+ */
+
+import type { Flush } from '../../commands/notifications/decisions.ts';
+import { groupOf } from '../match/routing.ts';
+import type { Alert, Group } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
+import type { AckHold } from '../tables/groups.ts';
+import type { Ack } from '../tables/on-call/acks.ts';
+import type { Transaction } from '../transaction.ts';
+import { isOccurrenceBefore } from './acks.ts';
+import { directoryOf, escalatingRoutesOf, policyOfGroup } from './directory.ts';
+import { lastStepOf } from './escalations.ts';
+import { withPart } from './group-parts.ts';
+import {
+  areAlike,
+  holdAlert,
+  likenessOf,
+  reviewHeld,
+  runningHolds,
+  type Likeness,
+} from './held-alerts.ts';
+
+/** The most holds in one group. A further acknowledgement covers only its own alerts. */
+export const ACK_HOLDS_MAX = 256;
+
+/** The alike alerts of one group that a command names. */
+interface AlikeAlerts extends Likeness {
+  readonly alerts: Set<string>;
+}
+
+/** Sorts the alerts of a command by the key of each group that has a policy, and then by likeness. */
+function* alikeByGroup(
+  tx: Transaction,
+  alerts: Iterable<string>,
+): Steps<ReadonlyMap<string, readonly AlikeAlerts[]>> {
+  const byGroup = new Map<string, AlikeAlerts[]>();
+  if (tx.config === null || !directoryOf(tx.config.command.config).hasAckHolds) return byGroup;
+  for (const fingerprint of alerts) {
+    yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert === undefined || alert.page !== undefined) continue;
+    const likeness = likenessOf(alert);
+    for (const node of escalatingRoutesOf(tx, alert)) {
+      const { key } = groupOf(node, alert.labels);
+      const list = byGroup.get(key) ?? [];
+      byGroup.set(key, list);
+      const alike = list.find((each) => areAlike(each, likeness));
+      if (alike === undefined) list.push({ ...likeness, alerts: new Set([fingerprint]) });
+      else alike.alerts.add(fingerprint);
+    }
+  }
+  return byGroup;
+}
+
+/**
+ * Begins the holds for the acknowledgements of one command, which are keyed by fingerprint. A running hold goes on, but
+ * follows a take-over, and a change of the acknowledgement that began it.
+ */
+export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): Steps<void> {
+  const changed = new Map<Group, readonly AckHold[]>();
+  for (const [key, named] of yield* alikeByGroup(tx, acks.keys())) {
+    const group = tx.get('groups', key);
+    const policy = group && policyOfGroup(tx, group);
+    if (group === undefined || group.alerts.length === 0 || policy?.ackHoldMs === undefined)
+      continue;
+    const holds = [...runningHolds(tx, group)];
+    const begun: AckHold[] = [];
+    for (const { alerts, ...likeness } of named) {
+      yield;
+      const own = [...alerts].map((each) => acks.get(each) as Ack);
+      const { author, comment, expiresAt: ackExpiresAt, lastSteps: recorded = [] } = own[0] as Ack;
+      const terms = { author, comment, ackExpiresAt };
+      const hold = holds.find((each) => areAlike(each, likeness));
+      if (hold === undefined) {
+        if (holds.length + begun.length >= ACK_HOLDS_MAX) continue;
+        const { escalation } = group;
+        const lastSteps =
+          escalation === undefined
+            ? recorded.filter(({ name }) => name === policy.name)
+            : [lastStepOf(escalation)];
+        const times = { since: tx.at, until: tx.at + policy.ackHoldMs };
+        begun.push({
+          ...likeness,
+          ...terms,
+          ...times,
+          begunBy: [...alerts],
+          announced: [],
+          lastSteps,
+        });
+        continue;
+      }
+      const isTakenOver = own.some(({ takenFrom }) => takenFrom === hold.author);
+      const isEdited = hold.author === author && hold.begunBy.some((each) => alerts.has(each));
+      if (isTakenOver || isEdited)
+        holds[holds.indexOf(hold)] = {
+          ...hold,
+          ...terms,
+          begunBy: isTakenOver ? [...alerts] : hold.begunBy,
+        };
+    }
+    tx.put('groups', key, withPart(group, 'ackHolds', [...holds, ...begun]));
+    changed.set(group, begun);
+  }
+  // An alert is held only if all its groups hold it, so all holds must be stored first.
+  const isAnnounced = announcedBySteps(tx);
+  for (const [{ alerts }, begun] of changed) {
+    yield* reviewHeld(tx, alerts);
+    for (const fingerprint of begun.length === 0 ? [] : alerts) {
+      yield;
+      const alert = tx.get('alerts', fingerprint);
+      if (alert?.resolved !== false || tx.get('acks', fingerprint) !== undefined) continue;
+      const likeness = likenessOf(alert);
+      if (begun.some((each) => areAlike(each, likeness)) && !isAnnounced(fingerprint, alert))
+        holdAlert(tx, fingerprint, alert);
+    }
+  }
+}
+
+/**
+ * Returns a test of whether a step has announced an alert. A new hold leaves such an alert open, because the author has
+ * seen it in the page, and has chosen not to acknowledge it.
+ */
+function announcedBySteps(tx: Transaction): (fingerprint: string, alert: Alert) => boolean {
+  const escalated = new Map<string, ReadonlySet<string>>();
+  return (fingerprint, alert) =>
+    alert.groups.some((key) => {
+      const escalation = tx.get('groups', key)?.escalation;
+      if (escalation === undefined) return false;
+      const alerts = escalated.get(key) ?? new Set(escalation.alerts);
+      escalated.set(key, alerts);
+      return (
+        alerts.has(fingerprint) &&
+        isOccurrenceBefore(alert, escalation.stepIndex ?? escalation.index)
+      );
+    });
+}
+
+/** Ends the holds that the withdrawn acknowledgements of `alerts` had begun. */
+export function endHoldsBegunBy(tx: Transaction, alerts: ReadonlyMap<string, Alert>): Steps<void> {
+  return endHolds(tx, alerts.keys(), ({ begunBy }) => begunBy.some((each) => alerts.has(each)));
+}
+
+/** Ends the holds on `alerts` and on their alike alerts. `isEnded` can spare some of these holds. */
+export function* endHolds(
+  tx: Transaction,
+  alerts: Iterable<string>,
+  isEnded: (hold: AckHold) => boolean = () => true,
+): Steps<void> {
+  for (const [key, named] of yield* alikeByGroup(tx, alerts)) {
+    yield;
+    const group = tx.get('groups', key);
+    if (group?.ackHolds === undefined) continue;
+    const kept = group.ackHolds.filter(
+      (hold) => !(named.some((each) => areAlike(each, hold)) && isEnded(hold)),
+    );
+    yield* keepHolds(tx, key, group, kept);
+  }
+}
+
+/**
+ * Updates the holds of a group after a tick. A hold ends if none of its alerts fires, so an alert that returns later
+ * pages again. A held alert that is muted does not count: a host under maintenance would keep the hold alive.
+ */
+export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush): Steps<void> {
+  const group = tx.get('groups', key);
+  if (group?.ackHolds === undefined) return;
+  const [listed, isMuted] = [new Set(firing), new Set(muted.map((each) => each.fingerprint))];
+  const holds = runningHolds(tx, group).map((hold) => ({ ...hold, announced: [] as string[] }));
+  const begunBy = new Set(holds.flatMap((hold) => hold.begunBy));
+  const alive = new Set<AckHold>();
+  for (const fingerprint of group.alerts) {
+    yield;
+    const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
+    if (ack === undefined || alert === undefined) continue;
+    const likeness = likenessOf(alert);
+    const hold = holds.find((each) => areAlike(each, likeness));
+    if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;
+    // An acknowledgement from before the hold belongs to an earlier incident.
+    if (ack.at >= hold.since || begunBy.has(fingerprint)) alive.add(hold);
+    if (ack.isHeld === true && listed.has(fingerprint)) hold.announced.push(fingerprint);
+  }
+  yield* keepHolds(
+    tx,
+    key,
+    group,
+    holds.filter((each) => alive.has(each)),
+  );
+}
+
+/** Replaces the holds of a group with `kept`, and releases the alerts of the other holds. */
+function* keepHolds(
+  tx: Transaction,
+  key: string,
+  group: Group,
+  kept: readonly AckHold[],
+): Steps<void> {
+  tx.put('groups', key, withPart(group, 'ackHolds', kept));
+  if (kept.length !== group.ackHolds?.length) yield* reviewHeld(tx, group.alerts);
+}

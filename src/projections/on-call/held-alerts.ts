@@ -1,0 +1,102 @@
+/**
+ * Keeps the acknowledgements of held alerts in line with the holds of their groups. An alert is held only while each of
+ * its groups that has a policy holds it. `ack-holds.ts` begins and ends the holds.
+ */
+
+import { labelValue } from '../../commands/labels.ts';
+import type { Alert, Group } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
+import type { AckHold } from '../tables/groups.ts';
+import type { Ack } from '../tables/on-call/acks.ts';
+import type { Transaction } from '../transaction.ts';
+import { endAck, putAck } from './acks.ts';
+import { policyOfGroup } from './directory.ts';
+
+/** The labels in which alike alerts agree. */
+export type Likeness = Pick<AckHold, 'alertname' | 'severity'>;
+
+export function likenessOf({ labels }: Alert): Likeness {
+  return { alertname: labelValue(labels, 'alertname'), severity: labelValue(labels, 'severity') };
+}
+
+export function areAlike(a: Likeness, b: Likeness): boolean {
+  return a.alertname === b.alertname && a.severity === b.severity;
+}
+
+/** Returns the time at which a hold ends, unless something ends it earlier. */
+export function endOfHold({ ackExpiresAt, until }: AckHold): number {
+  return ackExpiresAt === 0 ? until : Math.min(until, ackExpiresAt);
+}
+
+/** Returns the holds of a group that have not expired. A policy that has lost `ack_hold` has no running holds. */
+export function runningHolds(tx: Transaction, group: Group): readonly AckHold[] {
+  if (group.ackHolds === undefined || policyOfGroup(tx, group)?.ackHoldMs === undefined) return [];
+  return group.ackHolds.filter((hold) => tx.at < endOfHold(hold));
+}
+
+/** Returns the acknowledgement that the holds of its groups give an alert, or undefined if they do not hold it. */
+function heldAckOf(tx: Transaction, alert: Alert): Ack | undefined {
+  const holds: AckHold[] = [];
+  const likeness = likenessOf(alert);
+  for (const key of alert.groups) {
+    const group = tx.get('groups', key);
+    if (group === undefined || policyOfGroup(tx, group) === undefined) continue;
+    const hold = runningHolds(tx, group).find((each) => areAlike(each, likeness));
+    if (hold === undefined) return undefined;
+    holds.push(hold);
+  }
+  if (holds[0] === undefined) return undefined;
+  const { author, comment } = holds[0];
+  const expiresAt = Math.min(...holds.map(endOfHold));
+  const lastSteps = holds.flatMap((each) => each.lastSteps);
+  return {
+    author,
+    comment,
+    at: tx.at,
+    expiresAt,
+    isHeld: true,
+    ...(lastSteps.length > 0 && { lastSteps }),
+  };
+}
+
+/** Acknowledges a firing, unacknowledged alert if its groups hold it. */
+export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): void {
+  const ack = heldAckOf(tx, alert);
+  if (ack === undefined) return;
+  putAck(tx, fingerprint, ack);
+  tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: null });
+  tx.acknowledgedAlerts.add(fingerprint);
+  for (const key of alert.groups) tx.escalationsToReview.add(key);
+}
+
+/** Ends or updates the acknowledgement of each held alert among `alerts`, after holds have ended or changed. */
+export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<void> {
+  for (const fingerprint of alerts) {
+    yield;
+    const [before, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
+    if (before?.isHeld !== true || alert === undefined) continue;
+    const due = heldAckOf(tx, alert);
+    if (due === undefined) {
+      endAck(tx, fingerprint, 'hold ended');
+      // A hold earlier in this entry must not end an escalation when the entry is reviewed.
+      tx.acknowledgedAlerts.delete(fingerprint);
+    } else if (
+      due.author !== before.author ||
+      due.expiresAt !== before.expiresAt ||
+      due.comment !== before.comment
+    ) {
+      const ack = { ...before, author: due.author, comment: due.comment, expiresAt: due.expiresAt };
+      putAck(tx, fingerprint, ack);
+      tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: null });
+    }
+  }
+}
+
+/** Reviews all held alerts, after an edit that may have changed their groups, their labels or their policies. */
+export function* reviewAllHeld(tx: Transaction): Steps<void> {
+  if (!tx.mayHaveRows('acks')) return;
+  const held = yield* tx.selected('acks', ({ isHeld }) => isHeld === true);
+  // Sort the keys, because members iterate over a table in different orders.
+  yield* reviewHeld(tx, yield* sortInSteps([...held.keys()], compareStrings));
+}

@@ -1,0 +1,35 @@
+/**
+ * Decides which integrations a policy may use. A policy of low urgency sends only quiet messages. A quiet message places
+ * no call, uses no integration with `after`, and has at most normal priority.
+ */
+
+import type { Config, Integration } from '../../commands/config/config.ts';
+import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
+import { routingOf } from '../match/routing.ts';
+import type { Group } from '../state.ts';
+import { receiverOfKey } from './directory.ts';
+
+export function isCall({ settings, type }: Integration): boolean {
+  return type === 'twilio' && (JSON.parse(settings) as { readonly type?: string }).type === 'call';
+}
+
+/** Whether a policy may notify an integration. Without a policy, the urgency is high. */
+export function serves(
+  integration: Integration,
+  policy: Pick<EscalationPolicy, 'urgency'> | undefined,
+): boolean {
+  const urgency = policy?.urgency ?? 'high';
+  if ((integration.urgency ?? urgency) !== urgency) return false;
+  return urgency === 'high' || (integration.afterMs === undefined && !isCall(integration));
+}
+
+/**
+ * Whether integration `key` belongs to the route's receiver, or to the chain of that receiver's fallbacks. The urgency
+ * of the route's policy does not apply to the fallback of such an integration.
+ */
+export function isOfRouteReceiver(config: Config, group: Group, key: string): boolean {
+  const { receivers } = routingOf(config);
+  const chain = new Set([group.receiver]);
+  for (const name of chain) chain.add(receivers.get(name)?.fallback?.receiver ?? name);
+  return chain.has(receiverOfKey(key));
+}

@@ -1,0 +1,27 @@
+/** Checks that no alert stays held after its hold has gone. */
+
+import { labelValue } from '../../src/commands/labels.ts';
+import { policyOfGroup } from '../../src/projections/on-call/directory.ts';
+import type { State } from '../../src/projections/state.ts';
+import { get } from '../../src/projections/store/table.ts';
+import type { Ack } from '../../src/projections/tables/on-call/acks.ts';
+
+/** Whether each group of the alert that has a policy has a hold on it, which lasts as long as `ack`. */
+export function isHeldByGroups(state: State, fingerprint: string, { expiresAt }: Ack): boolean {
+  const { groups = [], labels = [] } = get(state.alerts, fingerprint) ?? {};
+  const escalating = groups
+    .flatMap((key) => get(state.groups, key) ?? [])
+    .filter((group) => policyOfGroup(state, group) !== undefined);
+  return (
+    expiresAt > 0 &&
+    escalating.length > 0 &&
+    escalating.every(({ ackHolds = [] }) =>
+      ackHolds.some(
+        ({ alertname, severity, until }) =>
+          alertname === labelValue(labels, 'alertname') &&
+          severity === labelValue(labels, 'severity') &&
+          expiresAt <= until,
+      ),
+    )
+  );
+}

@@ -1,0 +1,277 @@
+/** Under a policy with `ack_hold`, an acknowledgement covers the alike alerts of its group for a bounded time. */
+
+import { describe, expect, it } from 'vitest';
+import type { Config } from '../../../src/commands/config/config.ts';
+import { labelValue } from '../../../src/commands/labels.ts';
+import { ACK_HOLDS_MAX } from '../../../src/projections/on-call/ack-holds.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
+import { receiver, route } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { ack, end, escalateCommand, fingerprintOf, holding, MINUTE, person, take } from './desk.ts';
+
+const host = (name: string, more = {}) => ({ alertname: 'Down', host: name, ...more });
+const [H1, H2, H3] = [host('h1'), host('h2'), host('h3')];
+
+/** What people got after the first page. A resolved host has a minus sign. */
+function messages(desk: Desk): readonly string[] {
+  return desk.notifications
+    .filter(({ integration }) => !integration.startsWith('team/'))
+    .slice(1)
+    .map(({ alerts, at, integration, reason }) => {
+      const hosts = alerts.map(
+        ({ labels, resolved }) => (resolved ? '-' : '') + labelValue(labels, 'host'),
+      );
+      const to = integration.replace('/webhook[0]', '').replace('/webhook[1]', ' call');
+      return `${desk.clock(at)} ${to} | ${reason.replace(' by acknowledgement', '')} | ${hosts.join(' ')}`;
+    });
+}
+
+const ackOf = (desk: Desk, labels: object) => get(desk.state.acks, fingerprintOf(labels));
+const unack = (desk: Desk, labels: object) =>
+  desk.append({ kind: 'unack', alerts: [fingerprintOf(labels)] });
+
+/** Host 1 pages ana, who acknowledges it at 1:00. Her hold lasts until 31:00. */
+const acknowledged = (config = holding()) => ack(new Desk({ config }).push(H1).at('1:00'), H1);
+/** Host 2 is held as well, and was announced at 3:00. */
+const withHeld = (config?: Config) => acknowledged(config).at('2:00').push(H2).at('4:00');
+
+describe('a hold', () => {
+  it('announces each further host once, and pages for them when it ends', () => {
+    const desk = ack(new Desk({ config: holding() }).push(H1).at('0:30').push(H2).at('1:00'), H1);
+    desk.at('7:00').push(H3).restarts().at('32:00');
+    expect(messages(desk)).toEqual([
+      '3:00 ana | covered | h1 h2',
+      '9:00 ana | covered | h1 h2 h3',
+      '31:00 ana | escalation step | h1 h2 h3',
+    ]);
+    expect(desk.notified().filter((line) => line.includes(' team '))).toHaveLength(3);
+  });
+
+  it('says which alerts are new, and until when they are held', () => {
+    const desk = withHeld().answers('ana', 'hangs').push(H3).at('6:00');
+    const [, row] =
+      [...entries(desk.state.notifications)].find(([, each]) => each.status === 'trying') ?? [];
+    expect(row?.onCall).toMatchObject({
+      held: [fingerprintOf(H3)],
+      heldUntil: desk.now + 25 * MINUTE,
+    });
+  });
+
+  it('takes an alert that only an update has announced, but no alert that a step has announced', () => {
+    const desk = new Desk({ config: holding() }).dies().push(H1).push(H2).leads('node-1');
+    ack(desk.at('1:00').push(H3).at('4:00'), H1);
+    expect([H2, H3].map((each) => ackOf(desk, each)?.isHeld)).toEqual([undefined, true]);
+  });
+
+  it.for([{ severity: 'critical' }, { alertname: 'Slow' }])(
+    'does not take an alert with %o',
+    (more) => {
+      const desk = acknowledged().push(host('h2', more)).at('4:00');
+      expect(messages(desk)).toEqual(['3:00 ana | escalation step | h1 h2']);
+    },
+  );
+
+  it('pages nobody for a held alert while another alert escalates', () => {
+    const desk = acknowledged()
+      .push(host('h2', { severity: 'critical' }))
+      .at('8:30')
+      .push(H3)
+      .at('12:30');
+    expect(messages(desk).slice(2)).toEqual(['9:00 ana | covered | h1 h2 h3']);
+  });
+
+  it('announces an alert that flaps between flushes only once', () => {
+    const desk = acknowledged();
+    for (let flap = 0; flap < 5; flap++) end(desk, H1).wait('1m').push(H1).wait('2m');
+    expect(messages(desk)).toEqual(['3:00 ana | covered | h1']);
+  });
+
+  it('follows a replaced pod, and reports the end of the new pod', () => {
+    const desk = end(end(acknowledged(), H1).at('2:00').push(H2).at('10:00'), H2).at('50:00');
+    expect(messages(desk)).toEqual([
+      '3:00 ana | covered | h2 -h1',
+      '12:00 ana | all alerts resolved | -h2',
+    ]);
+  });
+
+  it('begins with an answer that arrives after the pod was replaced', () => {
+    const desk = end(new Desk({ config: holding() }).push(H1).at('1:00'), H1)
+      .push(H2)
+      .at('2:00');
+    expect(messages(ack(desk, H1).at('20:00'))).toEqual(['3:00 ana | covered | h2 -h1']);
+  });
+
+  it('tells step 1 if no step names the author, and otherwise the author', () => {
+    const told = (author: string) =>
+      messages(
+        ack(new Desk({ config: holding() }).push(H1), H1, author)
+          .at('1:00')
+          .push(H2)
+          .at('9:00'),
+      );
+    expect(told('a manager')).toEqual(['3:00 ana | covered | h1 h2']);
+    expect(told('ben')).toEqual(['3:00 ben | covered | h1 h2']);
+  });
+
+  it('keeps trying to announce to a failing integration', () => {
+    const desk = acknowledged()
+      .answers('ana', ...Array<number>(999).fill(503))
+      .push(H2)
+      .at('8:59');
+    expect(messages(desk.answers('ana').at('20:00'))).toEqual(['9:00 ana | covered | h1 h2']);
+  });
+
+  it('announces to an integration that was busy at the flush', () => {
+    const desk = acknowledged().answers('ana', 'hangs').push(H2).at('4:00').push(H3).at('6:10');
+    expect(messages(desk.answersNow('ana', 'ok').at('20:00'))).toEqual([
+      '6:10 ana | covered | h1 h2',
+      '6:10 ana | covered | h1 h2 h3',
+    ]);
+  });
+
+  it('takes nothing that a policy without ack_hold escalates too', () => {
+    const { escalations = [], route: root } = holding();
+    const routes = ['ops', 'other'].map((escalation) => ({ ...root, continue: true, escalation }));
+    const other = { name: 'other', steps: [{ notify: ['cy'], waitMs: null }] };
+    const desk = withHeld(
+      holding({ route: { ...root, routes }, escalations: [...escalations, other] }),
+    );
+    expect(messages(desk)).toContain('3:00 cy | escalation step | h1 h2');
+  });
+
+  it('survives a reload that moves its route and renames its author', () => {
+    const { route: root, escalations = [] } = holding();
+    const named = (name: string, ...earlier: Config['route'][]) =>
+      holding({
+        route: { ...root, routes: [...earlier, root] },
+        receivers: [receiver('team'), { ...person('ana'), name }],
+        schedules: [],
+        escalations: escalations.map((each) => ({
+          ...each,
+          steps: [{ notify: [name], waitMs: null }],
+        })),
+      });
+    const desk = withHeld(named('ana'))
+      .config(named('anna', route({ when: ['a="b"'] })))
+      .at('5:00')
+      .push(H3)
+      .at('20:00');
+    expect(messages(desk).slice(1)).toEqual(['7:00 anna | covered | h1 h2 h3']);
+    expect(ackOf(desk, H3)?.author).toBe('anna');
+  });
+
+  it('is one of a limited number in its group', () => {
+    const desk = new Desk({ config: holding() }).dies();
+    const all = Array.from({ length: ACK_HOLDS_MAX + 1 }, (_, i) => ({ alertname: `A${i}` }));
+    for (const labels of all) desk.push(labels);
+    desk.append({
+      kind: 'ack',
+      alerts: all.map(fingerprintOf),
+      author: 'ana',
+      comment: '',
+      durationMs: null,
+      before: 2 ** 40,
+    });
+    const isHeld = (labels: Record<string, string>) => ackOf(desk.push(labels), labels)?.isHeld;
+    expect(all.slice(-2).map((each) => isHeld({ ...each, host: 'h2' }))).toEqual([true, undefined]);
+  });
+});
+
+describe('a hold ends', () => {
+  it('at the first flush at which none of its alerts fires', () => {
+    const desk = end(acknowledged(), H1).at('21:00').push(H1);
+    expect(messages(desk).at(-1)).toBe('21:00 ana | escalation step | h1');
+  });
+
+  it('although a silenced host still fires', () => {
+    const desk = acknowledged().silence('s', ['host="h2"'], { until: '9:00:00' }).push(H2);
+    expect(messages(end(desk, H1).at('20:00').push(H1).at('22:00')).at(-1)).toBe(
+      '21:00 ana | escalation step | h1',
+    );
+  });
+
+  it('although a host of an earlier incident still fires', () => {
+    const desk = ack(acknowledged().at('35:00').push(H2).at('37:00'), H2);
+    expect(messages(end(desk, H2).at('50:00').push(H2).at('52:00')).at(-1)).toBe(
+      '51:00 ana | escalation step | h1 h2',
+    );
+  });
+
+  it('when the acknowledgement that began it expires', () => {
+    const desk = end(ack(withHeld(), H1, 'ana', 6 * MINUTE), H1).at('11:00');
+    expect(messages(desk).at(-1)).toBe('10:00 ana | escalation step | h2');
+  });
+
+  it('when the acknowledgement that began it is withdrawn', () => {
+    const desk = unack(withHeld(), H1);
+    expect([desk.state.acks.size, messages(desk).at(-1)]).toEqual([
+      0,
+      '4:00 ana | escalation step | h1 h2',
+    ]);
+  });
+
+  it('when its last alert is unacknowledged, and not before', () => {
+    const desk = unack(withHeld().push(H3), H3);
+    expect(ackOf(desk, H2)?.isHeld).toBe(true);
+    expect(ackOf(unack(end(desk, H1), H2).at('7:00').push(H1), H1)).toBeUndefined();
+  });
+
+  it.for([H1, H2])('on Escalate of $host, which pages only the next step', (labels) => {
+    const desk = withHeld().append(escalateCommand(labels)).at('20:00');
+    expect([ackOf(desk, H2), ...messages(desk).slice(1)]).toEqual([
+      undefined,
+      '4:00 ben | escalation step | h1 h2',
+    ]);
+  });
+
+  it.for([
+    ['regroups', { route: { ...holding().route, groupBy: ['alertname'] } }],
+    [
+      'removes ack_hold',
+      { escalations: [{ name: 'ops', steps: [{ notify: ['ana'], waitMs: null }] }] },
+    ],
+  ] as const)('on a reload that %s', ([, more]) => {
+    expect(messages(withHeld().config(holding(more))).at(-1)).toBe(
+      '4:00 ana | escalation step | h1 h2',
+    );
+  });
+
+  it('without a page for an alert that somebody has acknowledged by hand', () => {
+    const desk = ack(withHeld(), H2, 'ben').at('50:00');
+    expect(ackOf(desk, H2)).toMatchObject({ author: 'ben', expiresAt: 0 });
+    expect(messages(desk)).toHaveLength(1);
+  });
+});
+
+describe('a take-over', () => {
+  it('moves the alert and its hold, and tells the former author once', () => {
+    const desk = take(withHeld(), H1, 'ben').at('5:00').push(H3).at('20:00');
+    expect([H1, H2, H3].map((each) => ackOf(desk, each)?.author)).toEqual(['ben', 'ben', 'ben']);
+    expect(messages(desk).slice(1)).toEqual([
+      '4:00 ana | taken over | h1',
+      '6:00 ben | covered | h1 h2 h3',
+    ]);
+  });
+
+  it('tells the integrations with send_acknowledged who has the alert now', () => {
+    const receivers = holding().receivers.map((each) => ({
+      ...each,
+      integrations: each.integrations.map((one) => ({ ...one, sendAcknowledged: true })),
+    }));
+    const desk = take(withHeld(holding({ receivers })), H1, 'ben');
+    const told = desk.notifications
+      .filter(({ at }) => at === desk.now)
+      .map((each) => `${each.integration} ${each.reason}`);
+    expect(told.sort()).toEqual(['ana/webhook[0] taken over', 'team/webhook[0] acknowledged']);
+  });
+
+  it('of an alert that nobody has is a plain acknowledgement', () => {
+    const desk = take(new Desk({ config: holding() }).push(H1), H1, 'ben').at('50:00');
+    expect([ackOf(desk, H1)?.author, ...messages(desk)]).toEqual(['ben']);
+  });
+
+  it('does not happen before reducer version 10', () => {
+    const desk = ack(new Desk({ reducers: 9 }).push(H1), H1);
+    expect(ackOf(take(desk, H1, 'ben'), H1)?.author).toBe('ana');
+  });
+});
