@@ -40,7 +40,7 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   ),
   mutant(
     'an acknowledgement takes whichever occurrence fires',
-    'acks',
+    'ack-commands',
     'isOccurrenceBefore(alert, command.before)',
     'isOccurrenceBefore(alert, Infinity)',
   ),
