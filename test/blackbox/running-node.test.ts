@@ -127,6 +127,19 @@ it('alert ls shows rounded values, and status begins with the alerts that are no
   );
 }, 60_000);
 
+it('alert ack takes over the alert of another author only with --take', async () => {
+  await firingNode();
+  await inProcess('alert', 'ack', 'HighCpu', '-a', 'ana');
+  expect((await inProcess('alert', 'ack', 'HighCpu', '-a', 'ben')).stderr).toContain(
+    'already acknowledged by "ana"; add --take',
+  );
+  expect(await inProcess('alert', 'ack', 'HighCpu', '-a', 'ben', '--take')).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
+  expect((await inProcess('alert', 'ls', '--acked')).stdout).toMatch(/^HighCpu +\w+ +ben /m);
+}, 60_000);
+
 it('alert unack withdraws the acknowledgement of an alert that has just resolved', async () => {
   const { daemon } = await firingNode();
   const push = (more = {}) =>

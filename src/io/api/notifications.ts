@@ -64,6 +64,8 @@ export const notificationSchema = z.object({
       schedule: z.string().optional(),
       person: z.string().optional(),
       fallbackFor: z.string().optional(),
+      heldUntil: z.string().optional(),
+      urgency: z.literal('low').optional(),
       digest: z.object({ groups: z.number(), firing: z.number(), resolved: z.number() }).optional(),
     })
     .optional()
@@ -337,7 +339,13 @@ export const explainedAlertSchema = z.object({
     .describe('The alerts of `inhibitedBy`.'),
   mutedBy: z.array(z.string()).readonly(),
   ack: z
-    .object({ author: z.string(), comment: z.string(), at: optionalTime, expiresAt: optionalTime })
+    .object({
+      author: z.string(),
+      comment: z.string(),
+      at: optionalTime,
+      expiresAt: optionalTime,
+      held: z.literal(true).optional(),
+    })
     .optional()
     .describe('The acknowledgement of the alert. Absent if there is none.'),
   groups: z.array(groupSchema).readonly(),

@@ -1,6 +1,7 @@
 /** Decides whether a notification may call somebody or use the highest priority of its service. */
 
-import { COVERED, isNotice } from '../../commands/notifications/decisions.ts';
+import { isNotice } from '../../commands/notifications/decisions.ts';
+import { isQuiet } from '../../projections/on-call/urgency.ts';
 import type { Notification } from '../../projections/state.ts';
 
 /**
@@ -8,7 +9,7 @@ import type { Notification } from '../../projections/state.ts';
  * group still fire. The announcement of a held alert, and each message of a policy of low urgency, are quiet too.
  */
 export function isUrgent({ onCall, reason }: Pick<Notification, 'onCall' | 'reason'>): boolean {
-  if (onCall?.isQuiet === true || reason === COVERED) return false;
+  if (isQuiet({ onCall, reason })) return false;
   return !isNotice(reason) && reason !== 'some alerts resolved' && reason !== 'all alerts resolved';
 }
 

@@ -223,6 +223,7 @@ class IncidentNotes {
         this.#remarks.add('alerts fired before the range began: they are notified anew');
     }
     for (const [fingerprint, ack] of entries(begin.acks)) {
+      if (ack.isHeld === true) continue;
       this.#acks.push({ at: from, labels: get(begin.alerts, fingerprint)?.labels ?? [], ack });
     }
     for (const [id, silence] of entries(begin.silences)) {
@@ -301,7 +302,7 @@ class IncidentNotes {
         this.#expires(transition.id, at);
         return;
       case 'acknowledged':
-        if (transition.isRestored !== true)
+        if (transition.isRestored !== true && transition.ack.isHeld !== true)
           this.#acks.push({ at, labels: transition.labels, ack: transition.ack });
         return;
       case 'unacknowledged':

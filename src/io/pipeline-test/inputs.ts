@@ -27,8 +27,8 @@ export interface Input {
   readonly atMs: number;
   readonly commands: readonly Command[];
   /**
-   * The `ack` and `unack` actions. They become commands only after `commands` are folded, because they select the
-   * alerts that fire then; see {@link ackCommands}.
+   * The actions `ack`, `unack` and `escalate`. They become commands only after `commands` are folded, because they select
+   * the alerts that fire then; see {@link ackCommands}.
    */
   readonly acks?: readonly UserAction[];
 }
@@ -57,7 +57,7 @@ function eventsOf(test: PipelineTest): readonly Input[] {
     return { atMs: alert.atMs, commands: [alertsCommand(alert, startAt, endAt)] };
   });
   const done = people.map((action, i): Input => {
-    if (action.kind === 'ack' || action.kind === 'unack')
+    if (action.kind === 'ack' || action.kind === 'unack' || action.kind === 'escalate')
       return { atMs: action.atMs, commands: [], acks: [action] };
     return { atMs: action.atMs, commands: actionCommands(people, action, i, startAt, endAt) };
   });
@@ -188,8 +188,8 @@ function actionCommands(
 }
 
 /**
- * Returns the commands for an `ack` or `unack` of the matching alerts that fire in `state`. An `unack` also covers
- * the alerts whose acknowledgement is suspended. The list is empty if no alert matches.
+ * Returns the commands for an `ack`, `unack` or `escalate` of the matching alerts that fire in `state`. An `unack` also
+ * covers the alerts whose acknowledgement is suspended. The list is empty if no alert matches.
  */
 export function ackCommands(action: UserAction, state: State): readonly Command[] {
   const covered = [...entries(state.alerts)]
@@ -202,15 +202,10 @@ export function ackCommands(action: UserAction, state: State): readonly Command[
   return Array.from({ length: Math.ceil(covered.length / ACKS_PER_COMMAND) }, (_, i): Command => {
     const alerts = covered.slice(i * ACKS_PER_COMMAND, (i + 1) * ACKS_PER_COMMAND);
     if (!('by' in action)) return { kind: 'unack', alerts };
-    const { by: author, forMs: durationMs } = action;
-    return {
-      kind: 'ack',
-      alerts,
-      author,
-      comment: '',
-      durationMs,
-      before: Number.MAX_SAFE_INTEGER,
-    };
+    const { by: author, forMs: durationMs, take } = action;
+    const request = { alerts, author, before: Number.MAX_SAFE_INTEGER };
+    if (action.kind === 'escalate') return { kind: 'escalate', ...request };
+    return { kind: 'ack', ...request, comment: '', durationMs, ...(take && { take }) };
   });
 }
 

@@ -82,8 +82,8 @@ export interface TestResult extends ConfiguredRule {
 /** An action of a user during a test. */
 export type UserAction =
   | {
-      /** `ack` acknowledges the matching alerts that fire at `atMs`. */
-      readonly kind: 'silence' | 'ack';
+      /** `ack` acknowledges the matching alerts that fire at `atMs`, and `escalate` takes their next step. */
+      readonly kind: 'silence' | 'ack' | 'escalate';
       readonly atMs: number;
       /**
        * The duration. If it is null, a silence lasts until the end of the test, and an acknowledgement has no duration
@@ -92,6 +92,8 @@ export type UserAction =
       readonly forMs: number | null;
       readonly matchers: readonly Matcher[];
       readonly by: string;
+      /** Present if an `ack` also takes over the alerts of other authors. */
+      readonly take?: true;
     }
   /**
    * `expire` ends the silences that have these matchers. `unack` withdraws the acknowledgements of the matching alerts.

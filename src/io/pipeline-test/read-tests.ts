@@ -219,7 +219,17 @@ class TestReader {
     const silenced = new Set<string>();
     return people.map((action, i) => {
       const { ack, at: atMs, by = 'test', expire, for: forMs = null, silence = [], unack } = action;
-      if (ack !== undefined) return { kind: 'ack', atMs, forMs, matchers: ack, by };
+      if (ack !== undefined)
+        return {
+          kind: 'ack',
+          atMs,
+          forMs,
+          matchers: ack,
+          by,
+          ...(action.take === true && { take: true }),
+        };
+      if (action.escalate !== undefined)
+        return { kind: 'escalate', atMs, forMs, matchers: action.escalate, by };
       if (unack !== undefined) return { kind: 'unack', atMs, matchers: unack };
       if (expire === undefined) {
         silenced.add(matchersText(silence));

@@ -142,7 +142,14 @@ function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {
     if (ack === null) return { kind: 'unack', atMs, matchers };
     const forMs =
       ack.expiresAt === 0 ? null : Math.max(SECOND_MS, wholeSeconds(ack.expiresAt - at));
-    return { kind: 'ack', atMs, forMs, matchers, by: ack.author || 'somebody' };
+    return {
+      kind: 'ack',
+      atMs,
+      forMs,
+      matchers,
+      by: ack.author || 'somebody',
+      ...(ack.takenFrom !== undefined && { take: true }),
+    };
   });
 }
 

@@ -155,7 +155,7 @@ const result = fields({
   exclusive(context, given, ['error', 'value']);
 });
 
-const ACTIONS = ['silence', 'expire', 'ack', 'unack'] as const;
+const ACTIONS = ['silence', 'expire', 'ack', 'unack', 'escalate'] as const;
 
 const action = fields({
   at: duration,
@@ -163,12 +163,22 @@ const action = fields({
   expire: maybe(matchers),
   ack: maybe(matchers),
   unack: maybe(matchers),
+  escalate: maybe(matchers),
+  take: maybe(flag),
   for: maybe(duration),
   by: maybe(name(LIMITS.name)),
 }).superRefine((given, context) => {
   const [kind, other] = ACTIONS.filter((key) => given[key] !== undefined);
   if (kind !== undefined && other !== undefined) exclusive(context, given, [kind, other]);
-  if ((kind === 'expire' || kind === 'unack') && given.for !== undefined) {
+  if (kind !== 'ack' && given.take !== undefined) {
+    refuse(
+      context,
+      ['take'],
+      'has an effect only with ack',
+      'write {at, ack: MATCHERS, take: true, by}',
+    );
+  }
+  if ((kind === 'expire' || kind === 'unack' || kind === 'escalate') && given.for !== undefined) {
     refuse(context, ['for'], `has no effect with ${kind}`, 'leave it out');
   }
   if (kind === 'ack' && (given.for ?? SECOND_MS) < SECOND_MS) {

@@ -99,9 +99,9 @@ function actionOf(action: UserAction): object {
   const at = durationText(action.atMs);
   const done = { at, [action.kind]: matcherLine(action.matchers) };
   if (!('by' in action)) return done;
-  const { by, forMs } = action;
+  const { by, forMs, take } = action;
   const span = forMs === null ? {} : { for: durationText(forMs) };
-  return { ...done, ...span, by };
+  return { ...done, ...span, ...(take && { take }), by };
 }
 
 function overrideOf({

@@ -20,6 +20,7 @@ import type { Replay } from './recording/run.ts';
 import { receiverOf } from '../queries/wording/names.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';
 import { offsetAt } from '../lib/time/zone.ts';
+import { isQuiet } from '../../projections/on-call/urgency.ts';
 
 /** What the rows are grouped by: `check`, `receiver`, `person`, `hour`, or the name of any label. */
 export type Dimension = string;
@@ -217,11 +218,11 @@ export class Noise {
   }
 
   #onAck(event: EventOf<'ack'>, state: State | null): void {
-    const { at, author, fingerprint, isRestored, labels } = event;
+    const { at, author, fingerprint, isHeld, isRestored, labels } = event;
     const episode = this.#episodes.get(fingerprint);
     if (state === null || episode === undefined || episode.isAcknowledged === true) return;
     episode.isAcknowledged = true;
-    if (isRestored === true) return;
+    if (isRestored === true || isHeld === true) return;
     this.#hasPeople = true;
     for (const { people, untilAck } of this.#rowsOf(
       [labels],
@@ -253,9 +254,9 @@ export class Noise {
   #onOutcome(event: EventOf<'outcome'>, run: Replay): void {
     const { at, firing, group, integration, resolved, result } = event;
     const destination = destinationKey(event);
+    const sent = run.state === null ? undefined : get(run.state.notifications, event.notification);
     // A notice is no noise of any alert.
-    if (isNotice((run.state && get(run.state.notifications, event.notification)?.reason) ?? ''))
-      return;
+    if (isNotice(sent?.reason ?? '')) return;
     const content =
       result === 'delivered' ? null : `${firing.toSorted().join()} ${resolved.toSorted().join()}`;
     const isFirstFailure = content !== null && this.#failing.get(destination) !== content;
@@ -271,14 +272,15 @@ export class Noise {
     const isNeedless =
       firing.length > 0 && firing.every((each) => (this.#episodes.get(each)?.endedAt ?? 0) !== 0);
     const { state } = run;
-    const { person, schedule } =
-      (state && get(state.notifications, event.notification)?.onCall) ?? {};
+    const { person, schedule } = sent?.onCall ?? {};
     const config = state?.config?.command.config;
     const zone =
       this.#zone ?? (person === undefined ? 'UTC' : zoneOfPerson(config, person, schedule));
     const isAsleep = isNight(at, zone);
     const isPage =
       person !== undefined &&
+      sent !== undefined &&
+      !isQuiet(sent) &&
       result === 'delivered' &&
       firing.length > 0 &&
       this.#isNewPage(event, person);

@@ -4,13 +4,25 @@
  */
 
 import type { Config, Integration } from '../../commands/config/config.ts';
+import { COVERED } from '../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { routingOf } from '../match/routing.ts';
-import type { Group } from '../state.ts';
+import type { Group, Notification } from '../state.ts';
 import { receiverOfKey } from './directory.ts';
 
 export function isCall({ settings, type }: Integration): boolean {
   return type === 'twilio' && (JSON.parse(settings) as { readonly type?: string }).type === 'call';
+}
+
+/** Whether a notification announces held alerts, or comes from a policy of low urgency. It then pages nobody. */
+export function isQuiet({
+  onCall,
+  reason,
+}: {
+  readonly onCall?: Notification['onCall'];
+  readonly reason: string;
+}): boolean {
+  return onCall?.isQuiet === true || reason === COVERED;
 }
 
 /** Whether a policy may notify an integration. Without a policy, the urgency is high. */

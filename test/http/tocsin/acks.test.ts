@@ -60,6 +60,34 @@ async function authors(desk: Desk): Promise<Record<string, string>> {
 }
 
 describe('the API', () => {
+  it('marks a held alert, and lets another author take over the incident', async () => {
+    const escalations = (MODEL.escalations ?? []).map((each) => ({ ...each, ackHoldMs: HOUR }));
+    const desk = await escalating({}, { ...MODEL, escalations });
+    await desk.post(ACKS, { alerts: [print('A')], author: 'ben' });
+    await push(desk, 'A', { labels: { alertname: 'A', host: 'b' } });
+    const taken = await desk.post(ACKS, {
+      alerts: [print('A'), print('B')],
+      author: 'cy',
+      take: true,
+    });
+    expect(taken.json()).toMatchObject([{ author: 'cy' }, { author: 'cy' }]);
+    expect((await desk.get(ACKS)).json()).toContainEqual(
+      expect.objectContaining({ author: 'cy', held: true, expiresAt: time(HOUR) }),
+    );
+    expect(
+      (await desk.post(ACKS, { alerts: [print('A')], author: 'cy', take: 'yes' })).status,
+    ).toBe(400);
+  });
+
+  it('refuses a take-over until the upgrade is finalized', async () => {
+    const desk = await openDesk({}, MODEL, 9);
+    const refused = await desk.post(ACKS, { alerts: [print('A')], author: 'cy', take: true });
+    expect([refused.status, JSON.stringify(refused.json())]).toEqual([
+      409,
+      expect.stringContaining('tocsin members finalize'),
+    ]);
+  });
+
   it('keeps the first author, who may change comment and duration, until it is deleted', async () => {
     const desk = await escalating();
     const ack = { fingerprint: print('A'), labels: { alertname: 'A' }, author: 'ben', at: time(0) };

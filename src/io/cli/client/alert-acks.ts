@@ -35,6 +35,7 @@ interface AckFlags extends NodeFlags {
   readonly author: string;
   readonly comment?: string;
   readonly duration?: number;
+  readonly take?: true;
 }
 
 export function ackCommands(io: CommandIo): readonly Command[] {
@@ -52,6 +53,7 @@ export function ackCommands(io: CommandIo): readonly Command[] {
       'how long the acknowledgement lasts (default: ack_timeout, or until the alert resolves)',
       durationOf,
     )
+    .option('--take', 'also take over the alerts that somebody else has acknowledged')
     .action(async (matchers: readonly Matcher[], flags: AckFlags) =>
       io.finish(await acknowledge(matchers, flags, io)),
     );
@@ -90,12 +92,13 @@ async function acknowledge(
   flags: AckFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const { author, comment = '', duration } = flags;
+  const { author, comment = '', duration, take } = flags;
   const body: AckRequest = {
     filter: filterText(matchers),
     author,
     comment,
     ...(duration === undefined ? {} : { duration: durationText(duration) }),
+    ...(take && { take }),
   };
   const asked = await askNode({ method: 'POST', path: PATH, body }, z.array(ackSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
@@ -105,7 +108,7 @@ async function acknowledge(
   }
   await new Output(io.stderr).lines(
     Array.from(earlier, ([name, count]) => {
-      return `${counted(count, 'alert')} already acknowledged by ${JSON.stringify(name)}`;
+      return `${counted(count, 'alert')} already acknowledged by ${JSON.stringify(name)}${take ? '' : '; add --take to take over'}`;
     }),
   );
   await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));

@@ -209,6 +209,7 @@ function alertJson(
         comment: ack.comment,
         at: timeOrNull(ack.at),
         expiresAt: timeOrNull(ack.expiresAt),
+        ...(ack.isHeld && { held: true }),
       },
     }),
     groups: alert.groups.flatMap((key) => {

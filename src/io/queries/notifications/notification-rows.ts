@@ -68,14 +68,18 @@ export function notificationJson(id: string, row: Notification): NotificationAns
 }
 
 /**
- * Leaves out who acknowledged. The fold removes that field when a notification becomes final, and the answer must not
- * change when it does.
+ * Leaves out who acknowledged, and which alerts are held. The fold removes these fields when a notification becomes
+ * final, and the answer must not change when it does.
  */
 function withoutAuthors(
   onCall: NonNullable<Notification['onCall']>,
 ): NonNullable<NotificationAnswer['onCall']> {
-  const { acknowledged: _acknowledged, ...context } = onCall;
-  return context;
+  const { acknowledged: _acknowledged, held: _held, heldUntil, isQuiet, ...context } = onCall;
+  return {
+    ...context,
+    ...(heldUntil !== undefined && { heldUntil: new Date(heldUntil).toISOString() }),
+    ...(isQuiet && { urgency: 'low' }),
+  };
 }
 
 /** Compares notification ids, which have the form `<log index>.<position>`. The oldest decision sorts first. */

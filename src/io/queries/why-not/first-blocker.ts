@@ -172,7 +172,7 @@ function escalationBlocker(
     last: escalation?.pause === undefined ? (escalation ?? null) : null,
     integrations: escalation?.reached ?? [],
     reached: reachedOf(escalation),
-    author: get(state.acks, queried.fingerprint)?.author,
+    ack: get(state.acks, queried.fingerprint),
     hasResolved: queried.resolved,
   };
   const asked = keys.length > 1 ? (query.integration ?? name) : name;
@@ -185,7 +185,7 @@ function escalationBlocker(
   const own = groupBlocker(state, group, queried, integration);
   if (unreached === null)
     return (group.told[integration] ?? group.owed[integration]) === undefined ? null : own;
-  const isStopped = course.author !== undefined || escalation !== undefined;
+  const isStopped = course.ack !== undefined || escalation !== undefined;
   if (own.kind !== 'group wait' && !(own.kind === 'notified' && isStopped)) return own;
   if (queried.resolved && group.told[integration] !== undefined) return own;
   if (unreached.kind !== 'group wait') return unreached;

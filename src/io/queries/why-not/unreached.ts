@@ -3,27 +3,28 @@
  * serves both a single state and the history of an alert.
  */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
+import { integrationKey, type Config, type Route } from '../../../commands/config/config.ts';
 import type { Reach } from '../../../commands/notifications/decisions.ts';
-import { routingOf } from '../../../projections/match/routing.ts';
+import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
 import {
   directoryOf,
   policyOf,
   receiverOfKey,
   recipientOf,
 } from '../../../projections/on-call/directory.ts';
+import { serves } from '../../../projections/on-call/urgency.ts';
 import type { Escalation } from '../../../projections/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
 /** How far the escalation of an alert has progressed. */
 export interface EscalationProgress {
   /** The last step that was taken; null before the first step. */
-  readonly last: Pick<Escalation, 'round' | 'step' | 'nextAt'> | null;
+  readonly last: Pick<Escalation, 'round' | 'step' | 'nextAt' | 'requestedBy'> | null;
   readonly reached: readonly Reached[];
   /** The integrations that the escalation had named, as of the last state that had the escalation. */
   readonly integrations: readonly Reach[];
-  /** The person who acknowledged the alert; undefined if nobody did. */
-  readonly author: string | undefined;
+  /** The acknowledgement of the alert; undefined if it has none. */
+  readonly ack: { readonly author: string; readonly isHeld?: true | undefined } | undefined;
   readonly hasResolved: boolean;
 }
 
@@ -78,7 +79,7 @@ export function unreachedBlocker(
   config: Config,
   route: Route,
   { asked, name }: { readonly asked: string; readonly name: string },
-  { author, hasResolved, integrations, last, reached }: EscalationProgress,
+  { ack, hasResolved, integrations, last, reached }: EscalationProgress,
 ): Blocker | null {
   const isReached = reached.some((each) => each.name === name);
   const because = (why: string) =>
@@ -93,6 +94,15 @@ export function unreachedBlocker(
     return failing === undefined
       ? null
       : because(`it is the fallback of ${failing}, which has missed no deadline`);
+  }
+  const policy = policyOf(config, route.escalation);
+  const candidates = integrationsOf(routingOf(config), name).filter(
+    (each) => asked === name || integrationKey(name, each) === asked,
+  );
+  if (candidates.length > 0 && !candidates.some((each) => serves(each, policy))) {
+    const unused = asked === name ? `any integration of ${name}` : 'this integration';
+    const why = `${route.escalation} has ${policy?.urgency ?? 'high'} urgency, which does not use ${unused}`;
+    return { kind: 'not reached', receiver: asked, why };
   }
   const taken = last === null ? 0 : last.round > 1 ? Infinity : last.step;
   const next = steps.find(({ step }) => step > taken);
@@ -117,7 +127,11 @@ export function unreachedBlocker(
   if (hasAfter && isOffCall && ofAsked.length === 0)
     return because(`${name} went off call before its \`after\` had passed`);
   if (isOffCall) return because(`${name} was no longer on call`);
-  if (author !== undefined) return because(`${author} acknowledged first`);
+  if (hasAfter && last?.requestedBy?.includes(name) === true)
+    return because(`${name} had pressed Escalate`);
+  if (ack?.isHeld === true)
+    return because(`the alert was held under the acknowledgement of ${ack.author}`);
+  if (ack !== undefined) return because(`${ack.author} acknowledged first`);
   if (hasResolved) return because('the alert resolved first');
   if (last === null) return { kind: 'group wait' };
   // The escalation has already notified this integration of other alerts in the group. It gets this alert at the next

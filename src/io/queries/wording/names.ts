@@ -120,6 +120,7 @@ export function reasonText({
 export function contextText({
   digest,
   fallbackFor,
+  isQuiet,
   person,
   round = 1,
   schedule,
@@ -131,6 +132,7 @@ export function contextText({
     ...(step === undefined ? [] : [viaText({ round, step, schedule: schedule ?? null })]),
     ...(fallbackFor === undefined ? [] : [`in place of ${fallbackFor}`]),
     ...(digest === undefined ? [] : [counted(digest.groups, 'group')]),
+    ...(isQuiet === true ? ['low urgency'] : []),
   ].join(', ');
 }
 

@@ -75,14 +75,14 @@ export class EscalationTrail {
   /** The people and receivers that the escalation has reached, keyed by name and schedule. */
   readonly #reached = new Map<string, Reached>();
   #integrations: EscalationProgress['integrations'] = [];
-  #author: string | undefined;
+  #ack: EscalationProgress['ack'];
 
   /** Starts a new episode of the alert, with the acknowledgement and the escalation that `state` has for it. */
   begin(state: State, fingerprint: string): void {
     this.#last = null;
     this.#reached.clear();
     this.#integrations = [];
-    this.#author = get(state.acks, fingerprint)?.author;
+    this.#ack = get(state.acks, fingerprint);
     this.observe(state, fingerprint);
   }
 
@@ -128,8 +128,8 @@ export class EscalationTrail {
   take(event: OnCallEvent): readonly LineContent[] {
     if (event.what === 'unack' && event.cause === 'resolved') return [];
     if (event.what === 'ack' || event.what === 'unack') {
-      if (event.what === 'ack') this.#author = event.author;
-      else if (event.cause !== 'suspended') this.#author = undefined;
+      if (event.what === 'ack') this.#ack = event;
+      else if (event.cause !== 'suspended') this.#ack = undefined;
       return [{ what: 'acknowledged', text: onCallText(event) }];
     }
     if (event.what === 'step') {
@@ -155,7 +155,7 @@ export class EscalationTrail {
       last: this.#last,
       reached: [...this.#reached.values()],
       integrations: this.#integrations,
-      author: this.#author,
+      ack: this.#ack,
       hasResolved,
     };
     const all = this.#routes.flatMap(
@@ -169,7 +169,7 @@ export class EscalationTrail {
 
   /** Whether no escalation is running and nobody has acknowledged the alert. */
   get isIdle(): boolean {
-    return this.#last === null && this.#author === undefined;
+    return this.#last === null && this.#ack === undefined;
   }
 
   #note(reached: readonly Reached[]): void {

@@ -53,17 +53,36 @@ export const ack = defineEvent(
      * again.
      */
     isRestored: z.literal(true).optional(),
+    /** Present if nobody acted now: a hold has acknowledged the alert in the name of `author`. */
+    isHeld: z.literal(true).optional(),
+    /** The former author, if `author` has taken the alert over. */
+    takenFrom: z.string().optional(),
   },
   {
     ...ABOUT_ACK,
     text: (event) => `${ackText(event)}${otherActorSuffix(event)} [${event.fingerprint}]`,
     fromTransition: {
       acknowledged(
-        { ack: { author, comment, expiresAt }, actor, fingerprint, isRestored, labels },
+        {
+          ack: { author, comment, expiresAt, isHeld, takenFrom },
+          actor,
+          fingerprint,
+          isRestored,
+          labels,
+        },
         position,
       ) {
         const fields = { fingerprint, labels, author, comment, expiresAt, actor };
-        return [{ ...position, what: 'ack', ...fields, ...(isRestored && { isRestored }) }];
+        return [
+          {
+            ...position,
+            what: 'ack',
+            ...fields,
+            ...(isRestored && { isRestored }),
+            ...(isHeld && { isHeld }),
+            ...(takenFrom !== undefined && { takenFrom }),
+          },
+        ];
       },
     },
     fromCommand: {
@@ -81,16 +100,22 @@ export function ackText({
   author,
   comment,
   expiresAt,
+  isHeld,
   isRestored,
+  takenFrom,
 }: {
   readonly actor: Actor | null;
   readonly author: string;
   readonly comment: string;
   readonly expiresAt: number;
+  readonly isHeld?: true | undefined;
   readonly isRestored?: true | undefined;
+  readonly takenFrom?: string | undefined;
 }): string {
   const until = expiresAt === 0 ? '' : ` until ${timeText(expiresAt)}`;
-  return `${isRestored ? 'still ' : ''}acknowledged by ${author}${channelSuffix(actor)}${until}${comment === '' ? '' : ` (${comment})`}`;
+  if (isHeld) return `held under the acknowledgement of ${author}${until}`;
+  const action = takenFrom === undefined ? 'acknowledged' : `taken over from ${takenFrom}`;
+  return `${isRestored ? 'still acknowledged' : action} by ${author}${channelSuffix(actor)}${until}${comment === '' ? '' : ` (${comment})`}`;
 }
 
 const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
