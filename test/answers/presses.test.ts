@@ -30,6 +30,8 @@ describe('a press', () => {
   it.for([
     ['cem\n\u202Ex', 'cem  x'],
     ['ana', 'ana (Slack)'],
+    ['ben', 'ben (Slack)'],
+    ['Ben', 'Ben (Slack)'],
     ['', 'U9'],
   ])('by the chat user %j has the author %j', async ([userName, author]) => {
     const rig = await paged();

@@ -5,6 +5,7 @@
  * Guarantees:
  * - An answer covers the alerts that the link of its notification covers, and no others.
  * - An answer with an id takes effect at most once, on whichever members and however often it arrives.
+ * - Nobody can answer a notification to a person who has left the configuration.
  * - A double tap on Escalate in a chat takes one step.
  */
 
@@ -25,6 +26,7 @@ import type { Proposed } from '../ports/ingest.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Random } from '../ports/system.ts';
 import { planOf, type Situation } from './actions.ts';
+import { HAS_LEFT_TEXT, refusalOfStranger } from './addressee.ts';
 import { coverageOf } from './coverage.ts';
 import type { TokenProblem } from './verify.ts';
 
@@ -89,6 +91,11 @@ export async function takeAnswer(
   if (id !== undefined && get(state.answers, id) !== undefined) return REPEATED;
   const coverage = await runInSlices(coverageOf(state, now, link));
   const author = answer.author ?? coverage.author;
+  const denial = coverage.hasLeft ? HAS_LEFT_TEXT : refusalOfStranger(state, link, channel, author);
+  if (denial !== null)
+    return id === undefined
+      ? { result: 'unchanged', text: denial }
+      : recordAnswer(node, { id }, denial);
   const actor = hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor;
   const situation: Situation = {
     state,

@@ -13,10 +13,9 @@ import { entries, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../queries/on-call/acks.ts';
+import { addresseeOf, notificationOf, type Addressee } from './addressee.ts';
 
-export interface Coverage {
-  /** The person or receiver that got the notification. Acknowledgements through the link are made in this name. */
-  readonly author: string;
+export interface Coverage extends Addressee {
   readonly alerts: readonly string[];
   /** All of `alerts` started to fire before this log index. */
   readonly before: number;
@@ -51,12 +50,6 @@ export interface Coverage {
 }
 
 /**
- * The author's name if it can no longer be found, because a reload has removed the addressee and the notification's row
- * is gone.
- */
-const FORMER_RECIPIENT = 'a former recipient';
-
-/**
  * Returns the alerts that the message `id` covers even if they have resolved and fired again. The receiver of a route is
  * not notified of a dip between two ticks, so it gets no newer message that a person could answer.
  */
@@ -72,14 +65,7 @@ export function stillAnnounced(state: State, id: string): readonly string[] {
 }
 
 export function* coverageOf(state: State, now: number, link: AckLink): Steps<Coverage> {
-  const byId = get(state.notifications, link.notification);
-  // Check that the row is really the link's notification, because ids are reused after a restore from a backup.
-  const isSame =
-    byId !== undefined &&
-    nameHash(byId.groupText) === link.group &&
-    // The addressee's name is not compared, because a reload may have changed it.
-    Math.ceil(byId.decidedAt / 1_000) * 1_000 === link.decidedAt;
-  const row = isSame ? byId : undefined;
+  const row = notificationOf(state, link);
   const known = row === undefined ? undefined : get(state.groups, row.group);
   const withKey =
     known !== undefined && (known.formerText ?? known.text) === row?.groupText
@@ -95,7 +81,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   const departed = groups.flatMap((group) => group.departed ?? []);
   const own = yield* firingAmong(state, now, listed ?? members, link.index);
   const successors = yield* successorsOf(state, [...(listed ?? members), ...departed], link.index);
-  const toldFiring = isSame ? stillAnnounced(state, link.notification) : [];
+  const toldFiring = row === undefined ? [] : stillAnnounced(state, link.notification);
   const announced = yield* firingAmong(state, now, toldFiring);
   const notified = row?.firing ?? groups.flatMap(({ escalation }) => escalation?.alerts ?? []);
   const resolved = new Set([
@@ -148,7 +134,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     isEscalating: groups.some(
       ({ escalation }) => escalation !== undefined && escalation.pause === undefined,
     ),
-    author: row?.receiver ?? (yield* addresseeOf(state, link)),
+    ...(yield* addresseeOf(state, link)),
     alerts: [...alerts],
     before,
     hasReplaced: successors.hasReplaced,
@@ -224,12 +210,4 @@ function* groupsOf(state: State, link: AckLink): Steps<readonly Group[]> {
     yield;
   }
   return found;
-}
-
-function* addresseeOf(state: State, link: AckLink): Steps<string> {
-  for (const { name } of state.config?.command.config.receivers ?? []) {
-    if (nameHash(name) === link.addressee) return name;
-    yield;
-  }
-  return FORMER_RECIPIENT;
 }

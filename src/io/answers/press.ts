@@ -46,7 +46,7 @@ function authorOf({ config }: State, { channel, userId, userName }: Press): stri
       .replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_C}]/gu, ' ')
       .trim();
   const name = plain(userName) || plain(userId) || `a user of ${chat}`;
-  // Anybody can choose their name in a chat. The name of a person who has another id must not pass for that person.
-  const isTaken = receivers.some((each) => each.name === name && each[field] !== undefined);
+  // Anybody can choose their name in a chat, so only an id proves that a user is a person of the configuration.
+  const isTaken = receivers.some((each) => each.name.toLowerCase() === name.toLowerCase());
   return isTaken ? `${name} (${chat})` : name;
 }

@@ -6,7 +6,7 @@
  */
 
 import { ANSWERS_MAX } from '../../projections/answers/answers.ts';
-import { integrationOfNumber } from '../../projections/answers/interactive.ts';
+import { destinationOfNumber, hasDestination } from '../../projections/answers/interactive.ts';
 import { linkKeyOf } from '../../projections/on-call/acks.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -49,6 +49,7 @@ const DECLINES = /\b(?:no|not|nack|cannot|can['’]?t|decline|escalate)\b/i;
 const TEXTS = {
   declined:
     'Nothing changed: this reads like a refusal. To acknowledge, reply with only the code. To escalate now, use the link.',
+  removed: 'Nothing changed: this number is no longer in the configuration for replies by SMS.',
   noCode: 'Nothing changed: reply with only the code from the last line of the message.',
   wrongCode: 'Nothing changed: no message to this number has had that code in the last 24 hours.',
   locked:
@@ -63,8 +64,10 @@ export async function takeSms(modules: AnswerModules, sms: IncomingSms): Promise
   const { node } = modules;
   const [{ state }, { at, offsetMs }] = [node.view(), node.time()];
   const config = state.config?.command.config;
-  const sender = config && integrationOfNumber(config, sms.from)?.destination;
-  if (sender === undefined) return null;
+  const sender = destinationOfNumber(sms.from);
+  const isConfigured = config !== undefined && hasDestination(config, sender);
+  // A stranger gets no reply. A number that was removed after it got a message is told why its code no longer works.
+  if (!isConfigured && !(await runInSlices(destinationsOfMessages(state))).has(sender)) return null;
   const id = answerKey('sms', sms.id);
   if (get(state.answers, id) !== undefined) return REPEATED;
   // If the SMS could not be remembered, the next leader would take it again, and a wrong code would not be counted.
@@ -77,7 +80,7 @@ export async function takeSms(modules: AnswerModules, sms: IncomingSms): Promise
   const isLocked = wrongCodes >= WRONG_CODES_MAX;
   const given = CODE.exec(sms.text.normalize('NFKC'))?.[1];
   const isDeclined = given !== undefined && DECLINES.test(sms.text);
-  const code = isLocked || isDeclined ? undefined : given;
+  const code = !isConfigured || isLocked || isDeclined ? undefined : given;
   if (code === undefined && near.length - wrongCodes >= OTHER_REFUSALS_MAX) return null;
 
   const latest = sentAt - offsetMs + CLOCK_TOLERANCE_MS;
@@ -86,6 +89,7 @@ export async function takeSms(modules: AnswerModules, sms: IncomingSms): Promise
   if (messages.length === 0 && latest < at) return null;
   const refuse = (text: string, isWrongCode = false): Promise<Reply> =>
     recordAnswer(node, { id, refusal: { sender, sentAt, isWrongCode } }, text);
+  if (!isConfigured) return refuse(TEXTS.removed);
   if (isLocked) return refuse(TEXTS.locked);
   if (code === undefined) return refuse(isDeclined ? TEXTS.declined : TEXTS.noCode);
 
@@ -119,6 +123,18 @@ function* refusalsBySender({ answers }: State): Steps<Refusals> {
   }
   refusalsOfTable.set(answers, bySender);
   return bySender;
+}
+
+/** With this cache, a flood of SMS from strangers costs only one walk over the remembered messages. */
+const destinationsOfTable = new WeakMap<State['messages'], ReadonlySet<string>>();
+
+function* destinationsOfMessages({ messages }: State): Steps<ReadonlySet<string>> {
+  const known = destinationsOfTable.get(messages);
+  if (known !== undefined) return known;
+  const destinations = new Set<string>();
+  for (const [, { destination }] of entries(messages)) yield void destinations.add(destination);
+  destinationsOfTable.set(messages, destinations);
+  return destinations;
 }
 
 interface SentSms {

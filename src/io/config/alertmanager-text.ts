@@ -20,7 +20,13 @@ const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS)
 const RECEIVER_KEYS = [...DELIVERY_KEYS, 'forward_configs', 'ntfy_configs', 'twilio_configs'];
 
 /** The keys that Tocsin adds to Alertmanager's integrations. */
-const INTEGRATION_KEYS = ['interactive', 'send_acknowledged', 'socket_token', 'socket_token_file'];
+const INTEGRATION_KEYS = [
+  'interactive',
+  'known_people_only',
+  'send_acknowledged',
+  'socket_token',
+  'socket_token_file',
+];
 
 /** Returns whether a path ends in a key that Tocsin adds to a route, a receiver or an integration. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {

@@ -38,10 +38,18 @@ function indexOf({ receivers }: Pick<Config, 'receivers'>): Index {
   return index;
 }
 
-export function isInteractive({ settings }: Integration): boolean {
+export function isInteractive(integration: Integration): boolean {
+  return isSwitchedOn(integration, 'interactive');
+}
+
+export function isForKnownPeopleOnly(integration: Integration): boolean {
+  return isSwitchedOn(integration, 'known_people_only');
+}
+
+function isSwitchedOn({ settings }: Integration, key: string): boolean {
   // Most files have no such key, so search the string before parsing it.
-  if (!settings.includes('"interactive":true')) return false;
-  return (JSON.parse(settings) as { readonly interactive?: unknown }).interactive === true;
+  if (!settings.includes(`"${key}":true`)) return false;
+  return (JSON.parse(settings) as Readonly<Record<string, unknown>>)[key] === true;
 }
 
 /** Returns the interactive integrations by key, in the order of the configuration. */
@@ -62,12 +70,13 @@ export function integrationOfMessage(
   return same?.destination === destination ? same : byDestination.get(destination);
 }
 
-/** Returns an interactive integration that sends SMS to this phone number, or undefined if there is none. */
-export function integrationOfNumber(
-  config: Config,
-  to: string,
-): InteractiveIntegration | undefined {
+/** Returns the `destination` that an SMS to this phone number has. */
+export function destinationOfNumber(to: string): string {
   const settings = JSON.stringify({ to, type: 'sms' });
-  const destination = labelHash([destinationOf({ type: 'twilio', settings })]);
-  return indexOf(config).byDestination.get(destination);
+  return labelHash([destinationOf({ type: 'twilio', settings })]);
+}
+
+/** Whether an integration whose messages are remembered has this destination. */
+export function hasDestination(config: Config, destination: string): boolean {
+  return indexOf(config).byDestination.has(destination);
 }

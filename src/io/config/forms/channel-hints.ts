@@ -9,6 +9,12 @@ const BUTTONS: Hint = {
   help: 'Adds Acknowledge, Escalate and Silence to each message. Anybody who sees the message can press them.',
 };
 
+const KNOWN_PEOPLE_ONLY: Hint = {
+  title: 'Known people only',
+  help: 'The buttons work only for people whose ID in this chat service is in the configuration.',
+  isFolded: true,
+};
+
 export const CHANNEL_HINTS: Readonly<Record<string, Hint>> = {
   email_configs: {
     title: 'E-mail',
@@ -36,6 +42,7 @@ export const CHANNEL_HINTS: Readonly<Record<string, Hint>> = {
         isFolded: true,
       },
       interactive: { ...BUTTONS, isFolded: true },
+      known_people_only: KNOWN_PEOPLE_ONLY,
       socket_token: {
         title: 'App-level token',
         help: 'Buttons need this token, the bot token and the Slack channel. It begins with xapp-.',
@@ -61,6 +68,7 @@ export const CHANNEL_HINTS: Readonly<Record<string, Hint>> = {
       bot_token: { title: 'Bot token', help: 'BotFather gives it to you when you create a bot.' },
       chat_id: { title: 'Chat ID', help: 'A number. The ID of a group is negative.' },
       interactive: BUTTONS,
+      known_people_only: KNOWN_PEOPLE_ONLY,
     },
   },
   twilio_configs: {

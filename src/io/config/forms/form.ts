@@ -78,6 +78,7 @@ function fieldsOf(form: JsonSchema, hint: Hint, around: Surroundings): readonly 
     const integration = INTEGRATIONS.find(({ schema }) => key === `${schema.type}_configs`)?.schema;
     const defaults = integration && {
       interactive: false,
+      known_people_only: false,
       send_acknowledged: false,
       ...integration.defaults,
       send_resolved: integration.sendResolved,

@@ -9,9 +9,11 @@
 import type { Context } from 'hono';
 import { integrationOfMessage } from '../../../projections/answers/interactive.ts';
 import { get } from '../../../projections/store/table.ts';
+import { addresseeOf, HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { answerKey, recordAnswer, takeAnswer, TOKEN_REPLIES } from '../../answers/answer.ts';
 import { verifyToken } from '../../answers/verify.ts';
 import { keyUrlOf } from '../../lib/ack-links.ts';
+import { runInSlices } from '../../lib/long-work.ts';
 import type { CallKeys, KeyRequest, Reply } from '../../ports/answers.ts';
 import { problem } from '../body/answers.ts';
 import { refusedBody, wholeFormBody } from '../body/request-body.ts';
@@ -79,6 +81,8 @@ async function takeKey(
   const link = await verifyToken(node, token);
   if (link === 'unknown') return link;
   if (typeof link === 'string') return TOKEN_REPLIES[link];
+  const { hasLeft } = await runInSlices(addresseeOf(node.view().state, link));
+  if (hasLeft) return { result: 'unchanged', text: HAS_LEFT_TEXT };
   const { config, messages } = node.view().state;
   const message = get(messages, link.notification);
   const integration = config && message && integrationOfMessage(config.command.config, message);

@@ -8,6 +8,7 @@
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { hasRule } from '../../../projections/rules.ts';
+import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { takeAnswer } from '../../answers/answer.ts';
 import { verifyToken } from '../../answers/verify.ts';
 import type { AckLink } from '../../lib/ack-links.ts';
@@ -58,6 +59,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   let answerInDip: AnswerInDip | undefined = undefined;
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
     const coverage = await covered();
+    if (coverage.hasLeft) return notice(c, 410, 'This link no longer works', HAS_LEFT_TEXT);
     if (coverage.alerts.length === 0 && coverage.hasReplaced) {
       const text =
         'An edit has replaced the alerts of this message, and their check has not been evaluated since. Try again later.';

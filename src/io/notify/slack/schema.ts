@@ -17,6 +17,7 @@ import {
 import type { GlobalSettings } from '../../schema/global.ts';
 import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
+import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);
@@ -88,7 +89,7 @@ export const slackSchema = integrationSchema({
     mrkdwn_in: maybe(list(text(LIMITS.labelValue), '')),
     actions: maybe(maps(action)),
     update_message: maybe(flag),
-    interactive: maybe(flag),
+    ...answerKeys,
     socket_token: secret(plainText),
     socket_token_file: plainText,
   },
@@ -109,6 +110,7 @@ export const slackSchema = integrationSchema({
     update_message: false,
   },
   check: (given, context) => {
+    checkAnswerKeys(given, context);
     exclusive(context, given, ['api_url', 'api_url_file']);
     exclusive(context, given, ['app_token', 'app_token_file']);
     exclusive(context, given, ['socket_token', 'socket_token_file']);

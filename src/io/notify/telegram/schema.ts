@@ -12,6 +12,7 @@ import {
   url,
 } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
+import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const PARSE_MODES = ['', 'Markdown', 'MarkdownV2', 'HTML'];
@@ -35,7 +36,7 @@ export const telegramSchema = integrationSchema({
     message: maybe(templated),
     disable_notifications: maybe(flag),
     parse_mode: maybe(parseMode),
-    interactive: maybe(flag),
+    ...answerKeys,
   },
   defaults: {
     message: '{{ template "telegram.default.message" . }}',
@@ -43,6 +44,7 @@ export const telegramSchema = integrationSchema({
     parse_mode: 'HTML',
   },
   check: (given, context) => {
+    checkAnswerKeys(given, context);
     exclusive(context, given, ['bot_token', 'bot_token_file']);
     // As in Go, a `chat_id` of 0 counts as absent.
     const hasId = (given.chat_id ?? 0) !== 0;

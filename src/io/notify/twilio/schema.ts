@@ -1,16 +1,8 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
-import {
-  exclusive,
-  flag,
-  leaf,
-  maybe,
-  refuse,
-  secret,
-  templated,
-  url,
-} from '../../schema/fields.ts';
+import { exclusive, leaf, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
+import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 
@@ -83,10 +75,11 @@ export const twilioSchema = integrationSchema({
     message: maybe(templated),
     voice: matching(/^[\w.-]{1,100}$/, 'is not the name of a voice', 'such as Polly.Amy'),
     language: matching(/^[A-Za-z-]{2,20}$/, 'is not a language', 'such as en-GB'),
-    interactive: maybe(flag),
+    ...answerKeys,
   },
   defaults: { api_url: 'https://api.twilio.com/', type: 'sms' },
   check: (given, context) => {
+    checkAnswerKeys(given, context);
     const missing = (keys: string, example: string): void =>
       refuse(context, [], `missing ${keys}`, `add ${example}`);
     const { from = '', to = '' } = given;

@@ -1,0 +1,86 @@
+/** Finds out who got a notification, and decides who may answer the notification under the present configuration. */
+
+import type { AnswerChannel } from '../../commands/actor.ts';
+import {
+  integrationOfMessage,
+  interactiveIntegrations,
+  isForKnownPeopleOnly,
+} from '../../projections/answers/interactive.ts';
+import { configOf, routingOf } from '../../projections/match/routing.ts';
+import type { Notification, State } from '../../projections/state.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { get } from '../../projections/store/table.ts';
+import { nameHash, type AckLink } from '../lib/ack-links.ts';
+
+export interface Addressee {
+  /** The person or receiver that got the notification. Acknowledgements through the link are made in this name. */
+  readonly author: string;
+  /**
+   * True if the notification went to a person who is no longer in the configuration. Nobody can answer it then. A
+   * removed receiver does not count, because the people in its channel are still there.
+   */
+  readonly hasLeft: boolean;
+}
+
+export const HAS_LEFT_TEXT =
+  'Nothing changed: the recipient of this message is no longer in the configuration.';
+
+/** Returns the row of a link's notification, or undefined if the row is gone. */
+export function notificationOf(state: State, link: AckLink): Notification | undefined {
+  return ifOfLink(get(state.notifications, link.notification), link);
+}
+
+/**
+ * Returns `row` if it really belongs to the link, because ids are reused after a restore from a backup. The addressee's
+ * name is not compared, because a reload may have changed it.
+ */
+function ifOfLink<Row extends Pick<Notification, 'decidedAt' | 'groupText'>>(
+  row: Row | undefined,
+  link: AckLink,
+): Row | undefined {
+  if (row === undefined || nameHash(row.groupText) !== link.group) return undefined;
+  return Math.ceil(row.decidedAt / 1_000) * 1_000 === link.decidedAt ? row : undefined;
+}
+
+export function* addresseeOf(state: State, link: AckLink): Steps<Addressee> {
+  const { config } = configOf(state).command;
+  // A reload that renames a person also renames the person in the rows of their notifications.
+  const row = notificationOf(state, link);
+  if (row !== undefined) {
+    const isPresent = routingOf(config).receivers.has(row.receiver);
+    return { author: row.receiver, hasLeft: !isPresent && row.onCall?.person !== undefined };
+  }
+  // In a storm, the row is removed before the link expires.
+  for (const { name } of config.receivers) {
+    if (nameHash(name) === link.addressee) return { author: name, hasLeft: false };
+    yield;
+  }
+  const message = ifOfLink(get(state.messages, link.notification), link);
+  const renamed = message && integrationOfMessage(config, message)?.receiver;
+  return { author: renamed ?? '', hasLeft: renamed === undefined };
+}
+
+/** Returns what to tell an author whom `known_people_only` keeps from answering, or null if the author may answer. */
+export function refusalOfStranger(
+  state: State,
+  link: AckLink,
+  channel: AnswerChannel,
+  author: string,
+): string | null {
+  const { config } = configOf(state).command;
+  // A link does not tell who has opened it.
+  if (channel === 'link' || routingOf(config).receivers.get(author)?.isPerson === true) return null;
+  const all = interactiveIntegrations(config);
+  const message = get(state.messages, link.notification);
+  const sender =
+    all.get(notificationOf(state, link)?.integration ?? '') ??
+    (message && integrationOfMessage(config, message));
+  // If the integration that sent the message is no longer known, the strictest integration of that service decides.
+  const candidates = sender ? [sender] : [...all.values()].filter(({ type }) => type === channel);
+  if (!candidates.some(isForKnownPeopleOnly)) return null;
+  const fix =
+    channel === 'slack' || channel === 'telegram'
+      ? `Ask an administrator to add your ${channel}_id, or use the web interface.`
+      : 'Use the web interface.';
+  return `Nothing changed: only people in the configuration can answer here. ${fix}`;
+}
