@@ -20,8 +20,8 @@ import {
   type TypeOf,
 } from './schema.ts';
 
-/** The ways in which a person can answer a notification. Reducer version 9 has added them to the kinds of actor. */
-export const ANSWER_CHANNELS = ['link', 'slack', 'telegram', 'sms', 'call'] as const;
+/** The ways in which a person can answer a notification. They need reducer version 9, and `pushover` needs version 10. */
+export const ANSWER_CHANNELS = ['link', 'slack', 'telegram', 'sms', 'call', 'pushover'] as const;
 
 export type AnswerChannel = (typeof ANSWER_CHANNELS)[number];
 
@@ -31,6 +31,7 @@ const CHANNEL_TEXTS: Readonly<Record<string, string>> = {
   telegram: 'in Telegram',
   sms: 'by SMS',
   call: 'in a call',
+  pushover: 'in Pushover',
 } satisfies Record<AnswerChannel, string>;
 
 /**

@@ -441,6 +441,7 @@ function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {
   return routes.length > 4_096 || routes.some(hasLongList);
 }
 
-function sets({ settings }: { readonly settings: string }, key: string): boolean {
+/** Whether the settings of an integration or a monitor have this key. */
+export function sets({ settings }: { readonly settings: string }, key: string): boolean {
   return key in (JSON.parse(settings) as object);
 }

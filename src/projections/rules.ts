@@ -4,7 +4,12 @@
  * can decode.
  */
 
-import { RELEASED_RULES } from './released-rules.ts';
+import {
+  interactiveIntegrations,
+  isForKnownPeopleOnly,
+  isInteractive,
+} from './answers/interactive.ts';
+import { RELEASED_RULES, sets } from './released-rules.ts';
 import type { RuleDefinition } from './rule-definition.ts';
 import type { State } from './state.ts';
 
@@ -31,6 +36,25 @@ export const RULES = {
   ackTakeOvers: { since: 10, fields: ['take'] },
   /** An escalation records who has pressed Escalate in its current round, to spare them their delayed integrations. */
   stepRequesters: { since: 10 },
+
+  /** An integration can refuse the answers of strangers. An older member would take these answers. */
+  knownPeopleOnly: {
+    since: 10,
+    setting: 'known_people_only of an integration',
+    usedBy: ({ config }) =>
+      [...interactiveIntegrations(config).values()].some(isForKnownPeopleOnly),
+  },
+  /** The state remembers Pushover's sirens, so that the leader can stop them. An actor can have the kind `pushover`. */
+  sirens: {
+    since: 10,
+    setting: 'interactive or api_url of a Pushover integration',
+    usedBy: ({ config }) =>
+      config.receivers.some(({ integrations }) =>
+        integrations.some(
+          (each) => each.type === 'pushover' && (isInteractive(each) || sets(each, 'api_url')),
+        ),
+      ),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

@@ -116,8 +116,8 @@ export class MessageEditor {
     const [due, finished] = [new Map<EditLane, Edit>(), [] as string[]];
     const config = state.config?.command.config;
     if (config === undefined) return { due, finished };
-    const now = this.#modules.node.time().at;
-    const moment = { state, now, silences: yield* matchingSilences(state.silences, now) };
+    const { at: now, offsetMs } = this.#modules.node.time();
+    const moment = { state, now, offsetMs, silences: yield* matchingSilences(state.silences, now) };
     let awaited: ReadonlySet<string> | undefined;
     for (const [id, message] of entries(state.messages)) {
       yield;

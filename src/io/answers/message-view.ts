@@ -21,6 +21,8 @@ export interface MessageView {
   readonly actions: readonly AnswerAction[];
   /** The alerts that were firing in the message, and are over now. */
   readonly over: ReadonlySet<string>;
+  /** True if an alert of the message fires, and is neither acknowledged nor silenced. */
+  readonly hasOpenAlert: boolean;
   /** True if all alerts are over, and a return of any of them would get a new message. */
   readonly isFinal: boolean;
 }
@@ -28,6 +30,8 @@ export interface MessageView {
 export interface Moment {
   readonly state: State;
   readonly now: number;
+  /** How far the cluster's wall clock is ahead of log time. */
+  readonly offsetMs: number;
   readonly silences: MatchingSilences;
 }
 
@@ -38,7 +42,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   let announced: ReadonlySet<string> | undefined;
   /** One author for each alert that is acknowledged, and for each alert that is silenced. */
   const [acknowledged, silenced]: [string[], string[]] = [[], []];
-  let [firing, firingAgain, mayReturn] = [0, 0, false];
+  let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
   for (const fingerprint of message.firing) {
     yield;
     const alert = get(state.alerts, fingerprint);
@@ -60,6 +64,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
       .of(alert.labels)
       .find(([, each]) => silenceStatus(each, now) === 'active');
     if (silence !== undefined) silenced.push(silence[1].createdBy);
+    hasOpenAlert ||= author === undefined && silence === undefined;
   }
   const total = message.firing.length;
   const part = (count: number, all: string, some: string): readonly string[] =>
@@ -82,7 +87,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   const isExpired = now - message.decidedAt > LINK_LIFETIME_MS;
   const all = Object.keys(offered) as readonly AnswerAction[];
   const actions = isExpired ? [] : all.filter((each) => offered[each]);
-  return { status, actions, over, isFinal: over.size === total && !mayReturn };
+  return { status, actions, over, hasOpenAlert, isFinal: over.size === total && !mayReturn };
 }
 
 /** Returns who has acknowledged an alert. An alert that an edit has replaced counts as acknowledged if its successors do. */

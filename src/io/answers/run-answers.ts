@@ -1,6 +1,7 @@
 /**
- * Runs this member's work for interactive integrations: it receives answers, and as the leader it also edits messages
- * and records the health of the connections. Without an interactive integration, it sets no timer.
+ * Runs this member's work for interactive integrations: it receives answers, and as the leader it also edits messages,
+ * stops sirens and records the health of the connections. Without an interactive integration or a remembered message,
+ * it sets no timer.
  */
 
 import { interactiveIntegrations } from '../../projections/answers/interactive.ts';
@@ -13,6 +14,7 @@ import type { AnswerModules } from './answer.ts';
 import { Connections } from './connections.ts';
 import { MessageEditor } from './editor.ts';
 import { takePress } from './press.ts';
+import { Sirens } from './sirens.ts';
 import { takeSms } from './sms.ts';
 
 export interface RunAnswersModules extends AnswerModules {
@@ -44,6 +46,7 @@ export function runAnswers(modules: RunAnswersModules): () => Promise<void> {
     sms: (sms) => takeSms(modules, sms),
   });
   const editor = new MessageEditor({ ...modules, connectionOf: (key) => connections.nameOf(key) });
+  const sirens = new Sirens(modules);
   const integrations = (): ReturnType<typeof interactiveIntegrations> | undefined => {
     const config = node.view().state.config?.command.config;
     return config && interactiveIntegrations(config);
@@ -62,7 +65,9 @@ export function runAnswers(modules: RunAnswersModules): () => Promise<void> {
     await connections.follow(node.isServing() ? 'leader' : other);
     if (!node.isServing()) return;
     await report();
-    if (node.view().state.messages.size > 0) await editor.review(stop.signal);
+    if (node.view().state.messages.size === 0) return;
+    await sirens.review(stop.signal);
+    await editor.review(stop.signal);
   };
   const report = async (): Promise<void> => {
     const { state } = node.view();
@@ -79,6 +84,7 @@ export function runAnswers(modules: RunAnswersModules): () => Promise<void> {
   const hasWork = (): boolean =>
     (integrations()?.size ?? 0) +
       (planned.integrations?.size ?? 0) +
+      node.view().state.messages.size +
       node.view().state.connections.size >
     0;
   let running: Promise<void> | null = null;

@@ -26,6 +26,7 @@ export const actorSchema = z
       'telegram',
       'sms',
       'call',
+      'pushover',
     ]),
     name: z.string(),
   })

@@ -33,6 +33,7 @@ function isOwnKey([section, ...keys]: readonly string[]): boolean {
   if (section === 'receivers') {
     const [ofReceiver = '', ofIntegration = ''] = keys;
     if (keys.length === 1) return RECEIVER_KEYS.includes(ofReceiver);
+    if (ofReceiver === 'pushover_configs' && ofIntegration === 'api_url') return true;
     return ofReceiver.endsWith('_configs') && INTEGRATION_KEYS.includes(ofIntegration);
   }
   const isOfRoute = section === 'route' && keys.slice(0, -1).every((key) => key === 'routes');

@@ -82,6 +82,14 @@ export function smsCodeOf(key: string, id: string, decidedAt: number): string {
   return String(100_000 + (digest.readUIntBE(0, 6) % 900_000));
 }
 
+/**
+ * Returns the tag that all copies of a message carry at Pushover. Unlike a receipt, the tag is known even if the leader
+ * has died before it got Pushover's response.
+ */
+export function sirenTagOf(id: string, { decidedAt }: Pick<Notification, 'decidedAt'>): string {
+  return `tocsin${nameHash(`${id} ${decidedAt}`)}`;
+}
+
 /** Returns the URL to which a call posts a pressed key. */
 export function keyUrlOf(externalUrl: string, token: string): string {
   return `${urlOf(externalUrl, token)}/call`;

@@ -1,12 +1,12 @@
 /** Writes and reads the values of buttons. A value is one letter for the action, followed by the token of the link. */
 
-import { interactiveIntegrations } from '../../projections/answers/interactive.ts';
+import { rememberedIntegrations } from '../../projections/answers/interactive.ts';
 import { isAnswerable } from '../../projections/answers/messages.ts';
 import { linkKeyOf } from '../../projections/on-call/acks.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
 import type { AnswerAction, Button, Interaction } from '../ports/answers.ts';
-import { smsCodeOf, tokenOf } from './ack-links.ts';
+import { sirenTagOf, smsCodeOf, tokenOf } from './ack-links.ts';
 
 const BUTTONS: Readonly<Record<AnswerAction, { letter: string; label: string }>> = {
   acknowledge: { letter: 'a', label: 'Acknowledge' },
@@ -25,10 +25,14 @@ export function interactionOf(
   notification: Notification,
 ): Interaction | undefined {
   const config = state.config?.command.config;
-  const integration = config && interactiveIntegrations(config).get(notification.integration);
+  const integration = config && rememberedIntegrations(config).get(notification.integration);
   if (integration === undefined || !isAnswerable(notification)) return undefined;
   const [key, token] = [linkKeyOf(state), tokenOf(state, id, notification)];
   if (key === undefined || token === undefined) return undefined;
+  if (integration.type === 'pushover') {
+    if (get(state.messages, id) === undefined) return undefined;
+    return { token, buttons: [], status: '', sirenTag: sirenTagOf(id, notification) };
+  }
   const escalate = notification.onCall?.escalation === undefined ? [] : ['escalate' as const];
   const buttons = buttonsOf(token, ['acknowledge', ...escalate, 'silence']);
   if (integration.type !== 'twilio') return { token, buttons, status: '' };

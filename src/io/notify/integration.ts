@@ -18,6 +18,8 @@ import type {
   MessageStatus,
   Posting,
   RenderedMessage,
+  SirenRequest,
+  SirenResult,
 } from '../ports/notifier.ts';
 import type { Clock } from '../ports/system.ts';
 import type { Zones } from '../template/values.ts';
@@ -97,7 +99,7 @@ export interface Integration<Settings> {
    * and the API. Otherwise internal series names are replaced with the user's names.
    */
   sendsStoredLabels?(settings: Settings): boolean;
-  /** Returns the way back from the service. Only a type with the key `interactive` has this method. */
+  /** Returns the way back from the service. Pushover has `siren` instead, because it needs no connection. */
   interactive?(context: IntegrationContext): Interactive<Settings>;
   /** Loads the packages that only this type needs, so that its first notification does not wait for them. */
   preload?(): Promise<unknown>;
@@ -128,6 +130,13 @@ export interface Integration<Settings> {
     context: IntegrationContext,
     signal: Cancellation,
   ): Promise<MessageStatus>;
+  /** See `siren` of the `Notifier` port. Never rejects. */
+  siren?(
+    settings: Settings,
+    request: SirenRequest,
+    context: IntegrationContext,
+    signal: Cancellation,
+  ): Promise<SirenResult>;
   /** See `forward` and `post` of the `Notifier` port. Neither rejects. */
   forward?(
     settings: Settings,

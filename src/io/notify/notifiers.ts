@@ -96,6 +96,7 @@ export function createNotifiers(
           render: async (delivery) => (await notifier.render?.(delivery)) ?? null,
           ...(notifier.interactive && { interactive: notifier.interactive }),
           ...(notifier.poll && { poll: polling(notifier.poll.bind(notifier)) }),
+          ...(notifier.siren && { siren: tracking(notifier.siren.bind(notifier)) }),
           ...(notifier.forward && { forward: tracking(notifier.forward.bind(notifier)) }),
           ...(notifier.post && { post: tracking(notifier.post.bind(notifier)) }),
         },
@@ -163,6 +164,7 @@ export function notifierOf<Settings>(
       interactive: withStoredSettings(integration.interactive(context), parsed),
     }),
     ...(integration.poll && { poll }),
+    ...(integration.siren && { siren: parsing(integration.siren.bind(integration)) }),
     ...(integration.forward && { forward: parsing(integration.forward.bind(integration)) }),
     ...(integration.post && { post: parsing(integration.post.bind(integration)) }),
     send: async (decided, signal) => {

@@ -22,6 +22,8 @@ export interface Interaction {
   readonly token: string;
   /** The code with which a reply by SMS acknowledges the notification. It is a secret. Only Twilio gets a code. */
   readonly code?: string;
+  /** The tag by which the leader will stop the message's siren. Only Pushover gets a tag. */
+  readonly sirenTag?: string;
   /** The buttons to show, in order. Empty once there is nothing left to answer. */
   readonly buttons: readonly Button[];
   /**

@@ -44,7 +44,7 @@ export interface Delivery {
    * The link that acknowledges the notification's alerts, or undefined if the message has none. The link is a secret.
    */
   readonly ackUrl?: string | undefined;
-  /** Present only for an interactive integration. */
+  /** Present only for an interactive integration, and for a message whose siren the leader will stop. */
   readonly interaction?: Interaction | undefined;
   /**
    * The template files of the applied configuration. It is the same object for as long as the configuration is the
@@ -152,6 +152,8 @@ export interface Notifier {
   /** Present if a person can answer through this type's service. */
   readonly interactive?: Interactive;
   send(delivery: Delivery, signal: Cancellation): Promise<DeliveryResult>;
+  /** Sends a request about a siren. Present if this type's messages can ring until they are stopped. Never rejects. */
+  siren?(settings: string, request: SirenRequest, signal: Cancellation): Promise<SirenResult>;
   /**
    * Whether this process can connect to the receiver in `settings`. It connects as for a notification, including TLS,
    * but sends no request. Never rejects.
@@ -189,4 +191,14 @@ export interface ReadableMessage {
   /** Empty if the service's messages have no title. */
   readonly title: string;
   readonly text: string;
+}
+
+/** Asks a service to stop all sirens that were sent with `tag`, or to report on the siren that has `receipt`. */
+export type SirenRequest =
+  | { readonly kind: 'stop'; readonly tag: string }
+  | { readonly kind: 'read'; readonly receipt: Receipt };
+
+export interface SirenResult extends DeliveryResult {
+  /** Why the siren has ended, if a read has found that it no longer rings. */
+  readonly ended?: 'acknowledged' | 'expired' | undefined;
 }

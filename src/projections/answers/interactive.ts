@@ -1,4 +1,7 @@
-/** Finds the integrations with `interactive: true`. The index is built once for each configuration. */
+/**
+ * Finds the integrations whose messages are remembered: the integrations with `interactive: true`, and the Pushover
+ * integrations of people. The index is built once for each configuration.
+ */
 
 import { integrationKey, type Config, type Integration } from '../../commands/config/config.ts';
 import { labelHash } from '../notifications/label-hash.ts';
@@ -13,6 +16,8 @@ export interface InteractiveIntegration extends Integration {
 }
 
 interface Index {
+  /** The part of `byKey` that has `interactive: true`. */
+  readonly interactive: ReadonlyMap<string, InteractiveIntegration>;
   readonly byKey: ReadonlyMap<string, InteractiveIntegration>;
   readonly byDestination: ReadonlyMap<string, InteractiveIntegration>;
 }
@@ -22,15 +27,18 @@ const indexes = new WeakMap<Config['receivers'], Index>();
 function indexOf({ receivers }: Pick<Config, 'receivers'>): Index {
   const known = indexes.get(receivers);
   if (known !== undefined) return known;
-  const all = receivers.flatMap(({ integrations, name }) =>
-    integrations.filter(isInteractive).map((each) => ({
-      ...each,
-      key: integrationKey(name, each),
-      receiver: name,
-      destination: labelHash([destinationOf(each)]),
-    })),
+  const all = receivers.flatMap(({ integrations, isPerson, name }) =>
+    integrations
+      .filter((each) => isInteractive(each) || (isPerson === true && each.type === 'pushover'))
+      .map((each) => ({
+        ...each,
+        key: integrationKey(name, each),
+        receiver: name,
+        destination: labelHash([destinationOf(each)]),
+      })),
   );
   const index = {
+    interactive: new Map(all.filter(isInteractive).map((each) => [each.key, each])),
     byKey: new Map(all.map((each) => [each.key, each])),
     byDestination: new Map(all.map((each) => [each.destination, each])),
   };
@@ -54,6 +62,11 @@ function isSwitchedOn({ settings }: Integration, key: string): boolean {
 
 /** Returns the interactive integrations by key, in the order of the configuration. */
 export function interactiveIntegrations(config: Pick<Config, 'receivers'>): Index['byKey'] {
+  return indexOf(config).interactive;
+}
+
+/** Returns all integrations whose messages are remembered, by key. */
+export function rememberedIntegrations(config: Pick<Config, 'receivers'>): Index['byKey'] {
   return indexOf(config).byKey;
 }
 

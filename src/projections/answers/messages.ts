@@ -1,5 +1,6 @@
 /**
  * Remembers the messages of interactive integrations, so that the leader can edit them and can match a reply to them.
+ * Also remembers Pushover's messages to people, so that the leader can stop their sirens.
  *
  * A row is created with the attempt, not with its outcome, because a message can be answered even if the leader that
  * sent it died before it could record the outcome.
@@ -9,10 +10,12 @@ import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { Edited, Outcome, Receipt } from '../../commands/notifications/delivery.ts';
 import { configOf } from '../match/routing.ts';
 import { isOccurrenceBefore } from '../on-call/acks.ts';
+import { hasRule } from '../rules.ts';
 import type { Notification } from '../state.ts';
+import type { Steps } from '../store/steps.ts';
 import type { Message } from '../tables/on-call/answers.ts';
 import type { Transaction } from '../transaction.ts';
-import { interactiveIntegrations } from './interactive.ts';
+import { rememberedIntegrations } from './interactive.ts';
 
 /** The most messages that are remembered. A further message has working buttons, but is not edited. */
 export const MESSAGES_MAX = 32_768;
@@ -36,10 +39,12 @@ export function indexOfNotification(id: string): number {
   return Number(id.slice(0, id.lastIndexOf('.')));
 }
 
-/** Remembers a notification whose attempt has just begun, if its integration is interactive. */
+/** Remembers a notification whose attempt has just begun, if its integration is interactive or has sirens. */
 export function rememberMessage(tx: Transaction, id: string, row: Notification): void {
-  const to = interactiveIntegrations(configOf(tx).command.config).get(row.integration);
+  const to = rememberedIntegrations(configOf(tx).command.config).get(row.integration);
   if (to === undefined || !isAnswerable(row)) return;
+  const isSiren = to.type === 'pushover';
+  if (isSiren && !hasRule(tx, 'sirens')) return;
   const known = tx.get('messages', id);
   if (known !== undefined) return tx.put('messages', id, { ...known, tries: row.tries });
   // An SMS or a call is never edited, so its row needs no alerts.
@@ -63,6 +68,8 @@ export function rememberMessage(tx: Transaction, id: string, row: Notification):
     firing,
     resolved,
     ...(row.onCall !== undefined && { onCall }),
+    // A siren is never edited, so the fingerprints of its alerts are enough.
+    ...(isSiren && { isSiren, alerts: [] }),
     destination: to.destination,
     copies: [],
     wakeAt: tx.at + KEEP_MS,
@@ -77,7 +84,9 @@ export function settleMessage(tx: Transaction, row: Notification, outcome: Outco
   const { notification: id, receipt, result } = outcome;
   if (receipt === undefined) {
     const wasNotSent = (result === 'retry' || result === 'rejected') && !row.uncertain;
-    return wasNotSent ? forget(tx, id) : undefined;
+    // Pushover returns a receipt for each message that rings.
+    const hasNoSiren = result === 'delivered' && tx.get('messages', id)?.isSiren === true;
+    return wasNotSent || hasNoSiren ? forget(tx, id) : undefined;
   }
   // With `update_message`, this notification has overwritten the previous message, which must no longer be edited.
   const last = tx.get('groups', row.group)?.told[row.integration];
@@ -98,6 +107,17 @@ export function addCopy(tx: Transaction, id: string, receipt: Receipt): void {
 export function recordKey(tx: Transaction, id: string): void {
   const message = tx.get('messages', id);
   if (message !== undefined) tx.put('messages', id, { ...message, hasKey: true });
+}
+
+/** Marks the sirens of alerts that a person has just escalated, so that the leader stops these sirens. */
+export function* markEscalatedSirens(tx: Transaction, alerts: ReadonlySet<string>): Steps<void> {
+  if (!tx.mayHaveRows('messages')) return;
+  const sirens = yield* tx.selected(
+    'messages',
+    ({ firing, isSiren }) => isSiren === true && firing.some((each) => alerts.has(each)),
+  );
+  for (const [id, message] of sirens)
+    yield tx.put('messages', id, { ...message, isEscalated: true });
 }
 
 function isSameReceipt(a: Receipt, b: Receipt): boolean {

@@ -9,6 +9,7 @@
  */
 
 import type { Escalate } from '../../commands/on-call/acks.ts';
+import { markEscalatedSirens } from '../answers/messages.ts';
 import { audit } from '../cluster/audit.ts';
 import { groupOf, routeOfGroup } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
@@ -136,6 +137,7 @@ export function* requestNextStep(tx: Transaction, command: Escalate): Steps<void
   }
   yield* requestStepsInDips(tx, inDip, command);
   yield* endHolds(tx, escalated.keys());
+  yield* markEscalatedSirens(tx, new Set(escalated.keys()));
   if (escalated.size > 0) {
     audit(tx, {
       action: 'escalate',

@@ -109,7 +109,14 @@ export const CHANNEL_HINTS: Readonly<Record<string, Hint>> = {
   },
   pushover_configs: {
     title: 'Pushover',
-    keys: { user_key: { title: 'User key' }, token: { title: 'Application token' } },
+    keys: {
+      user_key: { title: 'User key' },
+      token: { title: 'Application token' },
+      interactive: {
+        title: 'Take answers',
+        help: 'Acknowledge in the Pushover app then also acknowledges the alert.',
+      },
+    },
   },
   opsgenie_configs: { title: 'Opsgenie', keys: { api_key: { title: 'API key' } } },
   incidentio_configs: {

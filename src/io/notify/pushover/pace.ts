@@ -39,22 +39,33 @@ export function withPacing<Settings>(integration: Integration<Settings>): Integr
       next();
     }
   };
+  const inTurn = async <Result extends DeliveryResult>(
+    request: () => Promise<Result>,
+    signal: Cancellation,
+  ): Promise<Result | DeliveryResult> => {
+    if (!(await waitUnlessAborted(takeTurn, signal))) return CANCELLED;
+    try {
+      const result = await request();
+      // A request that never reached Pushover needs no delay. It may be retried at once, perhaps by another member.
+      if (result.result !== 'retry' || result.status === 0) return result;
+      return { ...result, retryAfterMs: Math.max(REPEAT_AFTER_MS, result.retryAfterMs ?? 0) };
+    } finally {
+      passTurn();
+    }
+  };
+  const siren = integration.siren?.bind(integration);
   return {
     ...integration,
+    ...(siren && {
+      siren: (settings, request, context, signal) =>
+        inTurn(() => siren(settings, request, context, signal), signal),
+    }),
     send: async (delivery, settings, context, signal) => {
       // An `unknown` outcome cannot carry a retry delay, so the next attempt waits here instead.
       if (delivery.notification.uncertain && delivery.try > 1) {
         await waitUnlessAborted((end) => context.clock.after(REPEAT_AFTER_MS, end), signal);
       }
-      if (!(await waitUnlessAborted(takeTurn, signal))) return CANCELLED;
-      try {
-        const result = await integration.send(delivery, settings, context, signal);
-        // A request that never reached Pushover needs no delay. It may be retried at once, perhaps by another member.
-        if (result.result !== 'retry' || result.status === 0) return result;
-        return { ...result, retryAfterMs: Math.max(REPEAT_AFTER_MS, result.retryAfterMs ?? 0) };
-      } finally {
-        passTurn();
-      }
+      return inTurn(() => integration.send(delivery, settings, context, signal), signal);
     },
   };
 }

@@ -4,24 +4,18 @@
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
-import {
-  httpIntegration,
-  classifyByStatus,
-  type HttpAnswer,
-  type ResponseOutcome,
-} from '../http-integration.ts';
+import type { Delivery } from '../../ports/notifier.ts';
+import { httpIntegration, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
+import { classifyPushover, urlOf } from './api.ts';
 import { withPacing } from './pace.ts';
 import { readableFrom } from '../readable-message.ts';
-import { pushoverSchema } from './schema.ts';
-
-type PushoverSettings = ReturnType<typeof pushoverSchema.stored.parse>;
-
-const API_URL = 'https://api.pushover.net/1/messages.json';
+import { askAboutSiren } from './receipts.ts';
+import { isTemplate, pushoverSchema, type PushoverSettings } from './schema.ts';
 
 const LIMITS = {
   title: inRunes(250),
@@ -35,19 +29,22 @@ const LIMITS = {
  */
 const EMERGENCY = { priority: '2', retryMsMin: 30_000, expireMsMax: 10_800_000 };
 
-export const pushover = withPacing(
-  httpIntegration({
+export const pushover = withPacing({
+  siren: askAboutSiren,
+  ...httpIntegration({
     schema: pushoverSchema,
     repeatability: 'marked',
     extractReadable: readableFrom('title', 'message'),
-    url: () => Promise.resolve(new URL(API_URL)),
-    message: async ({ notification }, settings, texts) => {
+    url: (settings) => Promise.resolve(urlOf(settings, 'messages')),
+    message: async (delivery, settings, texts) => {
+      const { notification } = delivery;
       const { exact, text, html } = texts;
       const user = exact(await readSecret('user_key', settings.user_key, settings.user_key_file));
       const token = exact(await readSecret('token', settings.token, settings.token_file));
       const message = settings.html ? html(settings.message) : text(settings.message);
       const seconds = (durationMs: number): string => String(Math.floor(durationMs / 1_000));
       const { priority, retry, expire } = urgencyOf(settings, texts);
+      const tags = priority === EMERGENCY.priority ? tagOf(delivery, settings) : undefined;
       const parameters = new URLSearchParams({
         device: text(settings.device ?? '', ''),
         expire: seconds(expire),
@@ -59,6 +56,7 @@ export const pushover = withPacing(
         priority,
         retry: seconds(retry),
         sound: text(settings.sound ?? '', ''),
+        ...(tags === undefined ? {} : { tags }),
         title: cutTitle(
           texts,
           'title',
@@ -71,7 +69,7 @@ export const pushover = withPacing(
         url_title: cutText(texts, 'url_title', text(settings.url_title ?? '', ''), LIMITS.urlTitle),
         user,
       });
-      const url = new URL(API_URL);
+      const url = urlOf(settings, 'messages');
       url.search = parameters.toString();
       return {
         url,
@@ -80,9 +78,12 @@ export const pushover = withPacing(
         secrets: [user, token],
       };
     },
-    classify: classifyPushover,
+    classify: (answer, settings, delivery) => ({
+      ...classifyPushover(answer),
+      ...(tagOf(delivery, settings) !== undefined && receiptIn(answer)),
+    }),
   }),
-);
+});
 
 /** Returns the priority, and `retry` and `expire` in milliseconds, all adjusted to what Pushover accepts. */
 function urgencyOf(
@@ -104,15 +105,16 @@ function urgencyOf(
   return { priority, retry, expire };
 }
 
+/** Returns the receipt in Pushover's response. Only a message with emergency priority has a receipt. */
+function receiptIn({ body }: HttpAnswer): Pick<ResponseOutcome, 'receipt'> {
+  const { receipt: id } = jsonObject(body) ?? {};
+  return typeof id === 'string' ? { receipt: { id } } : {};
+}
+
 /**
- * No 4xx status is retried, not even 429. Such errors do not go away by waiting, and Pushover blocks an address that
- * causes many.
+ * Returns the tag by which the message's siren can be stopped, or undefined if the siren will not be stopped. Stopping
+ * needs the token, and a template cannot be rendered once the notification is over.
  */
-function classifyPushover(answer: HttpAnswer): ResponseOutcome {
-  if (answer.status === 429) {
-    return { result: 'rejected', detail: `the quota of this month is used up: ${answer.detail}` };
-  }
-  const result = classifyByStatus(answer);
-  const { status = 1 } = jsonObject(answer.body) ?? {};
-  return { result: result === 'delivered' && status !== 1 ? 'rejected' : result };
+function tagOf({ interaction }: Delivery, settings: PushoverSettings): string | undefined {
+  return isTemplate(settings.token) ? undefined : interaction?.sirenTag;
 }

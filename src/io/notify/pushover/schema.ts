@@ -1,4 +1,4 @@
-/** The settings of `pushover_configs`, as Alertmanager 0.34 has them. */
+/** The settings of `pushover_configs`, as Alertmanager 0.34 has them, with `api_url` and the keys for answers. */
 
 import {
   exclusive,
@@ -8,7 +8,9 @@ import {
   refuse,
   secret,
   templated,
+  url,
 } from '../../schema/fields.ts';
+import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 const template = maybe(templated);
@@ -33,6 +35,8 @@ export const pushoverSchema = integrationSchema({
     ttl: maybe(goDuration),
     html: maybe(flag),
     monospace: maybe(flag),
+    api_url: maybe(url),
+    ...answerKeys,
   },
   defaults: {
     title: '{{ template "pushover.default.title" . }}',
@@ -51,8 +55,25 @@ export const pushoverSchema = integrationSchema({
       if (isGiven(given[key], given[`${key}_file`])) continue;
       refuse(context, [], `one of ${key} or ${key}_file must be configured`, `add ${key}: KEY`);
     }
+    checkAnswerKeys(given, context);
+    const { interactive, priority = '2', token } = given;
+    if (interactive === true && isTemplate(token)) {
+      const fix = 'write the token itself, or use token_file';
+      refuse(context, ['token'], 'interactive needs a token that is not a template', fix);
+    }
+    if (interactive === true && !isTemplate(priority) && priority.trim() !== '2') {
+      const message =
+        'interactive needs priority 2, because the app offers Acknowledge only at that priority';
+      refuse(context, ['priority'], message, 'remove priority, or remove interactive');
+    }
     if (given.html !== true || given.monospace !== true) return;
     const message = 'at most one of monospace & html must be configured';
     refuse(context, ['monospace'], message, 'keep one of them');
   },
 });
+
+export type PushoverSettings = ReturnType<typeof pushoverSchema.stored.parse>;
+
+export function isTemplate(setting: string | undefined): boolean {
+  return setting?.includes('{{') === true;
+}

@@ -34,6 +34,10 @@ export interface Message extends Pick<
   readonly copies: readonly MessageCopy[];
   /** Set once a key has been pressed during the call. A key proves that the call has reached a person. */
   readonly hasKey?: true;
+  /** Set for a message to Pushover, which may ring until the leader stops it. Its row has no `alerts`. */
+  readonly isSiren?: true;
+  /** Set for a siren once a person has escalated one of its alerts. */
+  readonly isEscalated?: true;
   /** When the row is next considered for removal, which is also the time of its timer in `foldTimers`. */
   readonly wakeAt: number;
 }
