@@ -45,7 +45,7 @@ async function settle(): Promise<void> {
 
 export class ChatRig {
   readonly clock = new HandClock(Date.UTC(2026, 0, 5, 12));
-  readonly node = new InstantNode(this.clock);
+  readonly node: InstantNode;
   readonly messages: ChatMessage[] = [];
   /** The receivers that got a notification, in order. */
   readonly notified: string[] = [];
@@ -57,7 +57,8 @@ export class ChatRig {
   #connection: { readonly modules: ConnectionModules; end: (why: string) => void } | null = null;
   #presses = 0;
 
-  constructor(config = CONFIG, key = 'the key') {
+  constructor(config = CONFIG, key = 'the key', reducers?: number) {
+    this.node = new InstantNode(this.clock, reducers);
     const log = (): void => undefined;
     const errors: unknown[] = [];
     let uuids = 0;

@@ -17,7 +17,13 @@ describe('a message', () => {
     expect([rig.look(0), rig.editAttempts]).toEqual([AS_SENT, 0]);
     acknowledge(rig, [print('A')], MINUTE);
     await rig.pass();
-    expect(rig.look(0)).toEqual(['Acknowledged by ben', 'Unacknowledge', 'Escalate', 'Silence 1h']);
+    expect(rig.look(0)).toEqual([
+      'Acknowledged by ben',
+      'Take over',
+      'Unacknowledge',
+      'Escalate',
+      'Silence 1h',
+    ]);
     await rig.pass(2 * MINUTE, 10_000);
     expect(rig.look(0)).toEqual(AS_SENT);
     rig.resolve('A');
@@ -57,7 +63,12 @@ describe('a message', () => {
     await dip(1_000);
     expect([rig.messages.length, rig.look(0)]).toEqual([1, ['', 'Acknowledge', 'Silence 1h']]);
     expect(await rig.press(0, 'Acknowledge')).toContain('Acknowledged by ana');
-    expect(rig.look(0)).toEqual(['Acknowledged by ana', 'Unacknowledge', 'Silence 1h']);
+    expect(rig.look(0)).toEqual([
+      'Acknowledged by ana',
+      'Take over',
+      'Unacknowledge',
+      'Silence 1h',
+    ]);
 
     await dip(2 * MINUTE);
     expect(rig.look(1)).toEqual(['', 'Acknowledge', 'Silence 1h']);

@@ -23,7 +23,9 @@ describe('a press', () => {
     const rig = await paged();
     const late = rig.pressOf(0, 'Acknowledge', { userId: 'U2', userName: 'cem' });
     await rig.press(0, 'Acknowledge');
-    expect((await rig.deliver(late)).text).toBe('Already acknowledged by ana.');
+    expect((await rig.deliver(late)).text).toBe(
+      'Already acknowledged by ana. To handle it yourself, press Take over.',
+    );
     expect(authors(rig)).toEqual(['ana']);
   });
 

@@ -94,7 +94,9 @@ describe('a reply', () => {
   test('says who has the alert already', async () => {
     const { code, phone } = await paged();
     await phone.desk.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem' });
-    expect(await phone.text(ANA, code)).toBe('Already acknowledged by cem.');
+    expect(await phone.text(ANA, code)).toBe(
+      'Already acknowledged by cem. To take over, use the link or the web interface.',
+    );
   });
 
   test('is taken once, also after unack and a failover, but a new SMS counts', async () => {

@@ -4,11 +4,12 @@
  */
 
 import { ACKS_PER_COMMAND, type Acknowledge } from '../../commands/on-call/acks.ts';
-import type { Actor } from '../../commands/actor.ts';
+import type { Actor, AnswerChannel } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { isInDip, suspendedAck } from '../../projections/on-call/dips.ts';
+import { hasRule, ruleRefusal } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { existing, get } from '../../projections/store/table.ts';
@@ -28,10 +29,21 @@ const SILENCES_MAX = 100;
 /** An alert needs no new silence if an existing silence lasts at least this long, as after a second press. */
 const SILENCED_ENOUGH_MS = 55 * MINUTE_MS;
 
+/** What a person is told in addition if they acknowledge an alert that somebody else has. */
+const TAKE_OVER_HINTS: Readonly<Record<AnswerChannel, string>> = {
+  link: 'To handle it yourself, press Take over.',
+  slack: 'To handle it yourself, press Take over.',
+  telegram: 'To handle it yourself, press Take over.',
+  sms: 'To take over, use the link or the web interface.',
+  call: 'To take over, use the web interface.',
+  pushover: 'To take over, use the link or the web interface.',
+};
+
 export interface Situation extends StateAtTime {
   /** How far the cluster's wall clock is ahead of log time. */
   readonly offsetMs: number;
   readonly coverage: Coverage;
+  readonly channel: AnswerChannel;
   readonly author: string;
   readonly actor: Actor | undefined;
   readonly terms: Pick<Acknowledge, 'comment' | 'durationMs'>;
@@ -59,7 +71,7 @@ export function* planOf(action: AnswerAction, situation: Situation): Steps<Plan>
 
 /** Whether the action changes what happens if a resolved alert of the notification fires again. */
 function* affectsReturn(action: AnswerAction, { coverage, now, state }: Situation): Steps<boolean> {
-  if (action === 'acknowledge') return coverage.inDip.length > 0;
+  if (action === 'acknowledge' || action === 'take') return coverage.inDip.length > 0;
   if (action === 'silence') return coverage.resolved.length > 0;
   for (const each of coverage.resolved) {
     if (isInDip(get(state.alerts, each), coverage.before, now)) return true;
@@ -70,12 +82,13 @@ function* affectsReturn(action: AnswerAction, { coverage, now, state }: Situatio
 
 const PLANS: Readonly<Record<AnswerAction, (situation: Situation) => Steps<Plan>>> = {
   acknowledge,
+  take,
   unacknowledge,
   escalate,
   silence,
 };
 
-function* acknowledge({ actor, author, coverage, terms }: Situation): Steps<Plan> {
+function* acknowledge({ actor, author, channel, coverage, terms }: Situation): Steps<Plan> {
   const { alerts, before, inDip } = coverage;
   const commands = (yield* inParts([...alerts, ...inDip])).map((part): Command => ({
     kind: 'ack',
@@ -95,11 +108,36 @@ function* acknowledge({ actor, author, coverage, terms }: Situation): Steps<Plan
       if (authors.length === 0)
         return `This has just resolved. If it fires again, people are paged again.${warning}`;
       if (others.length === 0) return `Acknowledged by ${namesText([author])}.${warning}`;
+      const hint = hasRule(after, 'ackTakeOvers') ? ` ${TAKE_OVER_HINTS[channel]}` : '';
       return others.length === authors.length
-        ? `Already acknowledged by ${namesText(others)}.${warning}`
+        ? `Already acknowledged by ${namesText(others)}.${hint}${warning}`
         : `Acknowledged by ${namesText([author, ...others])}.${warning}`;
     },
   };
+}
+
+/** Acknowledges the alerts, also if they have another author. The person's own comments and durations are kept. */
+function* take(situation: Situation): Steps<Plan> {
+  const { author, coverage, now, state } = situation;
+  const refusal = ruleRefusal(state, 'ackTakeOvers', 'Not taken over');
+  if (refusal !== null) return nothing(refusal);
+  const alerts: string[] = [];
+  for (const each of coverage.alerts) {
+    const ack = ackInForce(state, now, each);
+    if (ack?.author !== author || ack.isHeld === true) alerts.push(each);
+    yield;
+  }
+  const warning = newerWarning(coverage);
+  if (alerts.length === 0 && coverage.alerts.length > 0)
+    return nothing(`You have already acknowledged this.${warning}`);
+  const former = (yield* authorsOf(state, now, alerts)).filter((each) => each !== author);
+  const plain = yield* acknowledge({ ...situation, coverage: { ...coverage, alerts } });
+  const commands = plain.commands.map((command) => ({ ...command, take: true }));
+  if (former.length === 0) return { ...plain, commands };
+  return withText(
+    commands,
+    `Taken over by ${namesText([author])} from ${namesText(former)}.${warning}`,
+  );
 }
 
 function* unacknowledge({ actor, coverage, now, state }: Situation): Steps<Plan> {

@@ -102,6 +102,7 @@ export async function takeAnswer(
     now,
     offsetMs,
     coverage,
+    channel,
     author,
     actor,
     terms,

@@ -3,17 +3,19 @@
 import { indexOfNotification } from '../../projections/answers/messages.ts';
 import { isOver } from '../../projections/life-cycle/successors.ts';
 import { dipEndOf } from '../../projections/on-call/dips.ts';
+import { hasRule } from '../../projections/rules.ts';
 import type { Alert, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
 import type { MatchingSilences } from '../../projections/suppressors/silence.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
+import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import type { Message } from '../../projections/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../lib/ack-links.ts';
 import type { AnswerAction } from '../ports/answers.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { stillAnnounced } from './coverage.ts';
-import { namesText } from './wording.ts';
+import { minuteText, namesText } from './wording.ts';
 
 export interface MessageView {
   /** The status line. Empty if the message is still true as it was sent. */
@@ -36,12 +38,13 @@ export interface Moment {
 }
 
 export function* viewOf(moment: Moment, id: string, message: Message): Steps<MessageView> {
-  const { now, silences, state } = moment;
+  const { now, offsetMs, silences, state } = moment;
   const index = indexOfNotification(id);
   const over = new Set<string>();
   let announced: ReadonlySet<string> | undefined;
-  /** One author for each alert that is acknowledged, and for each alert that is silenced. */
-  const [acknowledged, silenced]: [string[], string[]] = [[], []];
+  /** One author for each alert that is acknowledged by hand, for each held alert, and for each silenced alert. */
+  const [acknowledged, held, silenced]: [string[], string[], string[]] = [[], [], []];
+  let heldUntil = Infinity;
   let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
   for (const fingerprint of message.firing) {
     yield;
@@ -57,14 +60,15 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
       continue;
     }
     firing++;
-    const author = authorOf(moment, fingerprint, alert);
-    if (author !== undefined) acknowledged.push(author);
+    const ack = ackOf(moment, fingerprint, alert);
+    if (ack !== undefined) (ack.isHeld === true ? held : acknowledged).push(ack.author);
+    if (ack?.isHeld === true) heldUntil = Math.min(heldUntil, ack.expiresAt);
     yield* silences.lookInto(alert.labels);
     const silence = silences
       .of(alert.labels)
       .find(([, each]) => silenceStatus(each, now) === 'active');
     if (silence !== undefined) silenced.push(silence[1].createdBy);
-    hasOpenAlert ||= author === undefined && silence === undefined;
+    hasOpenAlert ||= ack === undefined && silence === undefined;
   }
   const total = message.firing.length;
   const part = (count: number, all: string, some: string): readonly string[] =>
@@ -76,11 +80,14 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     ...part(over.size, 'Resolved', 'resolved'),
     ...part(firingAgain, `Firing ${again}`, `firing ${again}`),
     ...by(acknowledged, 'Acknowledged', 'acknowledged'),
+    ...by(held, 'Held', 'held').map((text) => `${text} until ${minuteText(heldUntil + offsetMs)}`),
     ...by(silenced, 'Silenced', 'silenced'),
   ].join('; ');
+  const hasAuthor = acknowledged.length + held.length > 0;
   const offered: Readonly<Record<AnswerAction, boolean>> = {
     acknowledge: acknowledged.length < firing,
-    unacknowledge: acknowledged.length > 0,
+    take: hasAuthor && hasRule(state, 'ackTakeOvers'),
+    unacknowledge: hasAuthor,
     escalate: message.onCall?.escalation !== undefined && silenced.length < firing,
     silence: silenced.length < firing,
   };
@@ -90,9 +97,9 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   return { status, actions, over, hasOpenAlert, isFinal: over.size === total && !mayReturn };
 }
 
-/** Returns who has acknowledged an alert. An alert that an edit has replaced counts as acknowledged if its successors do. */
-function authorOf({ now, state }: Moment, fingerprint: string, alert: Alert): string | undefined {
-  let author: string | undefined;
+/** Returns an alert's acknowledgement. An alert that an edit has replaced counts as acknowledged if its successors do. */
+function ackOf({ now, state }: Moment, fingerprint: string, alert: Alert): Ack | undefined {
+  let first: Ack | undefined;
   const chain = new Set(alert.replacedBy ?? [fingerprint]);
   // Successors that are added during this loop are visited too.
   for (const key of chain) {
@@ -101,7 +108,7 @@ function authorOf({ now, state }: Moment, fingerprint: string, alert: Alert): st
     if (each?.resolved !== false) continue;
     const ack = ackInForce(state, now, key);
     if (ack === undefined) return undefined;
-    author ??= ack.author;
+    first ??= ack;
   }
-  return author;
+  return first;
 }

@@ -12,3 +12,8 @@ export function namesText(names: Iterable<string>): string {
     shown.join(', ') + (all.length > NAMES_SHOWN ? ` and ${all.length - NAMES_SHOWN} more` : '')
   );
 }
+
+/** Formats a time such as "2026-01-05 13:00 UTC". A relative time would need an edit of the message every minute. */
+export function minuteText(epochMs: number): string {
+  return `${new Date(epochMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}

@@ -10,6 +10,7 @@ import { sirenTagOf, smsCodeOf, tokenOf } from './ack-links.ts';
 
 const BUTTONS: Readonly<Record<AnswerAction, { letter: string; label: string }>> = {
   acknowledge: { letter: 'a', label: 'Acknowledge' },
+  take: { letter: 't', label: 'Take over' },
   unacknowledge: { letter: 'u', label: 'Unacknowledge' },
   escalate: { letter: 'e', label: 'Escalate' },
   silence: { letter: 's', label: 'Silence 1h' },

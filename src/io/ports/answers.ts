@@ -7,7 +7,7 @@ import type { Receipt } from '../../commands/notifications/delivery.ts';
 import type { Cancellation } from './cancellation.ts';
 import type { Logger } from './system.ts';
 
-export type AnswerAction = 'acknowledge' | 'unacknowledge' | 'escalate' | 'silence';
+export type AnswerAction = 'acknowledge' | 'take' | 'unacknowledge' | 'escalate' | 'silence';
 
 export interface Button {
   readonly action: AnswerAction;

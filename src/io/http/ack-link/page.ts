@@ -1,6 +1,6 @@
 /**
- * Renders the web page behind an acknowledgement link: the buttons Acknowledge, Escalate and Silence 1h, the alerts,
- * and who has acknowledged them.
+ * Renders the web page behind an acknowledgement link: the buttons Acknowledge, Take over, Escalate and Silence 1h,
+ * the alerts, and who has acknowledged them.
  *
  * The page has no script and loads no other resource. All text is escaped, and the size of the page does not grow with
  * the group.
@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { existing } from '../../../projections/store/table.ts';
@@ -59,8 +60,8 @@ export const POLICY = [
 ].join('; ');
 
 /**
- * What the request did: it only viewed the page (`asked`), acknowledged (`posted`), escalated or silenced (`done`), or
- * failed (`problem`).
+ * What the request did: it only viewed the page (`asked`), acknowledged (`posted`), took over, escalated or silenced
+ * (`done`), or failed (`problem`).
  */
 export type Outcome = 'asked' | 'posted' | { readonly done: string } | { readonly problem: string };
 
@@ -88,39 +89,44 @@ export function* ackPage({
   state,
   tried,
 }: PageData): Steps<string> {
-  const open: string[] = [];
-  const taken: string[] = [];
-  const others = new Set<string>();
+  const [open, held, taken]: [string[], string[], string[]] = [[], [], []];
+  const [holders, others] = [new Set<string>(), new Set<string>()];
   let own: Ack | undefined;
   for (const fingerprint of alerts) {
-    const ack = ackInForce(state, now, fingerprint);
-    (ack === undefined ? open : taken).push(fingerprint);
-    if (ack?.author === author) own ??= ack;
-    else if (ack !== undefined) others.add(ack.author);
     yield;
+    const ack = ackInForce(state, now, fingerprint);
+    if (ack === undefined) {
+      open.push(fingerprint);
+      continue;
+    }
+    (ack.isHeld === true ? held : taken).push(fingerprint);
+    if (ack.author !== author) others.add(ack.author);
+    if (ack.isHeld === true) holders.add(ack.author);
+    else if (ack.author === author) own ??= ack;
   }
-  const shown = [...open, ...taken].slice(0, ALERTS_SHOWN);
+  const shown = [...open, ...held, ...taken].slice(0, ALERTS_SHOWN);
   const [first = ''] = shown;
   const rest = alerts.length - 1;
   const names = namesText([...others]);
-  const title =
-    open.length > 0
-      ? `${counted(open.length, 'alert')} to acknowledge`
-      : own === undefined
-        ? `Already acknowledged by ${names}`
-        : `Acknowledged by ${author}`;
-  const heading =
-    open.length === 0 && newer > 0 ? `${counted(newer, 'newer alert')} not acknowledged` : title;
+  let heading =
+    own === undefined ? `Already acknowledged by ${names}` : `Acknowledged by ${author}`;
+  if (open.length > 0) heading = `${counted(open.length, 'alert')} to acknowledge`;
+  else if (newer > 0) heading = `${counted(newer, 'newer alert')} not acknowledged`;
+  else if (held.length > 0)
+    heading = `${counted(held.length, 'alert')} held by ${namesText([...holders])}`;
   const items = shown.map((each) =>
     alertItem(state, existing(state.alerts, each), ackInForce(state, now, each), now),
   );
-  const hasForm = open.length > 0 || (own !== undefined && outcome !== 'posted');
+  const canAcknowledge = open.length + held.length > 0;
+  const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
+  const hasForm = canAcknowledge || (own !== undefined && outcome !== 'posted');
   const lead = `${summaryOf(state, existing(state.alerts, first))}${rest > 0 ? `, and ${rest} more` : ''}`;
-  const body = html`<h1 class="${open.length > 0 || newer > 0 ? '' : 'good'}">${heading}</h1>
+  const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
     <p>${lead}</p>
     ${hasReplaced ? html`<p class="dim">An edit has replaced alerts of this message. This page has their successors.</p>` : ''}
-    ${hasForm ? form(state, author, open.length > 0, own) : ''} ${otherActions(index, nextNotified)}
+    ${hasForm ? form(state, author, canAcknowledge, own) : ''}
+    ${canTakeOver ? takeOverForm(index, author, names) : ''} ${otherActions(index, nextNotified)}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
     ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
     <ul>
@@ -135,6 +141,14 @@ function outcomeLine(outcome: Outcome): Markup | string {
   return 'done' in outcome
     ? html`<p class="good" role="status"><strong>${outcome.done}</strong></p>`
     : html`<p class="bad" role="alert">${outcome.problem}</p>`;
+}
+
+function takeOverForm(index: number, author: string, formerAuthors: string): Markup {
+  return html`<form method="post">
+    <input type="hidden" name="shown" value="${index}" />
+    <button name="action" value="take">Take over as ${author}</button>
+    <p class="dim">Take over if you handle this in place of ${formerAuthors}.</p>
+  </form>`;
 }
 
 /** Renders Escalate and Silence 1h. They have a form of their own, so that Enter in the comment never presses them. */
@@ -287,10 +301,12 @@ function runbookLine(state: State, alert: Alert): Markup | string {
 }
 
 /** Describes an acknowledgement with relative times, because the page does not know the reader's time zone. */
-function ackText({ at, author, comment, expiresAt }: Ack, now: number): string {
+function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): string {
   const minutes = (ms: number): string => durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
   const when = now - at < MINUTE_MS ? 'just now' : `${minutes(now - at)} ago`;
   const until = expiresAt === 0 ? 'until it resolves' : `for another ${minutes(expiresAt - now)}`;
+  if (isHeld === true)
+    return `Held by ${author} ${until}. After that it escalates, unless somebody acknowledges it.`;
   return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;
 }
 

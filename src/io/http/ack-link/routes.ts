@@ -78,10 +78,10 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   const form = await formBody(c, FORM_BYTES_MAX);
   if (!form.ok) return show({ problem: form.message }, form.status);
   const action = form.value('action');
-  if (action === 'escalate' || action === 'silence')
+  if (action === 'take' || action === 'escalate' || action === 'silence')
     return show(...(await takeOtherAction(c, modules, link, action, form.value('shown'))));
   if (action !== '' && action !== 'acknowledge')
-    return show({ problem: 'action must be acknowledge, escalate or silence' }, 400);
+    return show({ problem: 'action must be acknowledge, take, escalate or silence' }, 400);
   const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
   if (!terms.ok) return show({ problem: terms.message }, 400);
   const { inDip, isPaused } = await covered();
@@ -102,14 +102,14 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
 }
 
 /**
- * Escalates or silences the alerts of a link. `shown` identifies the page on which the button was pressed. Without it,
- * reloading the page after Escalate would submit the form again, and wake another person.
+ * Takes over, escalates or silences the alerts of a link. `shown` identifies the page on which the button was pressed.
+ * Without it, reloading the page after Escalate would submit the form again, and wake another person.
  */
 async function takeOtherAction(
   c: Context<HttpEnv>,
   modules: HttpModules,
   link: AckLink,
-  action: 'escalate' | 'silence',
+  action: 'take' | 'escalate' | 'silence',
   shown: string,
 ): Promise<readonly [Outcome, ContentfulStatusCode]> {
   const id = `${link.notification} ${link.decidedAt} ${action} ${shown}`;
