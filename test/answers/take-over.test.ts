@@ -61,14 +61,14 @@ describe('in a chat', () => {
 });
 
 describe('on the page of a link', () => {
-  /** Ana was paged for A, and ben has acknowledged it. */
-  async function acknowledgedByBen() {
+  /** Ana was paged for A, and cem has acknowledged it. */
+  async function acknowledgedByCem() {
     const phone = await PhoneDesk.open();
     const { desk, twilio } = phone;
     phone.configure('', withHold);
     await phone.fire('A');
     const acknowledge = () =>
-      desk.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'ben', take: true });
+      desk.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'cem', take: true });
     await acknowledge();
     /** Opens the newest link of ana, and submits `form` if it is given. */
     const open = async (form?: string): Promise<string> => {
@@ -85,26 +85,26 @@ describe('on the page of a link', () => {
   }
 
   it('only Take over changes the author, and reloading the page does not take over again', async () => {
-    const { acknowledge, desk, open } = await acknowledgedByBen();
-    expect(await open('')).toMatch(/Already acknowledged by ben.*value="take">Take over as ana/s);
+    const { acknowledge, desk, open } = await acknowledgedByCem();
+    expect(await open('')).toMatch(/Already acknowledged by cem.*value="take">Take over as ana/s);
     const page = await open('action=take&shown=1');
-    expect(page).toContain('Taken over by ana from ben.');
+    expect(page).toContain('Taken over by ana from cem.');
     expect(page).not.toContain('value="take"');
     await acknowledge();
     await open('action=take&shown=1');
-    expect(authors(desk)).toEqual(['ben']);
+    expect(authors(desk)).toEqual(['cem']);
   });
 
   it('a held alert shows its hold, which Acknowledge replaces', async () => {
-    const { desk, open, phone } = await acknowledgedByBen();
+    const { desk, open, phone } = await acknowledgedByCem();
     desk.clock.advance(4 * MINUTE);
     await desk.post('/api/v2/alerts', [{ labels: { alertname: 'A', host: '2' } }]);
     desk.clock.advance(MINUTE);
     await phone.notify();
     expect(await open()).toMatch(
-      /1 alert held by ben.*Acknowledge as ana.*Held by ben for another 55m/s,
+      /1 alert held by cem.*Acknowledge as ana.*Held by cem for another 55m/s,
     );
     await open('');
-    expect(authors(desk)).toEqual(['ana', 'ben']);
+    expect(authors(desk)).toEqual(['ana', 'cem']);
   });
 });

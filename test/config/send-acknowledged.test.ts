@@ -38,4 +38,7 @@ test('the text for amtool has none of the keys that Tocsin adds to an integratio
   expect(alertmanagerConfig(fileWith('slack', `channel: ops, ${added}`))).toBe(
     alertmanagerConfig(fileWith('slack', 'channel: ops')),
   );
+  expect(
+    alertmanagerConfig(fileWith('pushover', 'sound: a, api_url: u, known_people_only: true')),
+  ).toBe(alertmanagerConfig(fileWith('pushover', 'sound: a')));
 });

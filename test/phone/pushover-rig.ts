@@ -11,6 +11,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { integrationAt } from '../../src/io/node/delivery/integrations.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Notifier } from '../../src/io/ports/notifier.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import type { State } from '../../src/projections/state.ts';
 import { entries, existing } from '../../src/projections/store/table.ts';
 import { openDesk, type Desk } from '../http/harness.ts';
@@ -29,8 +30,8 @@ export class PushoverRig {
   #request: Promise<unknown> | undefined;
   #stopLeader: (() => Promise<void>) | undefined;
 
-  static async open({ isShadow = false } = {}): Promise<PushoverRig> {
-    const desk = await openDesk();
+  static async open({ isShadow = false, reducers = REDUCERS_MAX } = {}): Promise<PushoverRig> {
+    const desk = await openDesk({}, {}, reducers);
     const rig = new PushoverRig(
       desk,
       await new PushoverMock(() => desk.clock.now()).start(),

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { HOUR_MS, MINUTE_MS } from '../../src/io/lib/time/durations.ts';
 import { NOON } from '../http/harness.ts';
+import { settled } from './phone-desk.ts';
 import { APP_TOKEN } from './pushover-mock.ts';
 import { PushoverRig } from './pushover-rig.ts';
 
@@ -10,7 +11,11 @@ const ALL = { filter: '{alertname=~".+"}', author: 'cem' };
 const [startsAt, endsAt] = [NOON, NOON + HOUR_MS].map((at) => new Date(at).toISOString());
 
 async function post(rig: PushoverRig, path: string, body: object): Promise<void> {
-  expect((await rig.desk.post(path, body)).status).toBe(200);
+  let status = 0;
+  void rig.desk.post(path, body).then((response) => (status = response.status));
+  // The response to Escalate waits until the leader has taken the step.
+  await settled(() => (rig.desk.node.decide(['pushover']), status !== 0));
+  expect(status).toBe(200);
   await rig.pass();
 }
 
@@ -100,6 +105,13 @@ describe('with default settings', () => {
     rig.pushover.failsWith = undefined;
     await rig.pass(6_000);
     expect(rig.pushover.ringing()).toEqual(left);
+  });
+
+  it('no siren is remembered at reducer version 9', async () => {
+    const rig = await PushoverRig.open({ reducers: 9 });
+    rig.configure();
+    await fire(rig, 'A');
+    expect([rig.pushover.ringing(), rig.state.messages.size]).toEqual([['ANA'], 0]);
   });
 
   it("a receiver's siren rings on, as with Alertmanager", async () => {
