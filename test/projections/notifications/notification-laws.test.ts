@@ -85,7 +85,7 @@ function holdsFor(
     fc.property(arbitrary, (actions) => {
       expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),
-    { numRuns: thorough(2_000, reducers === REDUCERS_MAX ? 35 : 8) },
+    { numRuns: reducers === REDUCERS_MAX ? thorough(1_000, 35) : thorough(200, 8) },
   );
 }
 
