@@ -20,6 +20,7 @@ import { senderTimer } from '../../src/projections/senders/senders.ts';
 import { IMPORTED_NOTIFICATION_ID } from '../../src/projections/notifications/imported.ts';
 import { ruleIndexOf } from '../../src/projections/prometheus/definitions.ts';
 import { ruleTimer } from '../../src/projections/prometheus/evaluations.ts';
+import { FIRST_DEFINED_ROUTE } from '../../src/projections/match/own-routes.ts';
 import { routeOfGroup } from '../../src/projections/match/routing.ts';
 import { ackTimer, isOccurrenceBefore } from '../../src/projections/on-call/acks.ts';
 import { digestTimer } from '../../src/projections/on-call/digest-windows.ts';
@@ -496,7 +497,13 @@ function checkEscalations(state: State): void {
     if (group.escalation === undefined) continue;
     const { alerts, index, nextAt, pause, reached } = group.escalation;
     const hasPolicy = routeOfGroup(state, group).route.escalation !== undefined;
-    hold(17, hasPolicy && nextAt > 0, `the escalation of ${key} has no next step`);
+    // If the API removes the policy of a route during a pause, the escalation ends only at the group's next decision.
+    const mayLackPolicy = pause !== undefined && group.route >= FIRST_DEFINED_ROUTE;
+    hold(
+      17,
+      (hasPolicy || mayLackPolicy) && nextAt > 0,
+      `the escalation of ${key} has no next step`,
+    );
     const integrations = new Set(reached.map(({ integration }) => integration));
     hold(17, integrations.size === reached.length, `${key} has reached an integration twice`);
     const isOpen = (each: string): boolean =>

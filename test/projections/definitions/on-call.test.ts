@@ -106,6 +106,26 @@ describe('the same people get the same notifications as with a file', () => {
   });
 });
 
+describe('if a check loses its policy while its escalation is paused', () => {
+  const withoutPolicy = (): Site => {
+    const site = siteOfApi().at('1:00').reading('load', 1).at('8:00');
+    return put(site, 'checks', '{name: A, series: load, above: 5, routes: [{group_wait: 10s}]}');
+  };
+
+  it('an alert that returns notifies the receiver, and pages nobody', () => {
+    const site = withoutPolicy();
+    const sent = site.ledger().length;
+    expect(site.reading('load', 9).at('45:00').ledger().slice(sent)).toEqual([
+      '8:10 chat-room first notification: A',
+    ]);
+  });
+
+  it('the group is removed when the pause ends', () => {
+    const site = withoutPolicy();
+    expect([site.state.groups.size, site.at('45:00').state.groups.size]).toEqual([1, 0]);
+  });
+});
+
 describe('during an escalation', () => {
   const primary = (people: string, more = ''): string =>
     `{name: primary, rotations: [{people: [${people}], start: '2026-01-05T00:00', shift: 1h${more}}]}`;

@@ -10,6 +10,7 @@ import { decodeBatch } from '../../../src/log/codec.ts';
 import { alertCounts, seriesCounts } from '../../../src/projections/census/checks.ts';
 import { FIRST_DEFINED_ROUTE } from '../../../src/projections/match/own-routes.ts';
 import { deferredCount } from '../../../src/projections/alerts/deferrals.ts';
+import { firingSuccessors } from '../../../src/projections/life-cycle/successors.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { configOf, groupOf, routesOf, routingOf } from '../../../src/projections/match/routing.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
@@ -111,9 +112,11 @@ function expectAsReload(entry: Entry): void {
     config: { ...applied, command: { ...applied.command, config } },
   };
   const twin = folded(ofFile, entry, reload(exported(after)));
-  // A reload also removes the groups that have sent their last resolution, and so frees capacity for deferred alerts.
-  const hasEmptyGroup = [...entries(after.groups)].some(([, { alerts }]) => alerts.length === 0);
-  if (hasEmptyGroup && deferredCount(twin) < deferredCount(after)) return;
+  // A reload also removes some groups in which no alert fires, and so frees capacity for deferred alerts.
+  const hasResolvedGroup = [...entries(after.groups)].some(([, { alerts }]) =>
+    alerts.every((each) => existing(after.alerts, each).resolved),
+  );
+  if (hasResolvedGroup && deferredCount(twin) < deferredCount(after)) return;
   expect(alerting(after)).toEqual(alerting(twin));
   const timers = timersOf(after, 'missing:');
   for (const [key, at] of timersOf(twin, 'missing:')) {
@@ -228,7 +231,11 @@ class Ends {
     const ofDeleted = [...this.#owed].flatMap(({ alert, from, integration }) =>
       lastWords(from).get(`${integration} ${alert}`) === true ? [] : `${integration} ${alert}`,
     );
-    return [...promised, ...ofDeleted];
+    // The resolution of a replaced alert is not due while a successor fires, as for a check that the file has taken over.
+    const alertAt = (key: string) => get(desk.state.alerts, key);
+    return [...promised, ...ofDeleted].filter(
+      (each) => firingSuccessors(alertAt, alertAt(each.split(' ')[1] ?? '') ?? {}).size === 0,
+    );
   }
 }
 
