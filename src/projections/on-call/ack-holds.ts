@@ -10,7 +10,8 @@
 import type { Flush } from '../../commands/notifications/decisions.ts';
 import { groupOf } from '../match/routing.ts';
 import type { Alert, Group } from '../state.ts';
-import type { Steps } from '../store/steps.ts';
+import { compareStrings } from '../store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { AckHold } from '../tables/groups.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
@@ -112,7 +113,9 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): St
   const isAnnounced = announcedBySteps(tx);
   for (const [{ alerts }, begun] of changed) {
     yield* reviewHeld(tx, alerts);
-    for (const fingerprint of begun.length === 0 ? [] : alerts) {
+    if (begun.length === 0) continue;
+    // Sort the alerts, because their order in a group differs between members.
+    for (const fingerprint of yield* sortInSteps(alerts, compareStrings)) {
       yield;
       const alert = tx.get('alerts', fingerprint);
       if (alert?.resolved !== false || tx.get('acks', fingerprint) !== undefined) continue;
@@ -175,7 +178,8 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
   const holds = runningHolds(tx, group).map((hold) => ({ ...hold, announced: [] as string[] }));
   const begunBy = new Set(holds.flatMap((hold) => hold.begunBy));
   const alive = new Set<AckHold>();
-  for (const fingerprint of group.alerts) {
+  // Sort the alerts, because their order in a group differs between members.
+  for (const fingerprint of yield* sortInSteps(group.alerts, compareStrings)) {
     yield;
     const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
     if (ack === undefined || alert === undefined) continue;

@@ -72,7 +72,8 @@ export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): v
 
 /** Ends or updates the acknowledgement of each held alert among `alerts`, after holds have ended or changed. */
 export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<void> {
-  for (const fingerprint of alerts) {
+  // Sort the alerts, because their order in a group or a table differs between members.
+  for (const fingerprint of yield* sortInSteps(alerts, compareStrings)) {
     yield;
     const [before, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
     if (before?.isHeld !== true || alert === undefined) continue;
@@ -97,6 +98,5 @@ export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<v
 export function* reviewAllHeld(tx: Transaction): Steps<void> {
   if (!tx.mayHaveRows('acks')) return;
   const held = yield* tx.selected('acks', ({ isHeld }) => isHeld === true);
-  // Sort the keys, because members iterate over a table in different orders.
-  yield* reviewHeld(tx, yield* sortInSteps([...held.keys()], compareStrings));
+  yield* reviewHeld(tx, [...held.keys()]);
 }

@@ -6,6 +6,7 @@ import { labelValue } from '../../../src/commands/labels.ts';
 import { ACK_HOLDS_MAX } from '../../../src/projections/on-call/ack-holds.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { receiver, route } from '../../support/scenario-config.ts';
+import { pageBytes } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 import { ack, end, escalateCommand, fingerprintOf, holding, MINUTE, person, take } from './desk.ts';
 
@@ -158,6 +159,17 @@ describe('a hold', () => {
       .at('20:00');
     expect(messages(desk).slice(1)).toEqual(['7:00 anna | covered | h1 h2 h3']);
     expect(ackOf(desk, H3)?.author).toBe('anna');
+  });
+
+  it('is the same on a member that has read its group from a snapshot', () => {
+    const [running, restarted] = [false, true].map((isRestarted) => {
+      const desk = new Desk({ config: holding() }).push(H1).at('1:00');
+      for (const name of ['e', 'b', 'd', 'a', 'c']) desk.push(host(name));
+      if (isRestarted) desk.restarts();
+      const pages = pageBytes(ack(desk, H1).at('4:00').state);
+      return { pages, story: unack(desk, H1).timeline('acknowledged', 'unacknowledged') };
+    });
+    expect(restarted).toEqual(running);
   });
 
   it('is one of a limited number in its group', () => {
