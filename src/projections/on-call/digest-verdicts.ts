@@ -75,7 +75,7 @@ export class DigestCounts {
     // This notification replaces an undelivered notification. Both together count once in this window.
     if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
     const added = this.#added.get(integration) ?? 0;
-    // A digest is not quiet, so it cannot stand in for the announcement of a held alert.
+    // A digest may be urgent, so it cannot stand in for the announcement of a held alert.
     const isExempt = reason === 'escalation step' || reason === 'hand-over' || reason === COVERED;
     if (!isExempt && (count + added >= limit || group.held?.[integration] !== undefined))
       return { ...verdict, notify: false, reason: HELD };

@@ -18,6 +18,7 @@ import { closeDigest, withoutHeld } from './digest-outcomes.ts';
 import { digestTimer } from './digest-windows.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { withDeadline } from './fallbacks.ts';
+import { isOfLowUrgency } from './message-context.ts';
 
 /** The group key that receivers see in a digest. */
 const GROUP_TEXT = 'digest:{}';
@@ -38,7 +39,7 @@ export function* digest(tx: Transaction, command: Digest): Steps<void> {
   if (before?.status === 'trying') return tx.put('digests', integration, closed);
   const id = tx.newNotificationId();
   const recipient = recipientOf(configOf(tx).command.config, integration);
-  const { alerts, groups } = yield* takeGroups(tx, command, id, recipient);
+  const { alerts, groups, isQuiet } = yield* takeGroups(tx, command, id, recipient);
   const owed = groups === 0 ? null : id;
   if (row.owed !== null)
     replaceNotification(tx, row.owed, { cause: 'newer decision', replacedBy: owed });
@@ -50,6 +51,7 @@ export function* digest(tx: Transaction, command: Digest): Steps<void> {
   const onCall = {
     ...(isPerson === true ? { person: name } : {}),
     digest: { groups, firing: firing.length, resolved: resolved.length },
+    ...(isQuiet && { isQuiet }),
   };
   const about = { group: '', groupText: GROUP_TEXT, groupLabels: [], receiver: name, integration };
   const doubt =
@@ -64,18 +66,26 @@ export function* digest(tx: Transaction, command: Digest): Steps<void> {
   );
 }
 
+interface DigestContent {
+  readonly alerts: readonly NotifiedAlert[];
+  /** The number of groups in the digest. */
+  readonly groups: number;
+  /** Whether the digest stands in only for notifications of low urgency. */
+  readonly isQuiet: boolean;
+}
+
 /**
  * Records in each group which of its alerts digest `id` lists, and releases the groups that have nothing to report.
- * Returns the alerts of the digest and the number of groups in it.
  */
 function* takeGroups(
   tx: Transaction,
   { groups: parts, integration }: Digest,
   id: string,
   recipient: Recipient | undefined,
-): Steps<{ readonly alerts: readonly NotifiedAlert[]; readonly groups: number }> {
+): Steps<DigestContent> {
   const all = new Map<string, NotifiedAlert>();
   let groups = 0;
+  let isQuiet = true;
   for (const part of parts) {
     yield;
     const key = part.group;
@@ -106,6 +116,11 @@ function* takeGroups(
       continue;
     }
     groups++;
+    const fallbackFor =
+      recipient.receiver.name === group.receiver
+        ? undefined
+        : group.fallbacks?.[integration]?.standsFor;
+    isQuiet &&= isOfLowUrgency(tx, group, { integration, reason: 'digest' }, fallbackFor);
     for (const each of shown) all.set(each.fingerprint, each);
     const named = new Set([...firing, ...resolved]);
     const taken = {
@@ -115,5 +130,5 @@ function* takeGroups(
     const after = { ...group, held: { ...group.held, [integration]: taken } };
     tx.put('groups', key, firing.length === 0 ? after : withDeadline(tx, after, integration));
   }
-  return { alerts: [...all.values()], groups };
+  return { alerts: [...all.values()], groups, isQuiet };
 }

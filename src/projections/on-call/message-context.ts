@@ -64,10 +64,10 @@ function heldContextOf(
 }
 
 /** Whether a policy of low urgency sends the notification. What the route itself sends is unaffected by the policy. */
-function isOfLowUrgency(
+export function isOfLowUrgency(
   tx: Transaction,
   group: Group,
-  { integration, reason }: Verdict,
+  { integration, reason }: Pick<Verdict, 'integration' | 'reason'>,
   fallbackFor: string | undefined,
 ): boolean {
   if (policyOfGroup(tx, group)?.urgency !== 'low') return false;

@@ -44,6 +44,41 @@ const sent = (desk: Desk) =>
       return `${desk.clock(at)} ${integration}${row && isUrgent(row) ? '' : ' quiet'}`;
     });
 
+describe('a digest', () => {
+  const source = `
+global: {resolve_timeout: 1d}
+route:
+  receiver: team
+  group_wait: 0s
+  group_interval: 1m
+  escalation: daytime
+  routes: [{matchers: [alertname=Urgent], escalation: urgent}]
+escalations:
+  - {name: daytime, urgency: low, steps: [{notify: [chat], wait: 4h}]}
+  - {name: urgent, steps: [{notify: [chat], wait: 4h}]}
+receivers:
+  - {name: team, webhook_configs: [${hook('team')}], digest: {limit: 1, per: 10m}}
+  - {name: chat, webhook_configs: [${hook('chat')}], digest: {limit: 1, per: 10m}}
+`;
+
+  /** Fires two alerts with each name, and returns the digests that report the second alerts. */
+  function digestsOf(...names: readonly string[]): readonly string[] {
+    const desk = deskOf(source);
+    for (const host of ['h1', 'h2']) for (const alertname of names) desk.push({ alertname, host });
+    return sent(desk.at('10:00'))
+      .filter((line) => line.startsWith('10:00'))
+      .sort();
+  }
+
+  it("of a policy of low urgency is quiet, unlike the digest of the route's receiver", () => {
+    expect(digestsOf('Slow')).toEqual(['10:00 chat/webhook[0] quiet', '10:00 team/webhook[0]']);
+  });
+
+  it('is urgent if one of its groups is', () => {
+    expect(digestsOf('Slow', 'Urgent')).toEqual(['10:00 chat/webhook[0]', '10:00 team/webhook[0]']);
+  });
+});
+
 describe('a policy', () => {
   it('of high urgency leaves out the integrations for low urgency', () => {
     expect(sent(deskOf(file('urgency: high')).push(A).at('9:00'))).toEqual([
