@@ -89,8 +89,8 @@ describe('an SMS', () => {
   });
 
   test.each([
-    ['full ', 306, /^[ -~]+$/],
-    ['[]', 240, /^[ -~]+$/],
+    ['full ', 306, /^[\n -~]+$/],
+    ['[]', 240, /^[\n -~]+$/],
     ['полон 💥', 268, /полон/],
   ])('with a long summary of %j is short and keeps its link', async (word, max, alphabet) => {
     const { Body: body = '' } = (await viaTwilio(SMS, paged(word.repeat(500), 5))).form;
@@ -173,9 +173,9 @@ describe('a call', () => {
     const { form, url } = await viaTwilio(`${CALL}, voice: Polly.Amy, language: en-GB`, delivery);
     expect(url).toMatch(/\/Calls\.json$/);
     expect(form['Twiml']).toBe(
-      '<Response><Say loop="3" language="en-GB" voice="Polly.Amy">This is Tocsin. Escalation ops, step 1. ' +
+      '<Response><Say loop="3" language="en-GB" voice="Polly.Amy">This is Tocsin. ' +
         '1 alert is firing. DiskFull on db-0: &#60;/Say&#62;&#60;Dial&#62;+1900&#60;/Dial&#62; &#38; see now.' +
-        '</Say></Response>',
+        ' Escalation ops, step 1.</Say></Response>',
     );
   });
 
@@ -191,7 +191,7 @@ describe('a message of ntfy', () => {
     expect(requests[0]?.headers['authorization']).toBe(`Bearer ${SECRET}`);
     expect(body).toEqual({
       topic: 'pager-7Qx2mK',
-      title: '[FIRING:1] HighCpu (db-0)',
+      title: '[FIRING:1] DiskFull on db-0',
       message: `DiskFull on db-0: 99 %\nEscalation ops, step 1. Acknowledge: ${LINK}`,
       priority: 5,
       tags: ['rotating_light'],
@@ -209,15 +209,17 @@ describe('a message of ntfy', () => {
     expect([requests.length, result.result]).toEqual([0, 'delivered']);
   });
 
-  test('a resolution beside firing alerts begins with RESOLVED, also as an SMS', async () => {
+  test('a resolution beside firing alerts names the resolved alert first, also as an SMS', async () => {
     const alerts = [
       alert({ alertname: 'DiskFull', host: 'a' }),
       alert({ alertname: 'DiskFull', host: 'b' }, { resolved: true }),
     ];
     const some = { notification: notification({ reason: 'some alerts resolved', alerts }) };
-    expect((await viaNtfy(NTFY, some)).body['title']).toMatch(/^\[RESOLVED:1\] \[FIRING:1\]/);
+    expect((await viaNtfy(NTFY, some)).body['title']).toBe(
+      '[UPDATE] DiskFull on b is resolved; 1 other alert remains',
+    );
     expect((await viaTwilio(SMS, some)).form['Body']).toBe(
-      'RESOLVED DiskFull on b; 1 still firing',
+      'UPDATE DiskFull on b is resolved; 1 other alert remains. Still open: a.',
     );
   });
 
@@ -230,7 +232,12 @@ describe('a message of ntfy', () => {
   });
 
   test.each([4_096, 2_000])('fits a server that takes %d bytes, with its link', async (max) => {
-    const { body } = await viaNtfy(NTFY, paged('full '.repeat(40), 200), ntfy(max));
+    const message = '{{ range .Alerts }}{{ .Annotations.summary }}{{ end }} {{ .Tocsin.AckURL }}';
+    const { body } = await viaNtfy(
+      `${NTFY}, message: '${message}'`,
+      paged('full '.repeat(40), 200),
+      ntfy(max),
+    );
     expect(body['message']).toContain(` ${LINK}\n`);
     expect(body['message']).toContain('It is about 200 alerts');
   });

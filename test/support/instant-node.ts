@@ -25,10 +25,11 @@ import type { Transition } from '../../src/projections/transitions.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { reloaded } from './scenario-fold.ts';
 
 export class InstantNode implements NodeHandle {
   readonly #clock: Clock;
-  readonly #projection: Projection;
+  #projection: Projection;
   readonly #listeners = new Set<AppliedListener>();
   #index = 0;
   #at = 0;
@@ -104,6 +105,12 @@ export class InstantNode implements NodeHandle {
     const options = { localTimeIn, integrationTypes: new Set(integrationTypes), groupsMax: 1_000 };
     const decisions = runToCompletion(decide(this.view().state, this.#at, options));
     if (decisions.length > 0) this.fold(decisions);
+  }
+
+  /** Goes on as the new leader `name`, with the state that it would read from a snapshot. */
+  restart(name: string): void {
+    this.#projection = new Projection(reloaded(this.#projection.state));
+    this.fold([{ kind: 'lead', node: name, previousAt: this.time().at }]);
   }
 
   /** From now on, takes a step as soon as a person has asked for it, as a leader would. */

@@ -205,6 +205,7 @@ export class MessageEditor {
       interaction: { token, buttons, status: view.status, edits },
       templates: command?.templates,
       ...(command && { config: command.config }),
+      state: () => node.view().state,
       ...routeLabelsOf(command, notification),
       // An edit notifies nobody, so it needs no confirmation by a quorum.
       confirm: () => Promise.resolve({ isFresh: () => node.isServing() }),

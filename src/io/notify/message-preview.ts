@@ -70,6 +70,7 @@ export async function previewMessage(
     sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
     config: command?.config,
+    state: () => state,
     ...routeLabelsOf(command, row),
     confirm: () => Promise.reject(new Error('a preview is never sent')),
   };

@@ -6,7 +6,7 @@
  */
 
 import { isNotice } from '../../commands/notifications/decisions.ts';
-import type { Notification, NotifiedAlert } from '../../projections/state.ts';
+import type { NotifiedAlert } from '../../projections/state.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { runToCompletion } from '../../projections/store/steps.ts';
 import type { Delivery } from '../ports/notifier.ts';
@@ -28,9 +28,10 @@ import {
   templateDataInSteps,
   templateValue,
   type GroupData,
+  type Summary,
 } from './template-data.ts';
 import { DEFAULTS } from '../template/defaults.ts';
-import { templatesOf } from './template-set.ts';
+import { summaryTemplatesOf, templatesOf } from './template-set.ts';
 
 export interface NotificationTexts {
   /** The data about the whole group that templates can read. */
@@ -70,7 +71,10 @@ export interface TextsModules {
 type Described = Pick<
   Delivery,
   'ackUrl' | 'definedLabels' | 'externalUrl' | 'notification' | 'routeLabels' | 'templates'
->;
+> & {
+  /** Present if the default texts are made of a summary. */
+  readonly summary?: Summary;
+};
 
 /**
  * Like {@link notificationTexts}, but yields to the event loop while it prepares the data, because a group may have
@@ -93,6 +97,7 @@ export function notificationTexts(
   group = templateData(delivery.notification, delivery.externalUrl),
 ): NotificationTexts {
   const { notification, templates: files } = delivery;
+  const templates = delivery.summary === undefined ? templatesOf : summaryTemplatesOf;
   const budget = new Budget(TEMPLATE_LIMITS.notification);
   const faults: string[] = [];
   const outside = { nowMs: clock.now(), zones };
@@ -113,7 +118,7 @@ export function notificationTexts(
   const dot = (): GoValue => {
     // Drop the template data as soon as the attempt awaits anything. So only one attempt at a time holds this memory.
     if (made === null) queueMicrotask(() => (made = null));
-    return (made ??= templateValue(data, notification.alerts, spend));
+    return (made ??= templateValue(data, notification.alerts, spend, delivery.summary));
   };
   let stepsLeft: number = TEMPLATE_LIMITS.notificationSteps;
   const render = (type: 'text' | 'html', template: string): string => {
@@ -121,7 +126,7 @@ export function notificationTexts(
     // Every template gets a minimum budget, so that a title still renders after a slow body has used up the rest.
     const steps = Math.max(TEMPLATE_LIMITS.shortSteps, Math.floor(stepsLeft));
     try {
-      return rendered(template, steps, (each) => templatesOf(files)[type](template, value, each));
+      return rendered(template, steps, (each) => templates(files)[type](template, value, each));
     } finally {
       stepsLeft -= own?.used ?? 0;
     }
@@ -137,26 +142,26 @@ export function notificationTexts(
         if (instead !== undefined) return instead;
         const { length } = notification.alerts;
         if (error.overLimit && length > SHOWN_MAX) return shortened(type, template);
-        return summary(type, error);
+        return replacement(type, error);
       }
     };
   let someAlerts: GoValue = null;
   /** Renders a template with only {@link SHOWN_MAX} alerts of a large group, preferring one of each alert name. */
   const shortened = (type: 'text' | 'html', template: string): string => {
     if (someAlerts === null) queueMicrotask(() => (someAlerts = null));
-    const some = (someAlerts ??= valueOfSome(notification, data, spend));
+    const some = (someAlerts ??= valueOfSome(delivery, data, spend));
     try {
       const text = rendered(template, TEMPLATE_LIMITS.shownSteps, (each) =>
-        templatesOf(files)[type](template, some, each),
+        templates(files)[type](template, some, each),
       );
       return `Shows ${SHOWN_MAX} of ${notification.alerts.length} alerts.\n${text}`;
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
-      return summary(type, error);
+      return replacement(type, error);
     }
   };
   let title: string | undefined;
-  const summary = (type: 'text' | 'html', { message }: TemplateError): string => {
+  const replacement = (type: 'text' | 'html', { message }: TemplateError): string => {
     const link = Tocsin?.ackURL === undefined ? '' : ` Acknowledge: ${Tocsin.ackURL}`;
     title ??= cutText(DEFAULTS.text(SUMMARY, dot(), context), SUMMARY_PART_MAX);
     const text = `${title} (${cutText(message, SUMMARY_PART_MAX)})${link}`;
@@ -178,7 +183,7 @@ export function notificationTexts(
 
 /** Returns the template's dot (its root value) with only {@link SHOWN_MAX} of the notification's alerts. */
 function valueOfSome(
-  notification: Notification,
+  { notification, summary }: Described,
   { ExternalURL, RouteLabels, Tocsin }: GroupData,
   spend: Spend,
 ): GoValue {
@@ -186,7 +191,7 @@ function valueOfSome(
   const chosen = new Set(runToCompletion(byPriority(alerts)).slice(0, SHOWN_MAX));
   const shown = alerts.filter((alert) => chosen.has(alert));
   const data = { ...templateData(notification, ExternalURL, shown), RouteLabels, Tocsin };
-  return templateValue(data, shown, spend);
+  return templateValue(data, shown, spend, summary);
 }
 
 /**

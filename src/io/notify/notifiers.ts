@@ -26,6 +26,7 @@ import type { Integration, IntegrationContext, IntegrationSchema } from './integ
 import { runInSlices } from '../lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
+import { summaryOf, usesSummary } from './summary/summary.ts';
 import { withBreaches, withSortedAlerts } from './template-data.ts';
 import { prepareTemplates } from './template-set.ts';
 
@@ -175,7 +176,7 @@ export function notifierOf<Settings>(
       if (delivery.templates !== undefined) {
         await prepareTemplates(delivery.templates, context.clock);
       }
-      const texts = await preparedTexts(delivery, context);
+      const texts = await textsOf(schema.type, delivery, context);
       try {
         const result = await bodies.during(({ mayGrow }) => {
           const reservation = { mayGrow, omit: (count: number) => context.onOmitted?.(count) };
@@ -203,7 +204,7 @@ export function notifierOf<Settings>(
       const attempt = {
         ...context,
         reservation: PREVIEW_RESERVATION,
-        texts: await preparedTexts(delivery, context),
+        texts: await textsOf(schema.type, delivery, context),
       };
       return integration.render(delivery, settings.value, attempt);
     },
@@ -212,6 +213,16 @@ export function notifierOf<Settings>(
       return settings !== null && integration.probe(settings.value, context, signal);
     },
   };
+}
+
+/** Returns the renderers for a delivery to an integration of this type. */
+async function textsOf(
+  type: string,
+  delivery: Delivery,
+  context: IntegrationContext,
+): Promise<NotificationTexts> {
+  if (!usesSummary(type, delivery.notification)) return preparedTexts(delivery, context);
+  return preparedTexts({ ...delivery, summary: await runInSlices(summaryOf(delivery)) }, context);
 }
 
 /** Wraps the way back from a service, so that it takes the settings as the JSON string that the log stores. */

@@ -17,6 +17,7 @@ import { describeBreach, type DescribedBreach } from '../lib/text/breach-text.ts
 import { alertTexts, type Spend } from '../template/alert-texts.ts';
 import {
   alertOfFields,
+  alertsValue,
   exactDataValue,
   keyValues,
   timeOf,
@@ -26,7 +27,14 @@ import {
   type TemplateData,
 } from '../template/data.ts';
 import type { OnCallData } from '../template/on-call-data.ts';
-import type { GoValue } from '../template/values.ts';
+import { summaryValue, type SummaryTexts } from '../template/summary-data.ts';
+import type { GoStruct, GoValue } from '../template/values.ts';
+
+/** The summary of a notification, which `summary/summary.ts` builds. */
+export interface Summary extends SummaryTexts {
+  /** The alerts whose labels and annotations a long message lists, in the order in which the summary names them. */
+  readonly alerts: readonly NotifiedAlert[];
+}
 
 /** The template data about the group as a whole, without the list of alerts. */
 export type GroupData = Omit<TemplateData, 'Alerts'>;
@@ -43,7 +51,7 @@ export function* withSortedAlerts(notification: Notification): Steps<Notificatio
 }
 
 /** An alert of a notification. `breach` is present if a check raises the alert. */
-type DescribedAlert = NotifiedAlert & { readonly breach?: DescribedBreach };
+export type DescribedAlert = NotifiedAlert & { readonly breach?: DescribedBreach };
 
 /** Returns the notification with the value and the threshold in words added to each alert of a check. */
 export function* withBreaches(notification: Notification, config: Config): Steps<Notification> {
@@ -128,6 +136,9 @@ export function onCallData(
       endsAt: onCall.shift.period.end && new Date(onCall.shift.period.end.at).toISOString(),
       text: noticeText(onCall.shift, person, schedule),
     },
+    heldUntil:
+      onCall.heldUntil === undefined ? undefined : new Date(onCall.heldUntil).toISOString(),
+    urgency: onCall.isQuiet === true ? 'low' : undefined,
   };
 }
 
@@ -175,11 +186,14 @@ export function templateValue(
   data: GroupData,
   alerts: readonly NotifiedAlert[],
   spend: Spend,
+  summary?: Summary,
 ): GoValue {
-  return exactDataValue(
-    data,
-    alerts.map((alert) => alertOfFields(new AlertFields(alert, data.ExternalURL, spend))),
-  );
+  const valuesOf = (list: readonly NotifiedAlert[]): readonly GoStruct[] =>
+    list.map((alert) => alertOfFields(new AlertFields(alert, data.ExternalURL, spend)));
+  // If the message shows only some alerts of its group, the summary lists no more alerts than that.
+  const listed = (): GoValue =>
+    alertsValue(valuesOf(summary?.alerts.slice(0, alerts.length) ?? []));
+  return exactDataValue(data, valuesOf(alerts), summary && summaryValue(summary, listed));
 }
 
 /** The cost of building a map, in units of the template's budget. Each name and each value costs one more. */

@@ -8,16 +8,20 @@
 
 import type { TemplateFile } from '../../commands/config/config.ts';
 import type { Clock } from '../ports/system.ts';
-import type { Definition } from '../template/parse/ast.ts';
+import { isBlank, type Definition } from '../template/parse/ast.ts';
 import { DEFAULT_TEMPLATES } from '../template/default-texts.ts';
 import { DEFAULTS } from '../template/defaults.ts';
 import { TemplateError } from '../template/errors.ts';
+import { SUMMARY_TEMPLATES } from '../template/summary-texts.ts';
+import { callsIn } from '../template/survey.ts';
 import { Templates, templatesOfFile } from '../template/templates.ts';
 
 type Definitions = ReadonlyMap<string, Definition>;
 
 const byFile = new WeakMap<TemplateFile, Definitions>();
 const byFiles = new WeakMap<readonly TemplateFile[], Templates>();
+const withSummaryByFiles = new WeakMap<readonly TemplateFile[], Templates>();
+const NO_FILES: readonly TemplateFile[] = [];
 
 /**
  * Parses the files that are not cached yet. Yields after each file, so that a large set does not block the event loop.
@@ -40,6 +44,29 @@ export function templatesOf(files: readonly TemplateFile[] | undefined): Templat
   const defaults = DEFAULT_TEMPLATES.map((source) => templatesOfFile(source));
   const fresh = Templates.of([...defaults, ...files.map(definitionsOf)]);
   byFiles.set(files, fresh);
+  return fresh;
+}
+
+/**
+ * Like {@link templatesOf}, for a notification that has a summary. A file may redefine a shared part such as
+ * `__subject`. Each default template that would lose that part keeps its form without the summary.
+ */
+export function summaryTemplatesOf(files = NO_FILES): Templates {
+  const known = withSummaryByFiles.get(files);
+  if (known !== undefined) return known;
+  const own = files.map(definitionsOf);
+  const defaults = new Map(DEFAULT_TEMPLATES.flatMap((source) => [...templatesOfFile(source)]));
+  const partsOf = (definition: Definition | undefined): readonly string[] =>
+    callsIn(definition?.body ?? []).flatMap(({ name }) => [name, ...partsOf(defaults.get(name))]);
+  const isRedefined = (name: string): boolean =>
+    own.some((definitions) => !isBlank(definitions.get(name)?.body ?? []));
+  const usable = [...templatesOfFile(SUMMARY_TEMPLATES)].filter(([name, definition]) =>
+    partsOf(defaults.get(name))
+      .filter(isRedefined)
+      .every((part) => partsOf(definition).includes(part)),
+  );
+  const fresh = Templates.of([defaults, new Map(usable), ...own]);
+  withSummaryByFiles.set(files, fresh);
   return fresh;
 }
 

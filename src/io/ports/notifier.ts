@@ -4,7 +4,7 @@ import type { HandOver } from '../../projections/shards/hand-over.ts';
 import type { Config, TemplateFile } from '../../commands/config/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Receipt } from '../../commands/notifications/delivery.ts';
-import type { Notification, NotifiedAlert } from '../../projections/state.ts';
+import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
 import type { Interaction, Interactive } from './answers.ts';
 import type { Cancellation } from './cancellation.ts';
 
@@ -53,6 +53,11 @@ export interface Delivery {
   readonly templates?: readonly TemplateFile[] | undefined;
   /** The applied configuration. Default messages take the thresholds of checks from it. */
   readonly config?: Config | undefined;
+  /**
+   * Returns the current state. Default messages look up in it which alerts are new to the integration, and when a late
+   * job was due. Absent for a test of a receiver.
+   */
+  readonly state?: () => State;
   /** The labels of the notification's route, as unrendered templates. */
   readonly routeLabels?: Labels;
   /**

@@ -68,6 +68,8 @@ function onCallOf(data: Fields): OnCallData {
         text: shift.text('text'),
       };
     }),
+    heldUntil: text('heldUntil'),
+    urgency: text('urgency'),
   };
 }
 

@@ -90,23 +90,33 @@ function notifiedValue(alert: TemplateAlert): GoStruct {
   return alertValue({ ...alert, StartsAt: timeOf(StartsAt), EndsAt: timeOf(EndsAt) });
 }
 
-/** Like {@link dataValue}, for alerts that are already converted to Go values. */
+/** Like {@link dataValue}, for alerts that are already converted to Go values. See `summary-data.ts` for `summary`. */
 export function exactDataValue(
   data: Omit<TemplateData, 'Alerts' | 'Status'> & { readonly Status: string },
   alerts: readonly GoStruct[],
+  summary: GoValue = null,
 ): GoStruct {
-  return new GoStruct(data.Tocsin === undefined ? DATA : DATA_ON_CALL, {
-    Receiver: data.Receiver,
-    Status: data.Status,
-    Alerts: new GoList(ALERTS, alerts),
-    NotificationReason: data.NotificationReason,
-    GroupLabels: new GoMap(KV, data.GroupLabels),
-    CommonLabels: new GoMap(KV, data.CommonLabels),
-    CommonAnnotations: new GoMap(KV, data.CommonAnnotations),
-    RouteLabels: new GoMap(KV, data.RouteLabels),
-    ExternalURL: data.ExternalURL,
-    Tocsin: data.Tocsin === undefined ? NOT_ON_CALL : onCallValue(data.Tocsin),
-  });
+  const type = data.Tocsin === undefined ? DATA : DATA_ON_CALL;
+  return new GoStruct(
+    summary === null ? type : { ...type, unlistedFields: ['Tocsin', 'Summary'] },
+    {
+      Receiver: data.Receiver,
+      Status: data.Status,
+      Alerts: alertsValue(alerts),
+      NotificationReason: data.NotificationReason,
+      GroupLabels: new GoMap(KV, data.GroupLabels),
+      CommonLabels: new GoMap(KV, data.CommonLabels),
+      CommonAnnotations: new GoMap(KV, data.CommonAnnotations),
+      RouteLabels: new GoMap(KV, data.RouteLabels),
+      ExternalURL: data.ExternalURL,
+      Tocsin: data.Tocsin === undefined ? NOT_ON_CALL : onCallValue(data.Tocsin),
+      Summary: summary,
+    },
+  );
+}
+
+export function alertsValue(alerts: readonly GoStruct[]): GoList {
+  return new GoList(ALERTS, alerts);
 }
 
 export function alertValue(alert: ExactAlert): GoStruct {

@@ -3,11 +3,30 @@
  * also has colours for clients in dark mode.
  */
 
-const IS_ACK = '(eq .NotificationReason "acknowledged")';
+/** The condition that a message is a notice that says who has acknowledged its alerts. It has a single author. */
+export const IS_ACK = '(eq .NotificationReason "acknowledged" "taken over")';
+/** The condition that a message only informs, and is no page. */
+export const IS_NOTICE = `(or .Tocsin.Shift.Kind ${IS_ACK})`;
+/**
+ * The condition that `__why` adds something to the summary of a message. A step matters only while the message asks for
+ * an answer, but a digest and a fallback always say what they are.
+ */
+export const NEEDS_WHY = `and (not (or .Tocsin.HeldUntil ${IS_NOTICE})) (or .Alerts.Firing .Tocsin.FallbackFor .Tocsin.Digest.Groups)`;
 /** Blue for a notice, red for a page, and green for a resolution. */
-const BANNER_COLOR = `{{ if or .Tocsin.Shift.Kind ${IS_ACK} }}#2F6FD0{{ else if .Alerts.Firing }}#E6522C{{ else }}#68B90F{{ end }}`;
+const BANNER_COLOR = `{{ if ${IS_NOTICE} }}#2F6FD0{{ else if .Alerts.Firing }}#E6522C{{ else }}#68B90F{{ end }}`;
 
-export const DEFAULT_EMAIL = String.raw`
+const PARAGRAPH =
+  '<p class="text" style="margin: 0 0 16px; font-size: 14px; line-height: 21px; color: #1d2125; word-break: break-word;">';
+const HEADING =
+  '<h2 class="text" style="margin: 24px 0 0; font-size: 16px; line-height: 24px; color: #1d2125;">';
+
+/** Defines the template of a mail. `opening` stands above the buttons, and `alerts` below them. */
+const mail = ({
+  title,
+  banner,
+  opening,
+  alerts,
+}: Readonly<Record<'title' | 'banner' | 'opening' | 'alerts', string>>): string => String.raw`
 {{- define "email.default.html" -}}
 <!DOCTYPE html>
 <html lang="en">
@@ -16,7 +35,7 @@ export const DEFAULT_EMAIL = String.raw`
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">
 <meta name="supported-color-schemes" content="light dark">
-<title>{{ template "__subject" . }}</title>
+<title>${title}</title>
 <style>
 :root { color-scheme: light dark; supported-color-schemes: light dark; }
 @media (prefers-color-scheme: dark) {
@@ -35,14 +54,11 @@ export const DEFAULT_EMAIL = String.raw`
 <table role="presentation" class="card" width="100%" cellpadding="0" cellspacing="0" border="0" style="max-width: 640px; background: #ffffff; border: 1px solid #dcdfe3; border-radius: 6px; font-family: 'Helvetica Neue', Helvetica, Arial, sans-serif;">
 <tr>
 <td align="center" bgcolor="${BANNER_COLOR}" style="padding: 18px 24px; border-radius: 5px 5px 0 0; font-size: 17px; line-height: 24px; font-weight: bold; color: #ffffff; background: ${BANNER_COLOR};">
-{{ if .Tocsin.Shift.Kind }}On call in {{ .Tocsin.Schedule }}{{ else }}{{ if ${IS_ACK} }}Acknowledged: {{ end }}{{ len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for{{ range .GroupLabels.SortedPairs }}
-{{ .Name }}={{ .Value }}{{ end }}{{ end }}
+${banner}
 </td>
 </tr>
 <tr><td style="padding: 24px;">
-{{- if or .Tocsin.Step .Tocsin.FallbackFor .Tocsin.Digest.Groups .Tocsin.Shift.Kind ${IS_ACK} }}
-<p class="text" style="margin: 0 0 16px; font-size: 14px; line-height: 21px; color: #1d2125; word-break: break-word;">{{ template "__why" . }}</p>
-{{- end }}
+${opening}
 {{- with .Tocsin.AckURL }}
 <table role="presentation" cellpadding="0" cellspacing="0" border="0" style="margin: 0 0 12px;"><tr>
 <td bgcolor="#1a7f37" style="border-radius: 4px;"><a href="{{ . }}" style="display: inline-block; padding: 14px 28px; font-size: 16px; font-weight: bold; color: #ffffff; text-decoration: none;">Acknowledge</a></td>
@@ -51,17 +67,7 @@ export const DEFAULT_EMAIL = String.raw`
 <table role="presentation" cellpadding="0" cellspacing="0" border="0"><tr>
 <td bgcolor="#2f6fd0" style="border-radius: 4px;"><a href="{{ template "__alertmanagerURL" . }}" style="display: inline-block; padding: 10px 18px; font-size: 14px; font-weight: bold; color: #ffffff; text-decoration: none;">View in {{ template "__alertmanager" . }}</a></td>
 </tr></table>
-{{- if .Alerts.Firing }}
-<h2 class="text" style="margin: 24px 0 0; font-size: 16px; line-height: 24px; color: #1d2125;">[{{ len .Alerts.Firing }}] {{ if ${IS_ACK} }}Acknowledged{{ else }}Firing{{ end }}</h2>
-{{- template "__email_alerts" .Alerts.Firing }}
-{{- end }}
-{{- if .Alerts.Resolved }}
-{{- if .Alerts.Firing }}
-<hr class="rule" style="margin: 24px 0 0; border: 0; border-top: 1px solid #dcdfe3;">
-{{- end }}
-<h2 class="text" style="margin: 24px 0 0; font-size: 16px; line-height: 24px; color: #1d2125;">[{{ len .Alerts.Resolved }}] Resolved</h2>
-{{- template "__email_alerts" .Alerts.Resolved }}
-{{- end }}
+${alerts}
 </td></tr>
 </table>
 <p class="soft" style="margin: 16px 0 0; font-family: 'Helvetica Neue', Helvetica, Arial, sans-serif; font-size: 12px; line-height: 18px; color: #656d76;"><a class="soft" href="{{ .ExternalURL }}" style="color: #656d76;">Sent by {{ template "__alertmanager" . }}</a></p>
@@ -70,7 +76,9 @@ export const DEFAULT_EMAIL = String.raw`
 </body>
 </html>
 {{- end }}
+`;
 
+const ALERTS = String.raw`
 {{- define "__email_alerts" }}
 {{- range . }}
 <p class="text" style="margin: 14px 0 0; font-size: 14px; line-height: 21px; color: #1d2125; word-break: break-word;">
@@ -91,3 +99,36 @@ export const DEFAULT_EMAIL = String.raw`
 {{- end }}
 {{- end }}
 `;
+
+export const DEFAULT_EMAIL =
+  mail({
+    title: '{{ template "__subject" . }}',
+    banner: `{{ if .Tocsin.Shift.Kind }}On call in {{ .Tocsin.Schedule }}{{ else }}{{ if ${IS_ACK} }}Acknowledged: {{ end }}{{ len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for{{ range .GroupLabels.SortedPairs }}
+{{ .Name }}={{ .Value }}{{ end }}{{ end }}`,
+    opening: `{{- if or .Tocsin.Step .Tocsin.FallbackFor .Tocsin.Digest.Groups ${IS_NOTICE} }}
+${PARAGRAPH}{{ template "__why" . }}</p>
+{{- end }}`,
+    alerts: `{{- if .Alerts.Firing }}
+${HEADING}[{{ len .Alerts.Firing }}] {{ if ${IS_ACK} }}Acknowledged{{ else }}Firing{{ end }}</h2>
+{{- template "__email_alerts" .Alerts.Firing }}
+{{- end }}
+{{- if .Alerts.Resolved }}
+{{- if .Alerts.Firing }}
+<hr class="rule" style="margin: 24px 0 0; border: 0; border-top: 1px solid #dcdfe3;">
+{{- end }}
+${HEADING}[{{ len .Alerts.Resolved }}] Resolved</h2>
+{{- template "__email_alerts" .Alerts.Resolved }}
+{{- end }}`,
+  }) + ALERTS;
+
+/** The mail for a notification that has a summary. */
+export const SUMMARY_EMAIL = mail({
+  title: '{{ .Summary.Title }}',
+  banner: '{{ .Summary.Title }}',
+  opening: `${PARAGRAPH}{{ range .Summary.Lines }}{{ . }}<br>
+{{ end }}{{ if ${NEEDS_WHY} }}{{ template "__why" . }}{{ end }}</p>`,
+  alerts: `{{- with .Summary.Alerts }}
+${HEADING}Details</h2>
+{{- template "__email_alerts" . }}
+{{- end }}`,
+});

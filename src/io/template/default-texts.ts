@@ -6,15 +6,14 @@
  * and has a link to acknowledge it, and for pages by hand and the alerts of checks, which show their summary or else
  * their value.
  *
+ * Most messages to people use the templates of `summary-texts.ts` in place of these templates.
+ *
  * Names that begin with `__` are shared parts. Users call them from their own templates too.
  */
 
 import { PAGE_ALERT_NAME } from '../../commands/on-call/pages.ts';
 import type { Source } from './parse/ast.ts';
-import { DEFAULT_EMAIL } from './default-email.ts';
-
-/** The condition that a message is the notice of an acknowledgement. Such a notice has a single author. */
-const IS_ACK = '(eq .NotificationReason "acknowledged")';
+import { DEFAULT_EMAIL, IS_ACK, IS_NOTICE } from './default-email.ts';
 
 /** The condition that a message is about a page by hand. Its annotations are its summary and its author. */
 const IS_PAGE = `(eq .CommonLabels.alertname "${PAGE_ALERT_NAME}")`;
@@ -109,6 +108,7 @@ const ON_CALL = String.raw`
   {{- if eq .NotificationReason "hand-over" }}Hand-over: you are now on call for this. {{ end }}
   {{- with .Tocsin }}
     {{- .Shift.Text }}
+    {{- with .HeldUntil }}An acknowledgement covers the new alerts until {{ . }}. {{ end }}
     {{- with .FallbackFor }}Fallback: {{ . }} has not delivered this. {{ end }}
     {{- with .Digest }}{{ if .Groups }}Digest of {{ .Groups }} group{{ if gt .Groups 1 }}s{{ end }}: {{ .Firing }} firing, {{ .Resolved }} resolved. {{ end }}{{ end }}
     {{- if .Step }}Escalation {{ .Escalation }}, step {{ .Step }}{{ if gt .Round 1 }}, round {{ .Round }}{{ end }}. {{ end }}
@@ -187,8 +187,8 @@ const ON_CALL = String.raw`
   {{- if .Alerts.Firing }}{{ range .Alerts.Resolved }}Resolved: {{ template "__alert_name" . }}{{ "\n" }}{{ end }}{{ end }}
   {{- if not ${IS_ACK} }}{{ template "__on_call" . }}{{ end }}
 {{- end }}
-{{- define "ntfy.default.priority" }}{{ if or .Tocsin.Shift.Kind ${IS_ACK} }}2{{ else if ne .Status "firing" }}3{{ else if .Tocsin.Step }}5{{ else }}4{{ end }}{{ end }}
-{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if ${IS_ACK} }}eyes{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
+{{- define "ntfy.default.priority" }}{{ if ${IS_NOTICE} }}2{{ else if ne .Status "firing" }}3{{ else if .Tocsin.Step }}5{{ else }}4{{ end }}{{ end }}
+{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil ${IS_ACK} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
 {{- define "ntfy.default.click" }}{{ with .Tocsin.AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}{{ end }}
 `;
 
@@ -229,7 +229,7 @@ const TEXTS = String.raw`
   {{ template "mattermost.default.title" . }} | {{ template "mattermost.default.titlelink" . }}
 {{- end }}
 
-{{- define "__color" }}{{ if or .Tocsin.Shift.Kind ${IS_ACK} }}#2F6FD0{{ else if eq .Status "firing" }}danger{{ else }}good{{ end }}{{ end }}
+{{- define "__color" }}{{ if ${IS_NOTICE} }}#2F6FD0{{ else if eq .Status "firing" }}danger{{ else }}good{{ end }}{{ end }}
 
 {{- define "pagerduty.default.instances" }}{{ template "__text_alert_list" . }}{{ end }}
 
@@ -292,7 +292,8 @@ const EMPTY = `slack.default.callbackid slack.default.pretext slack.default.icon
   wechat.default.to_party wechat.default.to_tag wechat.default.agent_id discord.default.content
   rocketchat.default.emoji rocketchat.default.iconurl`;
 
-function definitions(names: string, body: string): string {
+/** Defines each of the templates in `names`, which whitespace separates, with the same body. */
+export function definitions(names: string, body: string): string {
   return names
     .split(/\s+/)
     .map((name) => `{{ define "${name}" }}${body}{{ end }}\n`)

@@ -19,6 +19,10 @@ export interface OnCallData {
   readonly fallbackFor?: string | undefined;
   readonly digest?: Readonly<Record<'groups' | 'firing' | 'resolved', number>> | undefined;
   readonly shift?: ShiftData | undefined;
+  /** When the hold on the alerts of the message ends, in RFC 3339. */
+  readonly heldUntil?: string | undefined;
+  /** `low` for a message of a policy of low urgency. */
+  readonly urgency?: string | undefined;
 }
 
 /** What a shift notice says. The times are in RFC 3339, and `endsAt` is null if the shift has no end in sight. */
@@ -40,6 +44,8 @@ const JSON_NAMES = {
   FallbackFor: 'fallbackFor',
   Digest: 'digest',
   Shift: 'shift',
+  HeldUntil: 'heldUntil',
+  Urgency: 'urgency',
 } as const satisfies Record<string, keyof OnCallData>;
 
 type Field = keyof typeof JSON_NAMES;
@@ -89,6 +95,8 @@ export function onCallValue(data: OnCallData): GoStruct {
       EndsAt: data.shift?.endsAt ?? '',
       Text: data.shift?.text ?? '',
     }),
+    HeldUntil: data.heldUntil ?? '',
+    Urgency: data.urgency ?? '',
   };
   return new GoStruct(type, fields);
 }

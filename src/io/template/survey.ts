@@ -22,7 +22,8 @@ export function surveyOf(source: Source): Survey {
   return { definitions, calls: bodies.flatMap(callsIn) };
 }
 
-function callsIn(nodes: readonly Node[]): readonly CallNode[] {
+/** Returns the calls of other templates in the body of a template. */
+export function callsIn(nodes: readonly Node[]): readonly CallNode[] {
   return nodes.flatMap((node) => {
     switch (node.kind) {
       case 'template':

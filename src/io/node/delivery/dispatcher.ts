@@ -271,6 +271,7 @@ export class Dispatcher {
       interaction,
       templates: command.templates,
       config: command.config,
+      state,
       ...routeLabelsOf(command, notification),
       // Also check that the attempt is still open. If this node lost leadership and regained it, another leader may
       // have ended the attempt in between.

@@ -37,11 +37,7 @@ export function wholeSms(text: string, texts: NotificationTexts, ending: string)
  * annotation would double the price.
  */
 export function shortSms(text: string, texts: NotificationTexts, ending: string): string {
-  const plain = withDots(text)
-    .replace(/[‘’`]/g, "'")
-    .replace(/[“”„]/g, '"')
-    .replace(/[–—]/g, '-')
-    .replace(/[^\S\n]/g, ' ');
+  const plain = withoutTypography(text);
   const isGsm = GSM.test(plain);
   const least = (texts.data.Tocsin?.ackURL?.length ?? 0) + WORDS_MIN + ending.length;
   const limit: TextLimit = {
@@ -51,6 +47,21 @@ export function shortSms(text: string, texts: NotificationTexts, ending: string)
   };
   const fitted = fits(plain, limit) ? plain : withDots(cutTitle(texts, 'message', plain, limit));
   return withEnding(fitted, ending);
+}
+
+/** Whether a whole default message, with its link and its code, is short enough for {@link shortSms} to cut nothing. */
+export function fitsShortSms(text: string): boolean {
+  const plain = withoutTypography(text);
+  if (!GSM.test(plain)) return plain.length <= SHORT_MAX.other;
+  return plain.length + (plain.match(DOUBLE)?.length ?? 0) <= SHORT_MAX.gsm;
+}
+
+function withoutTypography(text: string): string {
+  return withDots(text)
+    .replace(/[‘’`]/g, "'")
+    .replace(/[“”„]/g, '"')
+    .replace(/[–—]/g, '-')
+    .replace(/[^\S\n]/g, ' ');
 }
 
 /** Returns the last line of an SMS that can be answered with `code`, or the empty string if there is no code. */

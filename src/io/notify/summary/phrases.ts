@@ -1,0 +1,209 @@
+/** Names lists of alerts in words, such as `HostDown on node-1, node-2 and 10 more (critical): no answer to ping`. */
+
+import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
+import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
+import type { NotifiedAlert } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { CONTEXT_LABELS, placeLabels, placeText } from './places.ts';
+import { PROBLEM_MAX, problemOf, type Problem } from './problem.ts';
+import type { Summarized } from './sections.ts';
+import { severityOf } from './severity.ts';
+import { listText, oneLine } from './words.ts';
+
+/** The most kinds of a list that are named, and the most alerts of each kind. Further alerts are only counted. */
+export const NAMED_MAX = 20;
+/** The most annotations that the details of an alert show. */
+const ANNOTATIONS_MAX = 10;
+/** If a route groups by more labels than this, their values would crowd out the problem, so only the details have them. */
+const GROUP_LABELS_MAX = 3;
+
+/** The alerts of a list that have the same name and severity. */
+export interface Kind {
+  /** At most {@link NAMED_MAX} of the alerts. */
+  readonly first: [NotifiedAlert, ...NotifiedAlert[]];
+  count: number;
+  /** The names of the context labels that have the same value in all of the alerts. */
+  context: readonly string[];
+}
+
+/** A list of alerts, reduced to what a message can show. */
+export interface Listing {
+  readonly kinds: readonly Kind[];
+  readonly count: number;
+}
+
+/** How much a text shows. */
+export interface Extent {
+  /** The most alerts of a list that are named. */
+  readonly alerts: number;
+  /** The most characters of a problem. With 0, the problem is left out. */
+  readonly characters: number;
+}
+
+export function* listingOf(alerts: readonly NotifiedAlert[]): Steps<Listing> {
+  const kinds = new Map<string, Kind>();
+  for (const alert of alerts) {
+    yield;
+    const { labels } = alert;
+    const kind = kinds.get(kindKey(labels));
+    if (kind !== undefined) {
+      if (++kind.count <= NAMED_MAX) kind.first.push(alert);
+      const model = kind.first[0].labels;
+      kind.context = kind.context.filter(
+        (name) => labelValue(labels, name) === labelValue(model, name),
+      );
+    } else if (kinds.size < NAMED_MAX) {
+      const context = CONTEXT_LABELS.filter((name) => labelValue(labels, name) !== '');
+      kinds.set(kindKey(labels), { first: [alert], count: 1, context });
+    }
+  }
+  return { kinds: [...kinds.values()], count: alerts.length };
+}
+
+function nameOf(labels: Labels): string {
+  return labelValue(labels, 'alertname');
+}
+
+/** Each page by hand is a kind of its own, because it has its own author. */
+function kindKey(labels: Labels): string {
+  const name = nameOf(labels);
+  return `${name}\n${name === PAGE_ALERT_NAME ? labelValue(labels, 'id') : severityOf(labels)}`;
+}
+
+export class Phrases {
+  readonly #delivery: Summarized;
+  /** The names of the labels that make up a place, by alert name. */
+  readonly #placeLabels = new Map<string, readonly string[]>();
+  readonly #problems = new Map<NotifiedAlert, Problem>();
+  /** The names of further labels by which the route groups. They tell this message from the messages of other groups. */
+  readonly #groupedBy: readonly string[];
+  #hasOneKind = false;
+
+  constructor(delivery: Summarized) {
+    this.#delivery = delivery;
+    const names = [...labelPairs(delivery.notification.groupLabels)]
+      .map(([name]) => name)
+      .filter((name) => name !== 'alertname' && !CONTEXT_LABELS.includes(name));
+    this.#groupedBy = names.length > GROUP_LABELS_MAX ? [] : names;
+  }
+
+  /** Chooses the labels that tell apart all alerts that the message names. Call this before any other method. */
+  *prepare(listings: readonly Listing[]): Steps<void> {
+    const named = listings.flatMap(({ kinds }) => kinds.flatMap(({ first }) => first));
+    const all = named.map(({ labels }) => labels);
+    this.#hasOneKind = new Set(all.map(kindKey)).size === 1;
+    for (const name of new Set(all.map(nameOf))) {
+      this.#placeLabels.set(name, placeLabels(all.filter((labels) => nameOf(labels) === name)));
+      yield;
+    }
+  }
+
+  /** Names the alerts of a list. Each alert name comes before a second place of any name. */
+  names({ count, kinds }: Listing, max: number): string {
+    const shown = kinds.slice(0, max);
+    const texts = shown.map((kind) => this.#kindText(kind, Math.floor(max / shown.length)));
+    const rest = shown.reduce((left, kind) => left - kind.count, count);
+    return [...texts, ...(rest > 0 ? [counted(rest, 'more alert')] : [])].join('; ');
+  }
+
+  /** Like {@link names}, for a later sentence of the message. It does not repeat the name that all alerts have. */
+  places(listing: Listing, max: number): string {
+    const [kind] = listing.kinds;
+    return (this.#hasOneKind && kind && this.#placesText(kind, max)) || this.names(listing, max);
+  }
+
+  /** Names the alerts of a list on one line, with the problem of the first alert. */
+  line(listing: Listing, extent: Extent): string {
+    const [kind, ...others] = listing.kinds;
+    if (kind === undefined) return '';
+    const problem = this.problemSuffix(kind, extent);
+    if (problem === '' || others.length === 0) return this.names(listing, extent.alerts) + problem;
+    const rest = { kinds: others, count: listing.count - kind.count };
+    const first = this.#kindText(kind, Math.max(1, extent.alerts - others.length));
+    return `${first}${problem}; ${this.names(rest, extent.alerts - 1)}`;
+  }
+
+  /** Returns a line for each kind. A short list has a line for each alert whose problem differs from its kind's. */
+  lines({ count, kinds }: Listing, extent: Extent): readonly string[] {
+    const split = kinds.flatMap((kind): readonly Kind[] =>
+      count > extent.alerts || this.#hasOneProblem(kind)
+        ? [kind]
+        : kind.first.map((alert) => ({ ...kind, first: [alert], count: 1 })),
+    );
+    const rest = kinds.reduce((left, kind) => left - kind.count, count);
+    return [
+      ...split.map((kind) => this.line({ kinds: [kind], count: kind.count }, extent)),
+      ...(rest > 0 ? [`And ${counted(rest, 'more alert')}.`] : []),
+    ];
+  }
+
+  /** Returns the words that follow the names of a kind. If its problems differ, they say whose problem is shown. */
+  problemSuffix(kind: Kind, { characters }: Extent): string {
+    const [alert] = kind.first;
+    const text = oneLine(this.#problemOf(alert).text, characters);
+    if (text === '') return '';
+    const place = this.#placeOf(alert);
+    return text.includes(place) || this.#hasOneProblem(kind) ? `: ${text}` : `. ${place}: ${text}`;
+  }
+
+  /** Returns lines with the annotations and labels of a kind's first alert that no other line shows. */
+  details({ context, first: [alert] }: Kind): readonly string[] {
+    const { annotations, headline } = this.#problemOf(alert);
+    const name = nameOf(alert.labels);
+    const places = this.#placeLabels.get(name) ?? [];
+    const shown = [
+      'alertname',
+      ...(headline === undefined ? [...context, ...this.#groupedBy, ...places] : []),
+    ];
+    const labels = [...labelPairs(name === PAGE_ALERT_NAME ? [] : alert.labels)]
+      .filter(([label]) => !shown.includes(label))
+      .map(([label, value]) => `${label}=${oneLine(value)}`);
+    const lines = [
+      ...Object.entries(annotations).slice(0, ANNOTATIONS_MAX),
+      ['labels', labels.join(', ')] as const,
+    ].flatMap(([key, text]) =>
+      text === '' ? [] : `${oneLine(key)}: ${oneLine(text, PROBLEM_MAX)}`,
+    );
+    if (lines.length === 0 || this.#delivery.notification.alerts.length === 1) return lines;
+    const alone = {
+      kinds: [{ first: [alert], count: 1, context: [] }],
+      count: 1,
+    } satisfies Listing;
+    return [`Details of ${headline === undefined ? this.places(alone, 1) : name}:`, ...lines];
+  }
+
+  #kindText(kind: Kind, max: number): string {
+    const [alert] = kind.first;
+    const { headline } = this.#problemOf(alert);
+    if (headline !== undefined && kind.count === 1) return headline;
+    const name = nameOf(alert.labels);
+    const places = this.#placesText(kind, max);
+    const context = [...kind.context, ...this.#groupedBy]
+      .filter((label) => this.#placeLabels.get(name)?.includes(label) !== true)
+      .flatMap((label) => oneLine(labelValue(alert.labels, label)) || [])
+      .join(', ');
+    return `${oneLine(name) || 'Alert'}${places && ` on ${places}`}${context && ` (${context})`}`;
+  }
+
+  #placesText({ count, first }: Kind, max: number): string {
+    // In a list, the last place takes hardly more space than the words "and 1 more".
+    const shown = max > 2 && count === max + 1 ? first : first.slice(0, max);
+    const places = shown.flatMap((alert) => this.#placeOf(alert) || []);
+    return places.length === 0 ? '' : listText(places, count);
+  }
+
+  #placeOf({ labels }: NotifiedAlert): string {
+    return placeText(labels, this.#placeLabels.get(nameOf(labels)) ?? []);
+  }
+
+  #hasOneProblem({ first }: Kind): boolean {
+    return first.every((alert) => this.#problemOf(alert).text === this.#problemOf(first[0]).text);
+  }
+
+  #problemOf(alert: NotifiedAlert): Problem {
+    const problem = this.#problems.get(alert) ?? problemOf(alert, this.#delivery);
+    this.#problems.set(alert, problem);
+    return problem;
+  }
+}

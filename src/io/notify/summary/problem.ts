@@ -1,0 +1,73 @@
+/** Says what is wrong according to one alert. The alert of a heartbeat and a page by hand have their own wording. */
+
+import { labelValue, sameLabels } from '../../../commands/labels.ts';
+import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
+import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
+import { dueAtOf } from '../../../projections/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
+import { get } from '../../../projections/store/table.ts';
+import { alertTexts } from '../../template/alert-texts.ts';
+import type { KeyValues } from '../../template/data.ts';
+import type { DescribedAlert } from '../template-data.ts';
+import type { Summarized } from './sections.ts';
+import { oneLine, timeText } from './words.ts';
+
+export interface Problem {
+  /** Words such as `backup failed`, which replace the name and the place of the alert. Absent for most alerts. */
+  readonly headline?: string;
+  /** What is wrong, on one line. Empty if the alert does not say. */
+  readonly text: string;
+  /** The annotations that `headline` and `text` do not show. */
+  readonly annotations: KeyValues;
+}
+
+/** A problem is cut to this many characters. The summary of a page by hand always fits. */
+export const PROBLEM_MAX = 1_024;
+/** How much of a failed job's output the problem shows. The output of a job usually ends with the error. */
+const OUTPUT_MAX = 120;
+
+export function problemOf(alert: DescribedAlert, delivery: Summarized): Problem {
+  const all = alertTexts(alert);
+  const name = labelValue(alert.labels, 'alertname');
+  const heartbeat = delivery.state && heartbeatsOf(delivery.state()).get(name);
+  if (heartbeat !== undefined && sameLabels(heartbeat.labels, alert.labels))
+    return jobProblem(alert, all, heartbeat, delivery);
+  const author = /^Paged by (.+)/s.exec(all['description'] ?? '')?.[1];
+  if (name === PAGE_ALERT_NAME && author !== undefined) {
+    const headline = `Page from ${oneLine(author)} to ${oneLine(labelValue(alert.labels, 'to'))}`;
+    return { headline, text: oneLine(all['summary'] ?? '', PROBLEM_MAX), annotations: {} };
+  }
+  const sources = alert.breach ? ['summary'] : ['summary', 'description', 'message', 'criteria'];
+  const source = sources.find((each) => (all[each] ?? '').trim() !== '') ?? '';
+  const { [source]: text = alert.breach?.text ?? '', ...annotations } = all;
+  return { text: oneLine(text, PROBLEM_MAX), annotations };
+}
+
+function jobProblem(
+  alert: DescribedAlert,
+  { output = '', output_end: end = output, reason, summary = '', ...annotations }: KeyValues,
+  heartbeat: Heartbeat,
+  { notification: { decidedAt }, state }: Summarized,
+): Problem {
+  const { graceMs, name } = heartbeat;
+  const problem = (words: string, text: string, more: KeyValues = {}): Problem => ({
+    headline: `${oneLine(name)} ${words}`,
+    text: oneLine([text, summary].filter((each) => each !== '').join('; '), PROBLEM_MAX),
+    annotations: { ...more, ...annotations },
+  });
+  if (alert.resolved) return { headline: oneLine(name), text: '', annotations: {} };
+  if (reason === 'failed') {
+    const whole = oneLine(end, 2 * PROBLEM_MAX);
+    if (whole.length <= OUTPUT_MAX) return problem('failed', whole);
+    const lastLine = oneLine(end.trimEnd().split('\n').at(-1) ?? '', OUTPUT_MAX);
+    return problem('failed', lastLine, { output: whole });
+  }
+  const stored = state && get(state().heartbeats, name);
+  // If the job has pinged since the decision, its row no longer has the times that made it overdue.
+  const row = stored?.down?.reason === reason ? stored : undefined;
+  const since = row && (reason === 'late' ? dueAtOf(heartbeat, row) : row.started?.at);
+  const time = timeText(since || alert.startsAt - graceMs, decidedAt);
+  return reason === 'late'
+    ? problem('is late', `it was due at ${time}`)
+    : problem('has not finished', `it started at ${time}`);
+}

@@ -1,0 +1,175 @@
+/** Sorts the alerts of a notification by what they mean to its reader: what is news, what is known, and what is over. */
+
+import type { Labels } from '../../../commands/labels.ts';
+import { routeOfGroup } from '../../../projections/match/routing.ts';
+import type { NotifiedAlert } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
+import type { Delivery } from '../../ports/notifier.ts';
+import { fingerprintAt, lowerSeverities, rankOf, severityOf } from './severity.ts';
+
+export type Summarized = Pick<
+  Delivery,
+  'ackUrl' | 'config' | 'id' | 'interaction' | 'notification' | 'state'
+>;
+
+/** An alert whose severity has fallen. `alert` is the resolved alert if the lower severity fires in another group. */
+export interface Downgrade {
+  readonly alert: NotifiedAlert;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** No alert is in two of these lists. */
+export interface Sections {
+  /** The firing alerts with which the message begins. */
+  readonly leading: readonly NotifiedAlert[];
+  readonly downgrades: readonly Downgrade[];
+  /** The other firing alerts that nobody has acknowledged. */
+  readonly open: readonly NotifiedAlert[];
+  /** The other firing alerts that somebody has acknowledged. */
+  readonly acknowledged: readonly NotifiedAlert[];
+  /** The resolved alerts, except for each alert that goes on firing with another severity. */
+  readonly resolved: readonly NotifiedAlert[];
+}
+
+/** Only this many resolved alerts are looked up with lower severities in other groups, because each costs many hashes. */
+const LOOKED_UP_MAX = 100;
+/** The order of the alerts depends only on this many characters of their labels, which bounds the memory for sorting. */
+const SORT_KEY_MAX = 200;
+
+/** `authors` has the author of each acknowledged alert, by fingerprint. */
+export function* sectionsOf(
+  delivery: Summarized,
+  authors: ReadonlyMap<string, string>,
+): Steps<Sections> {
+  const alerts = yield* inReadingOrder(delivery.notification.alerts);
+  const { continued, downgrades } = yield* severityChanges(delivery, alerts);
+  const { onCall, reason } = delivery.notification;
+  const downgraded = yield* setOf(downgrades.map(({ alert }) => alert));
+  const held = yield* setOf(onCall?.held ?? []);
+  const isNew = yield* newsTest(delivery, alerts);
+  const [open, owned]: [ByNews, ByNews] = [
+    { news: [], known: [] },
+    { news: [], known: [] },
+  ];
+  const [covered, resolved]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];
+  for (const alert of alerts) {
+    yield;
+    const { fingerprint } = alert;
+    if (downgraded.has(alert) || continued.has(fingerprint)) continue;
+    if (alert.resolved) resolved.push(alert);
+    else if (held.has(fingerprint) && authors.has(fingerprint)) covered.push(alert);
+    else (authors.has(fingerprint) ? owned : open)[isNew(alert) ? 'news' : 'known'].push(alert);
+  }
+  const { known, news } = open.news.length + open.known.length > 0 ? open : owned;
+  const isAboutResolved = reason === 'some alerts resolved' && resolved.length > 0;
+  const causes = news.length + downgrades.length > 0 ? news : known;
+  const leading = covered.length > 0 || isAboutResolved ? covered : causes;
+  const unlessLeading = (list: NotifiedAlert[]): NotifiedAlert[] => (list === leading ? [] : list);
+  const rest = (lists: ByNews): readonly NotifiedAlert[] =>
+    unlessLeading(lists.news).concat(unlessLeading(lists.known));
+  return { leading, downgrades, open: rest(open), acknowledged: rest(owned), resolved };
+}
+
+/** Firing alerts, split into the alerts that are new to the integration and the alerts that it has already got. */
+type ByNews = Readonly<Record<'news' | 'known', NotifiedAlert[]>>;
+
+function* setOf<Item>(items: readonly Item[]): Steps<ReadonlySet<Item>> {
+  const set = new Set<Item>();
+  for (const item of items) {
+    set.add(item);
+    yield;
+  }
+  return set;
+}
+
+/** Sorts alerts by falling severity, and then by their labels, with `node-2` before `node-10`. */
+function* inReadingOrder(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
+  if (alerts.length === 1) return alerts;
+  const keyed: { alert: NotifiedAlert; rank: number; key: string }[] = [];
+  for (const alert of alerts) {
+    const values = alert.labels.filter((_, i) => i % 2 === 1).join('\n');
+    const key = values.slice(0, SORT_KEY_MAX).replace(/\d+/g, (digits) => digits.padStart(6, '0'));
+    keyed.push({ alert, rank: rankOf(alert.labels), key });
+    yield;
+  }
+  const sorted = yield* sortInSteps(
+    keyed,
+    (a, b) => b.rank - a.rank || compareStrings(a.key, b.key),
+  );
+  return sorted.map(({ alert }) => alert);
+}
+
+/**
+ * Returns a test for whether a firing alert is news to the integration. While the notification is owed, its group
+ * records what the integration last got. An edit or a preview comes later, and takes as news the alerts that
+ * began in the last `group_interval` before the decision, or else the youngest alerts.
+ */
+function* newsTest(
+  { id, notification: { decidedAt, group: key, integration, reason }, state }: Summarized,
+  alerts: readonly NotifiedAlert[],
+): Steps<(alert: NotifiedAlert) => boolean> {
+  const group = state && get(state().groups, key);
+  if (group?.owed[integration] === id) {
+    const { at = 0, firing = [] } = group.told[integration] ?? {};
+    const known = yield* setOf(firing);
+    return ({ fingerprint, startsAt }) => !known.has(fingerprint) || startsAt > at;
+  }
+  if (reason !== 'new alerts added') return () => false;
+  const latest = alerts.reduce((max, { startsAt }) => Math.max(max, startsAt), 0);
+  const intervalMs = state && group ? routeOfGroup(state(), group).route.groupIntervalMs : 0;
+  return ({ startsAt }) => startsAt === latest || startsAt > decidedAt - intervalMs;
+}
+
+interface SeverityChanges {
+  readonly downgrades: readonly Downgrade[];
+  /** The fingerprints of the resolved alerts that go on firing with a higher or a lower severity. */
+  readonly continued: ReadonlySet<string>;
+}
+
+function* severityChanges(
+  delivery: Summarized,
+  alerts: readonly NotifiedAlert[],
+): Steps<SeverityChanges> {
+  const { config, notification, state } = delivery;
+  const [downgrades, continued] = [new Map<string, Downgrade>(), new Set<string>()];
+  if (notification.resolved.length === 0) return { downgrades: [], continued };
+  const resolved = new Map<string, NotifiedAlert>();
+  /** The firing alert with the highest severity, by the fingerprint of its labels without a severity. */
+  const firing = new Map<string, NotifiedAlert>();
+  for (const alert of alerts.toReversed()) {
+    if (alert.resolved) resolved.set(alert.fingerprint, alert);
+    else if (severityOf(alert.labels) !== '') firing.set(fingerprintAt(alert.labels, ''), alert);
+    yield;
+  }
+  for (const [i, key] of notification.resolved.entries()) {
+    yield;
+    // A notification to an integration without `send_resolved` has only the fingerprints of its resolved alerts.
+    const labels = (resolved.get(key) ?? (state && get(state().alerts, key)))?.labels;
+    if (labels === undefined || severityOf(labels) === '') continue;
+    const identity = fingerprintAt(labels, '');
+    const [sibling, lower] = [firing.get(identity), lowerSeverities(labels, config)];
+    const alert = sibling ?? resolved.get(key);
+    if (alert === undefined || (sibling === undefined && i >= LOOKED_UP_MAX)) continue;
+    const to = sibling
+      ? severityOf(sibling.labels)
+      : lower.find((severity) => firesElsewhere(delivery, labels, severity));
+    if (to === undefined) continue;
+    continued.add(key);
+    if (lower.includes(to) || lower.includes(to.toLowerCase()))
+      downgrades.set(identity, { alert, from: severityOf(labels), to });
+  }
+  return { downgrades: [...downgrades.values()], continued };
+}
+
+/** Whether the alert fires with this severity now. An edit never says so, because no later edit would take it back. */
+function firesElsewhere(
+  { interaction, state }: Summarized,
+  labels: Labels,
+  severity: string,
+): boolean {
+  if (state === undefined || interaction?.edits !== undefined) return false;
+  return get(state().alerts, fingerprintAt(labels, severity))?.resolved === false;
+}

@@ -1,0 +1,167 @@
+/**
+ * Words what a notification has to say: first the alerts that caused it, then who has the other alerts, and last the
+ * alerts that are over. Every channel tells this same story, at its own length.
+ */
+
+import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
+import { sectionsOf, type Downgrade, type Summarized } from './sections.ts';
+import { listText, oneLine, timeText } from './words.ts';
+
+/** With more authors than this, one sentence names the first authors together. */
+const AUTHORS_MAX = 3;
+
+export interface Story {
+  readonly notification: Notification;
+  readonly phrases: Phrases;
+  /** What the message is about. `update` means that some alerts have resolved while other alerts still fire. */
+  readonly topic: 'firing' | 'downgraded' | 'update' | 'resolved';
+  readonly leading: Listing;
+  /** The names of the people who have acknowledged the alerts of the topic. Empty if nobody has. */
+  readonly owners: string;
+  readonly downgraded: Listing;
+  /** Words such as `from critical to warning`. */
+  readonly fall: string;
+  readonly open: Listing;
+  readonly acknowledged: readonly (readonly [authors: string, alerts: Listing])[];
+  readonly resolved: Listing;
+  /** The firing alerts, in the order in which the message names them. */
+  readonly firing: readonly NotifiedAlert[];
+}
+
+export function* storyOf(delivery: Summarized): Steps<Story> {
+  const { notification } = delivery;
+  const authors = new Map<string, string>();
+  for (const [fingerprint, author] of notification.onCall?.acknowledged ?? []) {
+    authors.set(fingerprint, author);
+    yield;
+  }
+  const sections = yield* sectionsOf(delivery, authors);
+  const fallen = sections.downgrades.map(({ alert }) => alert);
+  const [leading, downgraded] = [yield* listingOf(sections.leading), yield* listingOf(fallen)];
+  const [open, resolved] = [yield* listingOf(sections.open), yield* listingOf(sections.resolved)];
+  // The sentence about a downgrade names both severities itself.
+  for (const kind of downgraded.kinds)
+    kind.context = kind.context.filter((name) => name !== 'severity');
+  const acknowledged = yield* listingsByAuthor(sections.acknowledged, authors);
+  const phrases = new Phrases(delivery);
+  const lists = { leading, downgraded, open, resolved };
+  yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
+  const firing = sections.leading
+    .concat(fallen, sections.open, sections.acknowledged)
+    .filter((alert) => !alert.resolved);
+  const end = firing.length > 0 ? 'update' : 'resolved';
+  const owners = yield* groupByAuthor(leading.count > 0 ? sections.leading : fallen, authors);
+  return {
+    ...lists,
+    notification,
+    phrases,
+    topic: leading.count > 0 ? 'firing' : downgraded.count > 0 ? 'downgraded' : end,
+    owners: owners.has('') ? '' : namesText([...owners.keys()]),
+    fall: fallText(sections.downgrades),
+    acknowledged,
+    firing,
+  };
+}
+
+type Authors = ReadonlyMap<string, string>;
+
+/** Returns the alerts by their author. The alerts that nobody has acknowledged are under the empty name. */
+function* groupByAuthor(
+  alerts: readonly NotifiedAlert[],
+  authors: Authors,
+): Steps<ReadonlyMap<string, readonly NotifiedAlert[]>> {
+  const groups = new Map<string, NotifiedAlert[]>();
+  for (const alert of alerts) {
+    const author = authors.get(alert.fingerprint) ?? '';
+    if (groups.get(author)?.push(alert) === undefined) groups.set(author, [alert]);
+    yield;
+  }
+  return groups;
+}
+
+function namesText(names: readonly string[]): string {
+  const first = names.slice(0, AUTHORS_MAX).map((name) => oneLine(name));
+  return listText(first, names.length);
+}
+
+function* listingsByAuthor(
+  alerts: readonly NotifiedAlert[],
+  authors: Authors,
+): Steps<Story['acknowledged']> {
+  const groups = yield* groupByAuthor(alerts, authors);
+  if (groups.size > AUTHORS_MAX) return [[namesText([...groups.keys()]), yield* listingOf(alerts)]];
+  const lists: [string, Listing][] = [];
+  for (const [name, own] of groups) lists.push([oneLine(name), yield* listingOf(own)]);
+  return lists;
+}
+
+function fallText(downgrades: readonly Downgrade[]): string {
+  const { from = '', to = '' } = downgrades[0] ?? {};
+  return downgrades.every((each) => each.from === from && each.to === to)
+    ? `from ${oneLine(from)} to ${oneLine(to)}`
+    : 'to a lower severity';
+}
+
+/** Returns the first line of a message: what has happened, and where. */
+export function headline(story: Story, extent: Extent): string {
+  const { firing, leading, phrases, resolved, topic } = story;
+  if (topic === 'firing') return phrases.line(leading, extent);
+  if (topic === 'resolved') return phrases.line(resolved, extent);
+  if (topic === 'downgraded') return downgradeLine(story, extent);
+  const others = counted(firing.length, 'other alert remains', 'other alerts remain');
+  return `${resolvedLine(story, extent)}; ${others}`;
+}
+
+function resolvedLine({ phrases, resolved }: Story, { alerts }: Extent): string {
+  return `${phrases.names(resolved, alerts)} ${resolved.kinds.length === 1 ? 'is' : 'are'} resolved`;
+}
+
+/** Returns the lines that take the place of the headline in the body of a message. */
+export function openingLines(story: Story, extent: Extent): readonly string[] {
+  const { leading, phrases, resolved, topic } = story;
+  if (topic === 'firing') return phrases.lines(leading, extent);
+  if (topic !== 'resolved') return [headline(story, extent)];
+  const [kind, ...others] = resolved.kinds;
+  const problem = kind && others.length === 0 ? phrases.problemSuffix(kind, extent) : '';
+  // A summary is in the present tense. Without these words, it would read as if the alert still fired.
+  const past = problem.startsWith(':') ? [`The problem was${problem}`] : [];
+  return [`${resolvedLine(story, extent)}.`, ...past];
+}
+
+function downgradeLine({ downgraded, fall, phrases }: Story, extent: Extent): string {
+  const [kind] = downgraded.kinds;
+  // The summary of a resolved alert describes the higher severity, which is over.
+  const problem = kind?.first[0].resolved === false ? phrases.problemSuffix(kind, extent) : '';
+  return `${phrases.names(downgraded, extent.alerts)} fell ${fall}${problem}`;
+}
+
+/** Returns the sentence that says who has the alerts of the headline, or no sentence if nobody has them. */
+export function ownerLines({ notification, owners }: Story): readonly string[] {
+  const { decidedAt, onCall, reason } = notification;
+  if (owners === '') return [];
+  if (reason === 'taken over') return [`${owners} has taken over from you.`];
+  if (onCall?.heldUntil === undefined) return [`Acknowledged by ${owners}.`];
+  const until = timeText(onCall.heldUntil, decidedAt);
+  return [`${owners} has it. No page for it until ${until}.`];
+}
+
+/** Returns the sentences about the alerts that the headline does not name. Each names at most `max` alerts. */
+export function otherLines(story: Story, max: number): readonly string[] {
+  const { acknowledged, downgraded, open, phrases, resolved, topic } = story;
+  const about = (words: string, alerts: Listing): readonly string[] =>
+    alerts.count === 0 ? [] : [`${words} ${phrases.places(alerts, max)}.`];
+  const ownerWords = (authors: string): string => {
+    if (authors.includes(', ')) return `Acknowledged by ${authors}:`;
+    return authors === story.owners ? `${authors} also has` : `${authors} has acknowledged`;
+  };
+  const hasDowngrade = topic === 'firing' && downgraded.count > 0;
+  return [
+    ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
+    ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
+    ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),
+    ...(topic === 'firing' || topic === 'downgraded' ? about('No longer firing:', resolved) : []),
+  ];
+}

@@ -1,0 +1,143 @@
+/** Builds the summary of a notification, which the default texts of all channels that people read are made of. */
+
+import { isNotice } from '../../../commands/notifications/decisions.ts';
+import { sendsMessages } from '../../../projections/notifications/notices.ts';
+import type { Notification } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { counted } from '../../lib/text/counted.ts';
+import type { Summary } from '../template-data.ts';
+import { codeLine, fitsShortSms } from '../twilio/sms.ts';
+import { NAMED_MAX, type Extent } from './phrases.ts';
+import { PROBLEM_MAX } from './problem.ts';
+import type { Summarized } from './sections.ts';
+import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
+import { sentence } from './words.ts';
+
+const TITLE: Extent = { alerts: 3, characters: 0 };
+const SUBJECT: Extent = { alerts: 3, characters: 120 };
+const SPEECH: Extent = { alerts: 3, characters: 300 };
+const BODY: Extent = { alerts: NAMED_MAX, characters: PROBLEM_MAX };
+
+/** A body takes the first of these extents with which its lines have at most {@link BODY_MAX} characters. */
+const BODY_EXTENTS: readonly Extent[] = [BODY, { alerts: 10, characters: 300 }, SUBJECT];
+/** Pushover cuts a message at 1,024 characters. This leaves space for the step and the link. */
+const BODY_MAX = 850;
+
+/** An SMS takes the first of these extents that fits, so that it loses hosts and words before it loses a sentence. */
+const SMS_EXTENTS: readonly Extent[] = [
+  ...[5, 3].map((alerts) => ({ alerts, characters: PROBLEM_MAX })),
+  ...[160, 120, 100, 80].map((characters) => ({ alerts: 3, characters })),
+  { alerts: 2, characters: 80 },
+  ...[80, 60, 40].map((characters) => ({ alerts: 1, characters })),
+];
+/** If somebody has the alerts, the problem is known. So the SMS gives up the problem before any host. */
+const OWNED_SMS_EXTENTS: readonly Extent[] = [
+  BODY,
+  ...[NAMED_MAX, 15, 10, 7, 5, 3, 1].map((alerts) => ({ alerts, characters: 0 })),
+];
+
+/** The status that a message with one of these reasons shows, as long as somebody has its alerts. */
+const OWNED_TAGS: Readonly<Partial<Record<Notification['reason'], string>>> = {
+  acknowledged: 'ACKNOWLEDGED',
+  'covered by acknowledgement': 'COVERED',
+  'taken over': 'TAKEN OVER',
+};
+
+/**
+ * Whether the default texts of an integration of this type are made of the summary. A plain receiver of a route without
+ * a policy keeps Alertmanager's texts, if Alertmanager has its type.
+ */
+export function usesSummary(type: string, { alerts, onCall = {} }: Notification): boolean {
+  if (alerts.length === 0 || type === 'webhook' || !sendsMessages(type)) return false;
+  const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
+  return isOnCall || type === 'ntfy' || type === 'twilio';
+}
+
+/** Each text is worded only when a template reads it. */
+export function* summaryOf(delivery: Summarized): Steps<Summary> {
+  const story = yield* storyOf(delivery);
+  const { firing, leading, notification, phrases, topic } = story;
+  const word = (story.owners && OWNED_TAGS[notification.reason]) || topic.toUpperCase();
+  const tag = topic === 'firing' ? `[${word}:${firing.length}]` : `[${word}]`;
+  const [first] = isNotice(notification.reason) ? [] : leading.kinds;
+  return {
+    tag,
+    title: () => `${tag} ${headline(story, TITLE)}`,
+    subject: () => `${tag} ${inSentences([headline(story, SUBJECT), ...ownerLines(story)])}`,
+    lines: () => bodyLines(story),
+    details: () => (first === undefined ? [] : phrases.details(first)),
+    sms: () => smsText(story, word, delivery),
+    speech: () => speechText(story),
+    alerts: topic === 'resolved' ? notification.alerts : firing,
+  };
+}
+
+function inSentences(lines: readonly string[]): string {
+  return lines.map((line, i) => (i < lines.length - 1 ? sentence(line) : line)).join(' ');
+}
+
+/** Returns the text of the first extent that fits, or else the text of the last extent. */
+function firstFitting(
+  extents: readonly Extent[],
+  textOf: (extent: Extent) => string,
+  fits: (text: string) => boolean,
+): string {
+  let text = '';
+  for (const extent of extents) {
+    text = textOf(extent);
+    if (fits(text)) break;
+  }
+  return text;
+}
+
+function bodyLines(story: Story): readonly string[] {
+  const { alerts, onCall } = story.notification;
+  const isHeld = onCall?.heldUntil !== undefined && story.owners !== '';
+  const textOf = (extent: Extent): string =>
+    [
+      ...openingLines(story, isHeld ? { ...extent, alerts: NAMED_MAX } : extent),
+      ...ownerLines(story),
+      ...(isHeld
+        ? ['If it still fires then, it pages whoever is on call. Acknowledge it to prevent that.']
+        : []),
+      ...otherLines(story, extent.alerts),
+    ].join('\n');
+  const extents = alerts.length === 1 ? [BODY] : BODY_EXTENTS;
+  return firstFitting(extents, textOf, (text) => text.length <= BODY_MAX).split('\n');
+}
+
+function smsText(story: Story, word: string, { ackUrl, interaction }: Summarized): string {
+  const { firing, notification, owners, topic } = story;
+  const isAck = notification.reason === 'acknowledged';
+  const count = topic === 'firing' && firing.length > 1 ? ` (${firing.length})` : '';
+  const start = isAck ? `${word} by ${owners}:` : word + count;
+  const textOf = (extent: Extent): string =>
+    inSentences([
+      `${start} ${headline(story, extent)}`,
+      ...(isAck ? [] : ownerLines(story)),
+      ...(owners !== '' && extent.characters === 0 ? [] : otherLines(story, extent.alerts)),
+    ]);
+  const { onCall, reason } = notification;
+  const isMarked = reason === 'hand-over' || (onCall?.fallbackFor ?? onCall?.digest) !== undefined;
+  // The template puts a mark before the text, and the link and the code after it.
+  const added = [
+    isMarked ? '[HAND-OVER] ' : '',
+    ackUrl === undefined ? '' : `\nAck: ${ackUrl}`,
+    codeLine(interaction?.code),
+  ].join('');
+  const extents = owners !== '' ? OWNED_SMS_EXTENTS : SMS_EXTENTS;
+  return firstFitting(extents, textOf, (text) => fitsShortSms(text + added));
+}
+
+function speechText(story: Story): string {
+  const { firing, topic } = story;
+  const count = `${counted(firing.length, 'alert is', 'alerts are')} firing`;
+  return [
+    ...(topic === 'firing' ? [count] : []),
+    headline(story, SPEECH),
+    ...ownerLines(story),
+    ...otherLines(story, SPEECH.alerts),
+  ]
+    .map(sentence)
+    .join(' ');
+}
