@@ -114,10 +114,10 @@ export class InstantNode implements NodeHandle {
   }
 
   /** From now on, takes a step as soon as a person has asked for it, as a leader would. */
-  takesRequestedSteps(): void {
+  takesRequestedSteps(integrationTypes?: readonly string[]): void {
     this.onApplied((_, { transitions }) => {
       if (transitions.some(({ transition }) => transition.kind === 'stepRequested'))
-        setImmediate(() => this.decide());
+        setImmediate(() => this.decide(integrationTypes));
     });
   }
 

@@ -1,0 +1,198 @@
+/** A week on call: an acknowledgement covers the incident, with `ack_hold`. `week.ts` describes the team and the ledgers. */
+
+import { expect, test } from 'vitest';
+import { disk, host, hosts, play, type Alert } from './week.ts';
+
+const HOLD = { policy: 'ack_hold: 1h' };
+
+const pod = (name: string): Alert => ({
+  labels: { alertname: 'CrashLoop', namespace: 'shop', pod: name },
+  annotations: { summary: 'Pod keeps restarting' },
+});
+
+test('an acknowledged alert dips for a minute between two flushes: nobody is paged', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:07': (week) => week.heals(host(1)),
+      '03:08': (week) => week.fires(host(1)),
+      '03:40': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
+    03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
+    03:07:00 > HostDown node-1 heals
+    03:07:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
+    03:08:00 > HostDown node-1 fires
+    03:08:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Held by ana until 2024-03-06 04:02 UTC
+    03:10:30 ana ntfy 3   [COVERED:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ana has it. No page for it until 04:02 UTC (in 52 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | Acknowledge: LINK
+    03:10:30 ana SMS      COVERED HostDown on node-1: No answer to ping. ana has it. No page for it until 04:02 UTC (in 52 minutes). | Ack: LINK | Reply CODE to acknowledge
+    "
+  `);
+});
+
+test('the pod of an acknowledged alert is replaced: nobody is paged', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(pod('web-a')),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:07': (week) => week.heals(pod('web-a')),
+      '03:08': (week) => week.fires(pod('web-b')),
+      '03:40': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > CrashLoop shop web-a fires
+    03:00:30 ana ntfy 5   [FIRING:1] CrashLoop on web-a (shop) | CrashLoop on web-a (shop): Pod keeps restarting | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING CrashLoop on web-a (shop): Pod keeps restarting | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] CrashLoop on web-a (shop) | CrashLoop on web-a (shop): Pod keeps restarting | <LINK|Acknowledge>
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
+    03:02:00 #ops edit 1  [FIRING:1] CrashLoop on web-a (shop) | Acknowledged by ana
+    03:07:00 > CrashLoop shop web-a heals
+    03:07:00 #ops edit 1  [RESOLVED] CrashLoop on web-a (shop) | Resolved
+    03:08:00 > CrashLoop shop web-b fires
+    03:10:30 ana ntfy 3   [COVERED:1] CrashLoop on web-b (shop) | CrashLoop on web-b (shop): Pod keeps restarting | ana has it. No page for it until 04:02 UTC (in 52 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | No longer firing: web-a. | Acknowledge: LINK
+    03:10:30 ana SMS      COVERED CrashLoop on web-b (shop): Pod keeps restarting. ana has it. No page for it until 04:02 UTC (in 52 minutes). | Ack: LINK | Reply CODE to acknowledge
+    03:10:30 #ops post 2  [FIRING:1] CrashLoop on web-b (shop) | CrashLoop on web-b (shop): Pod keeps restarting | Acknowledged by ana. | <LINK|Acknowledge> | Held by ana until 2024-03-06 04:02 UTC
+    "
+  `);
+});
+
+test('five hosts fail in turn: one page, then quiet messages that name each new host', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:01': (week) => week.fires(host(2)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:07': (week) => week.fires(host(3)),
+      '03:12': (week) => week.fires(host(4)),
+      '03:13': (week) => week.fires(host(5)),
+      '03:40': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:01:00 > HostDown node-2 fires
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana. This does not cover 1 newer alert of the group, so the escalation goes on.
+    03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
+    03:05:30 ana ntfy 3   [COVERED:2] HostDown on node-2 | HostDown on node-2: No answer to ping | ana has it. No page for it until 04:02 UTC (in 57 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | ana also has node-1. | Acknowledge: LINK
+    03:05:30 ana SMS      COVERED (2) HostDown on node-2: No answer to ping. ana has it. No page for it until 04:02 UTC (in 57 minutes). ana also has node-1. | Ack: LINK | Reply CODE to acknowledge
+    03:05:30 #ops post 2  [FIRING:2] HostDown on node-2 | HostDown on node-2: No answer to ping | Acknowledged by ana. | ana also has node-1. | <LINK|Acknowledge> | 1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2024-03-06 04:02 UTC
+    03:07:00 > HostDown node-3 fires
+    03:10:30 ana ntfy 3   [COVERED:3] HostDown on node-3 | HostDown on node-3: No answer to ping | ana has it. No page for it until 04:02 UTC (in 52 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | ana also has node-1, node-2. | Acknowledge: LINK
+    03:10:30 ana SMS      COVERED (3) HostDown on node-3: No answer to ping. ana has it. No page for it until 04:02 UTC (in 52 minutes). ana also has node-1, node-2. | Ack: LINK | Reply CODE to acknowledge
+    03:10:30 #ops post 3  [FIRING:3] HostDown on node-3 | HostDown on node-3: No answer to ping | Acknowledged by ana. | ana also has node-1, node-2. | <LINK|Acknowledge> | 1 of 3 alerts acknowledged by ana; 2 of 3 alerts held by ana until 2024-03-06 04:02 UTC
+    03:12:00 > HostDown node-4 fires
+    03:13:00 > HostDown node-5 fires
+    03:15:30 ana ntfy 3   [COVERED:5] HostDown on node-4, node-5 | HostDown on node-4, node-5: No answer to ping | ana has it. No page for it until 04:02 UTC (in 47 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | ana also has node-1, node-2, node-3. | Acknowledge: LINK
+    03:15:30 ana SMS      COVERED (5) HostDown on node-4, node-5: No answer to ping. ana has it. No page for it until 04:02 UTC (in 47 minutes). ana also has node-1, node-2, node-3. | Ack: LINK | Reply CODE to acknowledge
+    03:15:30 #ops post 4  [FIRING:5] HostDown on node-4, node-5 | HostDown on node-4, node-5: No answer to ping | Acknowledged by ana. | ana also has node-1, node-2, node-3. | <LINK|Acknowledge> | 1 of 5 alerts acknowledged by ana; 4 of 5 alerts held by ana until 2024-03-06 04:02 UTC
+    "
+  `);
+});
+
+test('an acknowledged alert resolves, and returns after 20 minutes: Ana is paged', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:08': (week) => week.heals(host(1)),
+      '03:28': (week) => week.fires(host(1)),
+      '03:30': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana', '03:28 ana']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
+    03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
+    03:08:00 > HostDown node-1 heals
+    03:08:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
+    03:10:30 ana ntfy 3   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:28:00 > HostDown node-1 fires
+    03:28:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:28:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:28:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    "
+  `);
+});
+
+test('fifty more hosts fail while Ana sleeps: she is paged at the end of the hold', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:20': (week) => week.fires(...hosts(2, 51)),
+      '04:04': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana', '04:02 ana']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
+    03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
+    03:20:00 > HostDown node-2 fires, and 49 more
+    03:20:30 ana ntfy 3   [COVERED:51] HostDown on node-2, node-3, node-4 and 47 more | HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more: No answer to ping | ana has it. No page for it until 04:02 UTC (in 42 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | ana also has node-1. | Acknowledge: LINK
+    03:20:30 ana SMS      COVERED (51) HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11 and 40 more. ana has it. No page for it until 04:02 UTC (in 42 minutes). | Ack: LINK | Reply CODE to acknowledge
+    03:20:30 #ops post 2  [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more: No answer to ping | Acknowledged by ana. | ana also has node-1. | <LINK|Acknowledge> | 1 of 51 alerts acknowledged by ana; 50 of 51 alerts held by ana until 2024-03-06 04:02 UTC
+    04:02:00 ana ntfy 5   [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more: No answer to ping | ana has acknowledged node-1. | Escalation ops, step 1. Acknowledge: LINK
+    04:02:00 ana SMS      FIRING (51) HostDown on node-2, node-3, node-4, node-5, node-6 and 45 more: No answer to ping. ana has acknowledged node-1. | Ack: LINK | Reply CODE to acknowledge
+    04:02:00 #ops edit 2  [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | 1 of 51 alerts acknowledged by ana
+    "
+  `);
+});
+
+test('an acknowledged warning becomes critical: Ana is paged', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(disk('warning')),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:20': (week) => week.fires(disk('critical')),
+      '03:24': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana', '03:20 ana']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > DiskFull db-1 warning fires
+    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING DiskFull on db-1 (warning): Disk is over 80% full | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | <LINK|Acknowledge>
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
+    03:02:00 #ops edit 1  [FIRING:1] DiskFull on db-1 (warning) | Acknowledged by ana
+    03:20:00 > DiskFull db-1 critical fires
+    03:20:30 ana ntfy 5   [FIRING:2] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | ana has acknowledged DiskFull on db-1 (warning). | Escalation ops, step 1. Acknowledge: LINK
+    03:20:30 ana SMS      FIRING (2) DiskFull on db-1 (critical): Disk is over 95% full. ana has acknowledged DiskFull on db-1 (warning). | Ack: LINK | Reply CODE to acknowledge
+    03:20:30 #ops post 2  [FIRING:2] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | ana has acknowledged DiskFull on db-1 (warning). | <LINK|Acknowledge> | 1 of 2 alerts acknowledged by ana
+    "
+  `);
+});

@@ -1,0 +1,74 @@
+/** A week on call: shifts end, and the team changes. `week.ts` describes the team and the ledgers. */
+
+import { expect, test } from 'vitest';
+import { host, play } from './week.ts';
+
+test('the shift changes while nobody has answered: Ben is paged, and Ana is left alone', async () => {
+  const { ledger, woken } = await play({
+    '08:57': (week) => week.fires(host(1)),
+    '09:10': null,
+  });
+  expect(woken).toEqual(['08:57 ana', '09:00 ben', '09:05 ben call']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    08:57:00 > HostDown node-1 fires
+    08:57:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    08:57:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    08:57:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    09:00:00 ben ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
+    09:00:00 ben SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    09:05:00 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
+    "
+  `);
+});
+
+test('a colleague is appended to the rotation in mid-week: the edit says who loses the shift, and who gets it', async () => {
+  const { ledger, woken } = await play(
+    {
+      '02:30': (week) => week.changesTeam(['ana', 'ben', 'cem', 'dia', 'eli']),
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': null,
+    },
+    { people: ['ana', 'ben', 'cem', 'dia'] },
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toContain('"primary" from "ben" to "ana"');
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    02:30:00 > the file is reloaded with the team ana, ben, cem, dia, eli
+    02:30:00 > warning: this change moves the running shift of the schedule "primary" from "ben" to "ana" (hint: to leave the shift with "ben", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
+    02:30:00 > warning: this change moves the running shift of the schedule "secondary" from "cem" to "ben" (hint: to leave the shift with "cem", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    "
+  `);
+});
+
+test('a colleague has left the team: her link and her code do nothing', async () => {
+  const { ledger, woken } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:01': (week) => week.changesTeam(['ben', 'cem', 'dia', 'eli']),
+    '03:02': (week) => week.usesLink('ana'),
+    '03:03': (week) => week.repliesBySms('ana'),
+    '03:08': null,
+  });
+  expect(woken).toEqual(['03:00 ana', '03:01 cem', '03:06 cem call']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:01:00 > the file is reloaded with the team ben, cem, dia, eli
+    03:01:00 > warning: this change moves the running shift of the schedule "primary" from "ana" to "cem" (hint: to leave the shift with "ana", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
+    03:01:00 > warning: this change moves the running shift of the schedule "secondary" from "ben" to "dia" (hint: to leave the shift with "ben", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
+    03:01:00 cem ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
+    03:01:00 cem SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:02:00 > ana uses the link, and gets the status 410
+    03:03:00 > ana replies with the code, and reads: Nothing changed: this number is no longer in the configuration for replies by SMS.
+    03:06:00 cem call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
+    "
+  `);
+});

@@ -1,0 +1,268 @@
+/**
+ * Plays the scenarios of a week on call. Ana is primary and Ben secondary. The policy pages the primary, after 15
+ * minutes the secondary, and after 30 more minutes starts again. Each person has a push message, an SMS and, after 5
+ * minutes, a call. The team has the Slack channel #ops. All other settings are the defaults: see `team.ts`.
+ *
+ * A ledger has a line for each event, which begins with `>`, and for each message. The number after `ntfy` or `Pushover`
+ * is the priority, and ` | ` stands for a line break. `npx vitest run test/week -u` rewrites the ledgers, and
+ * `TOCSIN_PRINT_TEXTS=1` also prints each push message as the other channels would show it.
+ */
+
+import { expect, onTestFinished } from 'vitest';
+import { takePress } from '../../src/io/answers/press.ts';
+import { takeSms } from '../../src/io/answers/sms.ts';
+import { readConfig } from '../../src/io/config/read.ts';
+import { timeZones } from '../../src/io/lib/time/template-zones.ts';
+import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import type { Delivery, Notifier } from '../../src/io/ports/notifier.ts';
+import { movedShiftWarnings } from '../../src/io/queries/on-call/moved-shifts.ts';
+import { runToCompletion } from '../../src/projections/store/steps.ts';
+import type { SlackMessage } from '../chat/slack-mock.ts';
+import { openDesk, type Desk } from '../http/harness.ts';
+import type { Call } from '../phone/twilio-mock.ts';
+import { Leader } from './leader.ts';
+import { onOtherChannels } from './other-channels.ts';
+import { EXTERNAL_URL, numberOf, Team, type Received, type Setup } from './team.ts';
+
+const DAY = '2024-03-06';
+const timeOf = (clockTime: string): number => Date.parse(`${DAY}T${clockTime}Z`);
+
+export interface Alert {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+export const host = (number: number): Alert => ({
+  labels: { alertname: 'HostDown', instance: `node-${number}` },
+  annotations: { summary: 'No answer to ping' },
+});
+
+export const hosts = (first: number, last: number): readonly Alert[] =>
+  Array.from({ length: last - first + 1 }, (_, i) => host(first + i));
+
+export const disk = (severity: 'critical' | 'warning'): Alert => ({
+  labels: { alertname: 'DiskFull', instance: 'db-1', severity },
+  annotations: { summary: `Disk is over ${severity === 'critical' ? 95 : 80}% full` },
+});
+
+/** The events of a scenario, by their time of day. The last entry is the end of the scenario, and may be `null`. */
+type Events = Readonly<Record<string, ((week: Week) => unknown) | null>>;
+
+interface Played {
+  /** Everything that happened, and everything that each phone and the channel got. */
+  readonly ledger: string;
+  /** The push messages with a priority above normal, and the calls, such as `03:00 ana` and `03:05 ana call`. */
+  readonly woken: readonly string[];
+}
+
+/**
+ * Plays a scenario three times. The second run must give the same ledger, although a new leader starts from a snapshot
+ * before and after each event and each message. In the third run, people who have only an SMS must get the same SMS.
+ */
+export async function play(events: Events, setup: Setup = {}): Promise<Played> {
+  const lines = await Week.play(events, setup, false);
+  expect(ledgerOf(await Week.play(events, setup, true))).toBe(ledgerOf(lines));
+  const onlySms = await Week.play(events, { hasOnlySms: true, ...setup }, false);
+  const isSms = ({ channel }: Line): boolean => channel === 'SMS';
+  expect(ledgerOf(onlySms.filter(isSms))).toBe(ledgerOf(lines.filter(isSms)));
+  const woken = lines
+    .filter(({ channel }) => /^(?:ntfy [45]|Pushover [12]|call)$/.test(channel))
+    .map(({ at, channel, to }) => `${at.slice(0, 5)} ${to}${channel === 'call' ? ' call' : ''}`);
+  return { ledger: ledgerOf(lines), woken };
+}
+
+type Line = Received & { readonly at: string };
+
+function ledgerOf(lines: readonly Line[]): string {
+  const shown = lines.map(({ at, channel, text, to }) => {
+    const words = text
+      .trim()
+      .replace(/https:\S+\/ack\/[\w-]+/g, 'LINK')
+      .replace(/Reply \d+/, 'Reply CODE')
+      .replace(/ *\n+/g, ' | ');
+    return `${at} ${to === '' ? '>' : `${to} ${channel}`.padEnd(12)} ${words}`;
+  });
+  return `\n${shown.join('\n')}\n`;
+}
+
+export class Week {
+  readonly #desk: Desk;
+  readonly #team: Team;
+  readonly #setup: Setup;
+  readonly #changesLeader: boolean;
+  readonly #notifiers: ReadonlyMap<string, Notifier>;
+  readonly #lines: Line[] = [];
+  /** When each alert that Prometheus sends began, by its labels. */
+  readonly #starts = new Map<string, Date>();
+  #leader: Leader;
+  #term = 0;
+
+  static async play(
+    events: Events,
+    setup: Setup,
+    changesLeader: boolean,
+  ): Promise<readonly Line[]> {
+    const desk = await openDesk();
+    desk.clock.advance(timeOf('02:00') - desk.clock.now());
+    const team = await new Team(() => desk.clock.now()).start();
+    const week = new Week(desk, team, setup, changesLeader);
+    for (const [time, event] of Object.entries(events)) {
+      await week.#passUntil(timeOf(time));
+      week.#changeLeader();
+      await event?.(week);
+      week.#changeLeader();
+      await week.#work();
+    }
+    return week.#lines;
+  }
+
+  private constructor(desk: Desk, team: Team, setup: Setup, changesLeader: boolean) {
+    [this.#desk, this.#team, this.#setup, this.#changesLeader] = [desk, team, setup, changesLeader];
+    const notifiers = createNotifiers({ version: '1' }, { clock: desk.clock, zones: timeZones });
+    onTestFinished(() => notifiers.close());
+    const ntfy = notifiers.byType.get('ntfy') as Notifier;
+    const send: Notifier['send'] = async (delivery, signal) => {
+      if (!changesLeader) await this.#compareChannels(ntfy, delivery);
+      return ntfy.send(delivery, signal);
+    };
+    this.#notifiers = new Map(notifiers.byType).set('ntfy', { ...ntfy, send });
+    this.#leader = new Leader(desk, 'n1', this.#notifiers);
+    this.#load(setup);
+    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    desk.node.takesRequestedSteps([...this.#notifiers.keys()]);
+  }
+
+  fires(...alerts: readonly Alert[]): Promise<void> {
+    for (const { labels } of alerts) this.#starts.set(JSON.stringify(labels), this.#now());
+    return this.#push('fires', alerts, new Date(timeOf('23:59')));
+  }
+
+  heals(...alerts: readonly Alert[]): Promise<void> {
+    return this.#push('heals', alerts, this.#now());
+  }
+
+  /** Presses a button of a message in #ops. Messages count from 1, and the default is the newest message. */
+  async presses(person: string, label: string, post = 0): Promise<void> {
+    const { slack } = this.#team;
+    const user = { id: `U${person.toUpperCase()}`, username: person };
+    const { payload } = slack.press(slack.messages.at(post - 1) as SlackMessage, label, user);
+    const [{ value }] = payload['actions'] as [{ value: string }];
+    const id = String(payload['trigger_id']);
+    const press = { channel: 'slack', id, value, userId: user.id, userName: person } as const;
+    const { text } = await takePress(this.#leader.answerModules, press, () => undefined);
+    this.#note(`${person} presses ${label} in Slack, and reads: ${text}`);
+  }
+
+  /** Replies with the code of the person's newest SMS. */
+  async repliesBySms(person: string): Promise<void> {
+    const [from, sentAt] = [numberOf(person), this.#desk.clock.now()];
+    const sms = { id: `SM${sentAt}`, from, sentAt, text: this.#team.twilio.codeOf(from) };
+    const reply = await takeSms(this.#leader.answerModules, sms);
+    this.#note(`${person} replies with the code, and reads: ${reply?.text ?? '(no answer)'}`);
+  }
+
+  async pressesKey(person: string, key: string): Promise<void> {
+    const { twilio } = this.#team;
+    const call = twilio.calls.findLast(({ to }) => to === numberOf(person)) as Call;
+    const speech = await twilio.press(call, key, this.#desk.url);
+    this.#note(`${person} presses ${key} in the call, and hears: ${speech}`);
+  }
+
+  /** Submits the form behind the link of the person's newest SMS. */
+  async usesLink(person: string): Promise<void> {
+    const sms = this.#team.twilio.textsTo(numberOf(person)).at(-1) ?? '';
+    const { status } = await this.#desk.request(/\/ack\/\S+/.exec(sms)?.[0] ?? '', {
+      method: 'POST',
+    });
+    this.#note(`${person} uses the link, and gets the status ${status}`);
+  }
+
+  /** Sends a request to the API, as the web interface, the command line and jobs do. */
+  async posts(path: string, body: unknown): Promise<void> {
+    const { status, text } = await this.#desk.post(path, body);
+    expect(status, text).toBeLessThan(300);
+    this.#note(`POST ${path} ${JSON.stringify(body)}`);
+  }
+
+  slackGoesDown(): void {
+    this.#team.slack.intercept = () => ({
+      status: 503,
+      headers: { 'retry-after': '120' },
+      body: {},
+    });
+    this.#note('Slack goes down');
+  }
+
+  changesTeam(people: readonly string[]): void {
+    this.#note(`the file is reloaded with the team ${people.join(', ')}`);
+    for (const warning of this.#load({ ...this.#setup, people })) this.#note(`warning: ${warning}`);
+  }
+
+  /** Applies the team's file, and returns the warnings about the shifts that it moves. */
+  #load(setup: Setup): readonly string[] {
+    const { clock, node } = this.#desk;
+    const read = readConfig(this.#team.file(setup), { file: 'c.yml', externalUrl: EXTERNAL_URL });
+    if (!read.ok) throw new Error(JSON.stringify(read.problems));
+    const before = node.view().state.config?.command.config ?? read.command.config;
+    node.fold([{ kind: 'config', ...read.command }]);
+    return runToCompletion(movedShiftWarnings(before, read.command.config, clock.now()));
+  }
+
+  async #push(verb: string, alerts: readonly Alert[], endsAt: Date): Promise<void> {
+    const startOf = ({ labels }: Alert) => this.#starts.get(JSON.stringify(labels));
+    const body = alerts.map((alert) => ({ ...alert, startsAt: startOf(alert), endsAt }));
+    expect((await this.#desk.post('/api/v2/alerts', body)).status).toBe(200);
+    const more = alerts.length > 1 ? `, and ${alerts.length - 1} more` : '';
+    this.#note(`${Object.values(alerts[0]?.labels ?? {}).join(' ')} ${verb}${more}`);
+  }
+
+  /** Checks that each line before the link of a push message would also be shown on every other channel. */
+  async #compareChannels(ntfy: Notifier, delivery: Delivery): Promise<void> {
+    const [push] = (await ntfy.render?.(delivery)) ?? [];
+    const lines = String(push?.readable.text)
+      .replace(/\n.*Acknowledge: [^]*/, '')
+      .split('\n');
+    for (const [type, text] of await onOtherChannels(this.#notifiers, delivery)) {
+      if (process.env['TOCSIN_PRINT_TEXTS'] === '1') process.stdout.write(`--- ${type}\n${text}\n`);
+      for (const line of lines) expect(text, type).toContain(line);
+    }
+  }
+
+  async #passUntil(end: number): Promise<void> {
+    const { clock } = this.#desk;
+    while (clock.now() < end) {
+      const stepMs = Math.max(1, Math.min(end, this.#leader.wakeAt) - clock.now());
+      // A call in which nobody presses a key within a minute was not answered.
+      for (const call of stepMs > 60_000 ? this.#team.twilio.calls : [])
+        if (call.status === 'in-progress') call.status = 'no-answer';
+      clock.advance(stepMs);
+      await this.#work();
+    }
+  }
+
+  async #work(): Promise<void> {
+    await this.#leader.work();
+    const received = this.#team.takeReceived();
+    for (const each of received) this.#record(each);
+    if (received.length > 0) this.#changeLeader();
+  }
+
+  #changeLeader(): void {
+    if (!this.#changesLeader) return;
+    const name = `n${(++this.#term % 3) + 1}`;
+    this.#desk.node.restart(name);
+    this.#leader = new Leader(this.#desk, name, this.#notifiers);
+  }
+
+  #note(text: string): void {
+    this.#record({ to: '', channel: '', text });
+  }
+
+  #record(received: Received): void {
+    this.#lines.push({ ...received, at: this.#now().toISOString().slice(11, 19) });
+  }
+
+  #now(): Date {
+    return new Date(this.#desk.clock.now());
+  }
+}
