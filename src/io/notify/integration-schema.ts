@@ -191,3 +191,15 @@ export function checkWebhookUrl(
   const message = 'one of webhook_url or webhook_url_file must be configured';
   refuse(context, [], message, "add webhook_url: 'https://…'");
 }
+
+/** The keys of every integration type through which a person can answer. */
+export const answerKeys = { interactive: maybe(flag), known_people_only: maybe(flag) };
+
+export function checkAnswerKeys(
+  given: Given<typeof answerKeys>,
+  context: z.core.$RefinementCtx,
+): void {
+  if (given.known_people_only !== true || given.interactive === true) return;
+  const fix = 'add interactive: true, or remove known_people_only';
+  refuse(context, ['known_people_only'], 'known_people_only needs interactive: true', fix);
+}

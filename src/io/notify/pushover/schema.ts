@@ -10,8 +10,13 @@ import {
   templated,
   url,
 } from '../../schema/fields.ts';
-import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
+import {
+  answerKeys,
+  checkAnswerKeys,
+  integrationSchema,
+  plainText,
+  isGiven,
+} from '../integration-schema.ts';
 
 const template = maybe(templated);
 

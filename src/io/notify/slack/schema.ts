@@ -17,8 +17,13 @@ import {
 import type { GlobalSettings } from '../../schema/global.ts';
 import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
+import {
+  answerKeys,
+  checkAnswerKeys,
+  integrationSchema,
+  plainText,
+  isGiven,
+} from '../integration-schema.ts';
 
 const template = maybe(templated);
 

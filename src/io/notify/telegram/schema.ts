@@ -12,8 +12,13 @@ import {
   url,
 } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
+import {
+  answerKeys,
+  checkAnswerKeys,
+  integrationSchema,
+  plainText,
+  isGiven,
+} from '../integration-schema.ts';
 
 const PARSE_MODES = ['', 'Markdown', 'MarkdownV2', 'HTML'];
 

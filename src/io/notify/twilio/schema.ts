@@ -2,8 +2,13 @@
 
 import { exclusive, leaf, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { answerKeys, checkAnswerKeys } from '../answer-keys.ts';
-import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
+import {
+  answerKeys,
+  checkAnswerKeys,
+  integrationSchema,
+  isGiven,
+  plainText,
+} from '../integration-schema.ts';
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 
 function phoneNumberHint(text: string): string {
