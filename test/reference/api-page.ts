@@ -36,7 +36,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'POST /ack/{token}':
     'Acknowledges the alerts of that message; takes a form with `comment` and `duration`, or no body.',
   'POST /ack/{token}/call':
-    'Takes a [key that was pressed in a call](answers-phone.md#press-a-key-in-a-call). Twilio must have signed the request.',
+    'Takes a [key that was pressed in a call](answers.md#calls). Twilio must have signed the request.',
   'GET /calendar/{file}':
     'The calendar of a [secret link](schedules.md#calendars); `file` is `TOKEN.ics`. The token is the credential.',
   'GET /ping/{heartbeat}':

@@ -37,7 +37,14 @@ const DEFINITIONS = {
 export const CONFIGURATION = documented(
   'Tocsin configuration',
   jsonSchemaOf(fields(SECTIONS)),
-  ['configuration.md', 'monitors.md', 'on-call.md', 'schedules.md', 'fallbacks.md']
+  [
+    'configuration.md',
+    'monitors.md',
+    'on-call.md',
+    'on-call-reference.md',
+    'schedules.md',
+    'fallbacks.md',
+  ]
     .map(readPage)
     .join(''),
 );

@@ -498,23 +498,64 @@ describe('tocsin test', () => {
     expect(code === 0 ? 'passed' : text).toBe('passed');
   });
 
-  test('pages the second person of the manual after 15 minutes of firing', async () => {
+  test('gives the pages that the on-call guide states for its example', async () => {
     const manual = readFileSync(new URL('../../docs/on-call.md', import.meta.url), 'utf8');
-    const labels = '{alertname: Disk, severity: critical}';
+    const start = 'start: 2026-03-03T03:00:00Z';
+    const [first, second] = ['node-1', 'node-2'].map(
+      (host) => `labels: {alertname: HostDown, severity: critical, host: ${host}}`,
+    );
+    const ack = `ack: 'alertname="HostDown"', by: ana`;
     const tests = `
-- name: a dip of 30 seconds
-  start: 2026-03-03T12:00:00Z
-  alerts: [{at: 0s, for: 12m, labels: ${labels}}, {at: 12m30s, labels: ${labels}}]
-  end: 17m
+- name: nobody answers
+  ${start}
+  alerts: [{at: 0s, ${first}}]
+  end: 46m
   expect:
     pages:
-      - {to: chat, at: 30s}
-      - {to: mia, at: 30s}
-      - {to: mia, at: 5m30s}
-      - {to: mia, at: 16m}
-      - {to: raj, at: 16m, reason: escalation step}`;
-    const { code, text } = await run(tests, /```yaml\n([^`]*)/.exec(manual)?.[1]);
-    expect(code === 0 ? 'passed' : text).toBe('passed');
+      - {to: team, at: 30s}
+      - {to: ana, at: 30s}
+      - {to: ana, at: 5m30s}
+      - {to: ben, at: 15m30s}
+      - {to: ben, at: 20m30s}
+      - {to: ana, at: 45m30s}
+- name: a warning
+  ${start}
+  alerts: [{at: 0s, labels: {alertname: Disk, severity: warning}}]
+  end: 5h
+  expect:
+    pages: [{to: ana, at: 30s}, {to: ana, at: 4h30s}]
+    none: [{to: 'ana/twilio[0]'}, {to: 'ana/twilio[1]'}, {to: ben}]
+- name: a held host pages when the hold ends
+  ${start}
+  alerts: [{at: 0s, ${first}}, {at: 3m, ${second}}]
+  people: [{at: 2m, ${ack}}]
+  end: 65m
+  expect:
+    pages:
+      - {to: ana, at: 30s}
+      - {to: ana, at: 5m30s, reason: covered by acknowledgement}
+      - {to: ana, at: 62m, reason: escalation step}
+    none: [{to: 'ana/twilio[1]'}, {to: ben}]
+- name: a held host is acknowledged by hand
+  ${start}
+  alerts: [{at: 0s, ${first}}, {at: 3m, ${second}}]
+  people: [{at: 2m, ${ack}}, {at: 6m, ${ack}}]
+  end: 65m
+  expect: {pages: [{to: ana, at: 30s}, {to: ana, at: 5m30s}]}
+- name: an alert that returns pages again, and climbs after 15 minutes of firing
+  ${start}
+  alerts: [{at: 0s, for: 3m, ${first}}, {at: 23m, ${first}}]
+  end: 36m
+  expect:
+    pages: [{to: 'ana/twilio[0]', at: 30s}, {to: 'ana/twilio[0]', at: 23m30s}, {to: ben, at: 35m30s}]
+- name: an acknowledgement with a duration survives a recovery
+  ${start}
+  alerts: [{at: 0s, for: 3m, ${first}}, {at: 23m, ${first}}]
+  people: [{at: 2m, ${ack}, for: 2h}]
+  end: 2h3m
+  expect: {pages: [{to: 'ana/twilio[0]', at: 30s}, {to: 'ana/twilio[0]', at: 2h2m}]}`;
+    const { code, talk, text } = await run(tests, /```yaml\n([^`]*)/.exec(manual)?.[1]);
+    expect(code === 0 ? 'passed' : talk + text).toBe('passed');
   });
 
   test('runs fallbacks and digests', async () => {
