@@ -2,9 +2,24 @@
 
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { conditionText, yamlText } from '../../src/io/ui/web/views/definitions/words.ts';
+import {
+  conditionText,
+  policyText,
+  yamlText,
+} from '../../src/io/ui/web/views/definitions/words.ts';
 
 describe('the words of a definition', () => {
+  it.each([
+    [{}, 'ana'],
+    [{ ack_hold: '0s', urgency: 'high' }, 'ana'],
+    [
+      { ack_hold: '1h', urgency: 'low' },
+      'ana; low urgency; an acknowledgement holds similar alerts for 1h',
+    ],
+  ])('summarize a policy with %j', (keys, text) => {
+    expect(policyText({ steps: [{ notify: ['ana'] }], ...keys })).toBe(text);
+  });
+
   it.each([
     [{ above: 0, for: '0s' }, 'above 0'],
     [{ missing: '25h' }, 'no reading for 25h'],

@@ -235,6 +235,25 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await save('from "ben" to "ana"');
   });
 
+  it('propose a hold for a new policy, and add none to an existing policy', async () => {
+    const { channel, field, open, page, put, save, stored } = await start();
+    const steps = [{ notify: ['ana'], wait: '10m' }];
+    await put('people/ana', { webhook_configs: [{ url: channel.url }] });
+    await put('escalations/old', { steps });
+    await open('edit=escalations&name=old');
+    await field('Urgency').selectOption('low');
+    await save('The policy old is saved.');
+    expect(await stored('escalations/old')).toEqual({ name: 'old', steps, urgency: 'low' });
+    await open('edit=escalations');
+    await field('Name').fill('ops');
+    await field('Recipient 1').selectOption('ana');
+    await expectUsableOnScreens(page);
+    await save('The policy ops is saved.');
+    expect(await stored('escalations/ops')).toEqual({ name: 'ops', steps, ack_hold: '1h' });
+    await page.getByText('holds similar alerts for 1h').waitFor();
+    await expectUsableOnScreens(page);
+  });
+
   longIt('show the curl line of a heartbeat, whose URL takes pings', async () => {
     const { button, field, open, page, save, stored } = await start();
     await open('edit=heartbeats');

@@ -74,6 +74,14 @@ describe('a form', () => {
     });
   });
 
+  test("offers an urgency for a person's channel, but not for a receiver's channel", () => {
+    expect(fieldAt(formOf('people'), 'email_configs', 'urgency')).toMatchObject({
+      title: 'Only for urgency',
+      options: ['high', 'low'],
+    });
+    expect(fieldAt(formOf('receivers'), 'email_configs', 'urgency')).toBeUndefined();
+  });
+
   test('lets several people share a shift', () => {
     expect(fieldAt(formOf('schedules'), 'rotations', 'people')?.item).toMatchObject({
       type: 'name',

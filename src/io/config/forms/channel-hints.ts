@@ -6,7 +6,7 @@ const webhookUrl = (help: string): Hint => ({ title: 'Webhook URL', help });
 
 const BUTTONS: Hint = {
   title: 'Buttons',
-  help: 'Adds Acknowledge, Escalate and Silence to each message. Anybody who sees the message can press them.',
+  help: 'Adds Acknowledge, Escalate and Silence to each message. Anybody who sees the message can press them, unless Known people only is on.',
 };
 
 const KNOWN_PEOPLE_ONLY: Hint = {

@@ -148,6 +148,16 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
           wait: { title: 'Then wait', proposal: '10m' },
         },
       },
+      urgency: {
+        title: 'Urgency',
+        help: 'A policy of low urgency sends only quiet messages: no call, no siren, and no channel with a delay.',
+        placeholder: 'high',
+      },
+      ack_hold: {
+        title: 'Hold similar alerts for',
+        help: 'For this long, an acknowledgement also covers new alerts of its group that have the same name and severity. They cause only a quiet message. If this field is empty, each new alert pages.',
+        proposal: '1h',
+      },
       resume_within: {
         title: 'Resume within',
         help: 'If the alerts resolve and fire again within this time, the escalation continues where it was.',
@@ -190,6 +200,15 @@ export const COMMON_HINTS: Readonly<Record<string, Hint>> = {
     title: 'Delay',
     help: 'This channel is used only if nobody has acknowledged for this long. One channel must have no delay.',
     placeholder: 'e.g. 5m',
+  },
+  urgency: {
+    title: 'Only for urgency',
+    help: 'This channel is used only by policies of this urgency. One channel without a delay must serve high urgency.',
+    placeholder: 'high and low',
+  },
+  known_people_only: {
+    title: 'Known people only',
+    help: 'An answer counts only if it comes from a person in the configuration.',
   },
   send_resolved: { title: 'Send resolutions' },
   send_acknowledged: {

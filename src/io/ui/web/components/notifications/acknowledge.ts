@@ -14,7 +14,14 @@ const NAMED_MAX = 10_000;
 /** The number of concurrent requests. A browser has only six connections for each host. */
 const PARALLEL = 4;
 
-type Terms = Omit<AckRequest, 'alerts' | 'filter'>;
+type Terms = Omit<AckRequest, 'alerts' | 'filter' | 'take'>;
+
+/**
+ * What a request does: it adds new acknowledgements, edits the user's own acknowledgement, replaces held
+ * acknowledgements, or takes over from somebody else. Only `add` offers Undo. In the other cases, removing the
+ * acknowledgement would not restore the former one, but would page somebody.
+ */
+export type AckAction = 'add' | 'edit' | 'replace' | 'take';
 
 /**
  * Returns whether the user may change acknowledgements, and shows the reason if not. Keyboard shortcuts need this
@@ -28,26 +35,27 @@ export function mayAcknowledge(): boolean {
 }
 
 /** Acknowledges alerts in the user's name, with the server's default duration. */
-export function acknowledge(alerts: readonly string[]): void {
+export function acknowledge(alerts: readonly string[], action: AckAction = 'add'): void {
   withAuthor((author) =>
-    postAcks(alerts, { author }).catch((error) =>
+    postAcks(alerts, { author }, action).catch((error) =>
       showMessage(messageOf(error), { isProblem: true }),
     ),
   );
 }
 
-/**
- * Acknowledges alerts and shows the result. `isChange` means that the author is editing their existing acknowledgement.
- * Rejects with a `RequestError`.
- */
+/** Acknowledges alerts and shows the result. Rejects with a `RequestError`. */
 export async function postAcks(
   alerts: readonly string[],
   terms: Terms,
-  isChange = false,
+  action: AckAction,
 ): Promise<void> {
   const acks: AckAnswer[] = [];
   for (let at = 0; at < alerts.length; at += NAMED_MAX) {
-    const body = { ...terms, alerts: alerts.slice(at, at + NAMED_MAX) };
+    const body = {
+      ...terms,
+      ...(action === 'take' && { take: true }),
+      alerts: alerts.slice(at, at + NAMED_MAX),
+    };
     const answer = await send<AckAnswer[]>('POST', 'tocsin/v1/acks', body).catch(ignoreIfGone);
     acks.push(...(answer ?? []));
   }
@@ -65,10 +73,11 @@ export async function postAcks(
     showMessage(`Somebody else was first: ${who} ${has} ${named(others)}.`, { isProblem: true });
   }
   if (own.length === 0) return;
-  if (isChange) showMessage('The acknowledgement is changed.');
+  if (action === 'edit') showMessage('The acknowledgement is changed.');
+  else if (action === 'take') showMessage(`Took over ${named(own)} as ${terms.author}.`);
   else
     showMessage(`Acknowledged ${named(own)} as ${terms.author}.`, {
-      undo: () => unacknowledge(own),
+      ...(action === 'add' && { undo: () => unacknowledge(own) }),
     });
 }
 

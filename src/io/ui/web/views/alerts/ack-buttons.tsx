@@ -1,4 +1,4 @@
-/** The buttons that acknowledge the open alert or a selection, and the form for a comment and a duration. */
+/** The buttons that acknowledge or take over the open alert or a selection, and the form for a comment and a duration. */
 
 import { useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../api/acks.ts';
@@ -6,6 +6,7 @@ import {
   acknowledge,
   postAcks,
   unacknowledge,
+  type AckAction,
 } from '../../components/notifications/acknowledge.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
@@ -16,19 +17,26 @@ import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 import { author } from '../../core/settings.ts';
-import { acksOf, unacked } from './acks.tsx';
+import { acksOf, actionFor, unacked } from './acks.tsx';
 import type { Row } from './rows.ts';
 
 export function AckButtons({ rows }: { readonly rows: readonly Row[] }) {
   const [isAsking, setAsking] = useState(false);
   if (pastPoint !== null) return null;
   const [open, acks] = [unacked(rows), acksOf(rows)];
-  const own = rows.length === 1 && acks[0]?.author === knownAuthor() ? acks[0] : undefined;
+  const user = knownAuthor();
+  const own = rows.length === 1 ? acks.find((ack) => ack.author === user && !ack.held) : undefined;
+  const ofOthers = acks.flatMap((ack) => (ack.author === user ? [] : ack.fingerprint));
   return (
     <>
       {open.length > 0 && (
         <span class="joined">
-          <Button kind="primary" icon="check" needs="silence" onClick={() => acknowledge(open)}>
+          <Button
+            kind="primary"
+            icon="check"
+            needs="silence"
+            onClick={() => acknowledge(open, actionFor(rows))}
+          >
             {rows.length === 1 ? 'Acknowledge' : `Acknowledge ${open.length}`}
           </Button>
           <Button
@@ -39,6 +47,11 @@ export function AckButtons({ rows }: { readonly rows: readonly Row[] }) {
             onClick={() => setAsking(true)}
           />
         </span>
+      )}
+      {ofOthers.length > 0 && (
+        <Button icon="person" needs="silence" onClick={() => acknowledge(ofOthers, 'take')}>
+          {rows.length === 1 ? 'Take over' : `Take over ${ofOthers.length}`}
+        </Button>
       )}
       {acks.length > 0 && (
         <span class="joined">
@@ -58,6 +71,7 @@ export function AckButtons({ rows }: { readonly rows: readonly Row[] }) {
       {isAsking && (
         <AckForm
           alerts={own ? [own.fingerprint] : open}
+          action={own ? 'edit' : actionFor(rows)}
           own={own}
           onClose={() => setAsking(false)}
         />
@@ -68,6 +82,7 @@ export function AckButtons({ rows }: { readonly rows: readonly Row[] }) {
 
 interface AckFormProps {
   readonly alerts: readonly string[];
+  readonly action: AckAction;
   /** The user's own acknowledgement to edit, or undefined if the form creates a new one. */
   readonly own: AckAnswer | undefined;
   readonly onClose: () => void;
@@ -75,7 +90,7 @@ interface AckFormProps {
 
 function AckForm(props: AckFormProps) {
   // Keep the alerts that the user saw when the form opened, even if others acknowledge some of them meanwhile.
-  const [{ alerts, own }] = useState(props);
+  const [{ action, alerts, own }] = useState(props);
   const [problem, setProblem] = useState<string | null>(null);
   const [terms, setTerms] = useState({
     author: knownAuthor(),
@@ -94,7 +109,7 @@ function AckForm(props: AckFormProps) {
     const [name, duration] = [terms.author.trim(), terms.duration.replaceAll(' ', '')];
     try {
       const given = { author: name, comment: terms.comment, ...(duration && { duration }) };
-      await postAcks(alerts, given, own !== undefined);
+      await postAcks(alerts, given, action);
       if (name !== knownAuthor()) author.value = name;
       props.onClose();
     } catch (error) {

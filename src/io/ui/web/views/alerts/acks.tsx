@@ -4,7 +4,7 @@
 
 import type { RenderableProps } from 'preact';
 import type { AckAnswer } from '../../../../api/acks.ts';
-import { acknowledge } from '../../components/notifications/acknowledge.ts';
+import { acknowledge, type AckAction } from '../../components/notifications/acknowledge.ts';
 import { Button } from '../../components/button.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
@@ -12,9 +12,16 @@ import { pastPoint } from '../../core/past.ts';
 import './acks.css';
 import type { Row } from './rows.ts';
 
-/** Returns the fingerprints of the firing alerts that nobody has acknowledged. */
+/** Returns the fingerprints of the firing alerts that nobody has acknowledged by hand. They include held alerts. */
 export function unacked(rows: readonly Row[]): readonly string[] {
-  return rows.flatMap(({ ack, alert, pending }) => (ack || pending ? [] : alert.fingerprint));
+  return rows.flatMap(({ ack, alert, pending }) =>
+    (ack && !ack.held) || pending ? [] : alert.fingerprint,
+  );
+}
+
+/** Returns what acknowledging the alerts of {@link unacked} does. */
+export function actionFor(rows: readonly Row[]): AckAction {
+  return rows.some(({ ack }) => ack?.held) ? 'replace' : 'add';
 }
 
 export function acksOf(rows: readonly Row[]): readonly AckAnswer[] {
@@ -31,7 +38,7 @@ export function AckCell({ rows, children }: RenderableProps<{ readonly rows: rea
         <Button
           name={`Ack: acknowledge ${rows.length === 1 ? 'this alert' : counted(open.length, 'alert')}`}
           needs="silence"
-          onClick={() => acknowledge(open)}
+          onClick={() => acknowledge(open, actionFor(rows))}
         >
           Ack
         </Button>
@@ -41,14 +48,18 @@ export function AckCell({ rows, children }: RenderableProps<{ readonly rows: rea
 }
 
 /** Renders when an acknowledgement ends, and its comment. The caller renders the author before it. */
-export function AckTerms({ comment, expiresAt }: Pick<AckAnswer, 'comment' | 'expiresAt'>) {
+export function AckTerms({
+  comment,
+  expiresAt,
+  held,
+}: Pick<AckAnswer, 'comment' | 'expiresAt' | 'held'>) {
   return (
     <>
       {expiresAt === null ? (
         'until it resolves'
       ) : (
         <>
-          ends <Time at={expiresAt} />
+          {held && 'the hold '}ends <Time at={expiresAt} />
         </>
       )}
       {comment !== '' && (

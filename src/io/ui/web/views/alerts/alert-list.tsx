@@ -14,7 +14,7 @@ import { showMessage } from '../../components/messages.tsx';
 import { useKeys } from '../../core/keys.ts';
 import { go } from '../../core/router.ts';
 import { rowAt, useVisibleRows, type RowRange } from '../../core/windowed.ts';
-import { acksOf, unacked } from './acks.tsx';
+import { acksOf, actionFor, unacked } from './acks.tsx';
 import { LazyDetail } from './lazy.tsx';
 import { AlertRow, GroupRow } from './list-rows.tsx';
 import { useDetails } from './progress.tsx';
@@ -167,7 +167,7 @@ export function AlertList(props: AlertListProps) {
       run: () => {
         const alerts = unacked(targets());
         if (!mayAcknowledge()) return;
-        if (alerts.length > 0) acknowledge(alerts);
+        if (alerts.length > 0) acknowledge(alerts, actionFor(targets()));
         else
           showMessage('Choose a firing alert that nobody has acknowledged.', { isProblem: true });
       },

@@ -124,7 +124,7 @@ function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswe
   };
 }
 
-const ACK_FIELDS = ['at', 'author', 'comment', 'expiresAt'] as const;
+const ACK_FIELDS = ['at', 'author', 'comment', 'expiresAt', 'held'] as const;
 
 const rows = new WeakMap<AlertAnswer, Row>();
 

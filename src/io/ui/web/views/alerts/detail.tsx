@@ -67,7 +67,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
         <dl class="facts">
           {ack !== null && (
             <div>
-              <dt>acknowledged</dt>
+              <dt>{ack.held ? 'held' : 'acknowledged'}</dt>
               <dd>
                 by <bdi>{ack.author}</bdi> <Time at={ack.at} />, <AckTerms {...ack} />
               </dd>

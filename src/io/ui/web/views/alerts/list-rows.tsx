@@ -101,8 +101,14 @@ function AlertRowContent(props: AlertRowProps) {
           summary !== undefined && <p title={summary}>{summary}</p>
         ) : (
           <p class="acked" title={ack.comment}>
-            <Mark tone="good" icon="check" title="Acknowledged">
-              {`${ack.author} has it`}
+            <Mark
+              tone="good"
+              icon={ack.held ? 'pause' : 'check'}
+              title={
+                ack.held ? 'Covered by the acknowledgement of a similar alert' : 'Acknowledged'
+              }
+            >
+              {`${ack.author} ${ack.held ? 'holds' : 'has'} it`}
             </Mark>{' '}
             <AckTerms {...ack} />
           </p>

@@ -240,13 +240,19 @@ const OUTCOMES: Readonly<Record<NotificationAnswer['status'], readonly [IconName
     replaced: ['pause', 'calm', 'not delivered, and no longer due'],
   };
 
+/** The words for reasons that would mislead in front of a recipient, as in "Taken over to ana". */
+const REASON_WORDS: Readonly<Record<string, string>> = {
+  'covered by acknowledgement': 'Quiet message about the hold',
+  'taken over': 'Notice of the take-over',
+};
+
 function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   const { count, first, isUncertain, last, lastResult, namesReceiver = false, tries } = run;
   const { integration, nextTryAt, status } = last;
   const [icon, tone, words] = OUTCOMES[status];
   return (
     <Step icon={icon} tone={tone} at={first.decidedAt} index={first.index}>
-      <strong>{capital(first.reason)}</strong>
+      <strong>{REASON_WORDS[first.reason] ?? capital(first.reason)}</strong>
       <OnCall {...run} /> {namesReceiver && first.onCall ? 'to' : 'by'}{' '}
       <bdi>{namesReceiver ? integrationName(integration) : channelName(integration)}</bdi>: {words}
       {tries > count && ` after ${tries} tries`}
@@ -276,7 +282,7 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
  * digest.
  */
 function OnCall({ first, last }: Run) {
-  const { digest, fallbackFor, round = 1, schedule, step } = first.onCall ?? {};
+  const { digest, fallbackFor, round = 1, schedule, step, urgency } = first.onCall ?? {};
   const lastRound = last.onCall?.round ?? round;
   const notes = [
     ...(lastRound > round
@@ -285,6 +291,7 @@ function OnCall({ first, last }: Run) {
         ? [`round ${round}`]
         : []),
     ...(schedule === undefined ? [] : [`on call in ${schedule}`]),
+    ...(urgency === 'low' ? ['low urgency'] : []),
   ];
   return (
     <>
@@ -320,7 +327,14 @@ function Escalation({ alert: { ack }, group }: GroupStoryProps) {
     <>
       {ack && (
         <Step icon="person" tone="good" at={ack.at}>
-          <strong>Acknowledged</strong> by <bdi>{ack.author}</bdi>, <AckTerms {...ack} />
+          <strong>{ack.held ? 'Held' : 'Acknowledged'}</strong> by <bdi>{ack.author}</bdi>,{' '}
+          <AckTerms {...ack} />
+          {ack.held && (
+            <p class="soft small">
+              The acknowledgement of a similar alert covers this alert. When the hold ends, this
+              alert escalates, unless somebody has acknowledged it by hand.
+            </p>
+          )}
         </Step>
       )}
       {escalation === undefined && policy !== undefined && isEmpty && (

@@ -20,8 +20,8 @@ import { KINDS } from '../definitions/kinds.ts';
 import { Entry, Listing, type TabProps } from './listing.tsx';
 import {
   channelsText,
+  policyText,
   rotationsText,
-  stepsText,
   yamlText,
   type Definition,
 } from '../definitions/words.ts';
@@ -69,7 +69,7 @@ const WORDINGS = {
         {tab('checks', 'check')}.
       </>
     ),
-    summaryOf: stepsText,
+    summaryOf: policyText,
   },
   time_intervals: {
     purpose: 'A time interval says when a route or a rotation is muted or active.',

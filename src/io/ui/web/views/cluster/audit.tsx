@@ -41,6 +41,7 @@ const CHANNELS: Readonly<Record<string, string>> = {
   link: 'by a link',
   slack: 'in Slack',
   telegram: 'in Telegram',
+  pushover: 'in Pushover',
   sms: 'by SMS',
   call: 'in a call',
 };

@@ -88,8 +88,18 @@ export function rotationsText({ rotations }: Definition): string {
     .join('; ');
 }
 
+/** Describes an escalation policy, such as `primary; low urgency; an acknowledgement holds similar alerts for 1h`. */
+export function policyText({ ack_hold: hold, steps, urgency }: Definition): string {
+  const hasHold = typeof hold === 'string' && /[1-9]/.test(hold);
+  return [
+    stepsText(steps),
+    ...(urgency === 'low' ? ['low urgency'] : []),
+    ...(hasHold ? [`an acknowledgement holds similar alerts for ${hold}`] : []),
+  ].join('; ');
+}
+
 /** Describes the steps of an escalation policy, such as `primary, then ben after 10m`. */
-export function stepsText({ steps }: Definition): string {
+function stepsText(steps: unknown): string {
   return mapsOf(steps)
     .map(({ notify }, i, all) => {
       const names = [notify].flat().map(textOf).join(' + ');

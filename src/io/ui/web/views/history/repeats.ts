@@ -25,6 +25,12 @@ export interface HistoryEvent {
   readonly replacedBy?: unknown;
   /** For a `connection` event: why answers cannot arrive, or null if they arrive again. */
   readonly problem?: string | null;
+  /** For an `ack` event: a hold has acknowledged the alert, and nobody acted. */
+  readonly isHeld?: true;
+  /** For an `ack` event: the alert has returned, and its earlier acknowledgement applies again. */
+  readonly isRestored?: true;
+  /** For an `ack` event: the former author, if the alert was taken over. */
+  readonly takenFrom?: string;
   readonly id?: string;
   /** For a `definition` event: the kind and the name of the definition, and how it changed. */
   readonly kind?: string;
@@ -98,7 +104,10 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the word that labels an event, such as `fired`. A kind that `WORDS` lacks is labelled with its own name. */
-export function wordOf({ cause, change, otherName, problem, result, what }: HistoryEvent): string {
+export function wordOf(event: HistoryEvent): string {
+  const { cause, change, isHeld, isRestored, otherName, problem, result, takenFrom, what } = event;
+  if (what === 'ack' && isHeld) return 'held';
+  if (what === 'ack' && takenFrom !== undefined && !isRestored) return 'taken over';
   if (what === 'resolved' && cause === 'replaced') return 'replaced';
   if (what === 'definition') return otherName === undefined ? (change ?? what) : 'renamed';
   if (what === 'connection') return problem === null ? 'reconnected' : 'disconnected';

@@ -11,6 +11,7 @@ import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
+import { momentText } from '../../core/days.ts';
 import { channelName } from '../../core/integrations.ts';
 import { go, linkTo, route } from '../../core/router.ts';
 import { clockText } from '../../core/time.ts';
@@ -52,7 +53,9 @@ export function Item({ isOpen, notification }: ItemProps) {
           </span>
           <span class="soft small">
             {reason}
-            {onCallText(notification)} · {countText(firing.length, resolved.length)}
+            {onCallText(notification)}
+            {notification.onCall?.urgency === 'low' && ', low urgency'} ·{' '}
+            {countText(firing.length, resolved.length)}
           </span>
         </span>
         <Labels labels={groupLabels} />
@@ -124,9 +127,10 @@ function Status({ status, uncertain }: NotificationAnswer) {
 }
 
 function onCallText({ onCall = {}, reason }: NotificationAnswer): string {
-  const { digest, escalation, fallbackFor, step } = onCall;
+  const { digest, escalation, fallbackFor, heldUntil, step } = onCall;
   if (digest !== undefined) return ` of ${counted(digest.groups, 'group')}`;
   if (fallbackFor !== undefined) return ` for ${fallbackFor}`;
+  if (heldUntil !== undefined) return ` until ${momentText(heldUntil)}`;
   if (step === undefined) return '';
   return `${reason === 'escalation step' ? '' : ', step'} ${step} of ${escalation}`;
 }
