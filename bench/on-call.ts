@@ -5,6 +5,8 @@
  * It measures how late the second step of each group is decided, and how late its message arrives. The run fails if a
  * step is lost, repeated or decided over 1 s late, if a stall exceeds 100 ms, or if there is an election.
  *
+ * `--release=COMMIT` measures that release in place of this checkout.
+ *
  * With `--chat`, 100 more groups have a message with buttons in Slack, and each is acknowledged while the second steps
  * fall due. The run then also fails if a reply takes over 1 s, or if an edit exceeds the rate that Slack allows.
  */
@@ -21,12 +23,14 @@ import { Cluster } from './cluster/members.ts';
 import { cpuSeconds, inScratch, percentile, until } from './cluster/process.ts';
 import { stallsSince } from './storm/stalls.ts';
 import { SlackMock } from '../test/chat/slack-mock.ts';
+import { buildFromGit, RELEASES, type Release } from '../test/released/from-git.ts';
 import { pressAll, type PressFigures } from './cluster/presses.ts';
 
 const { values: flags } = parseArgs({
   options: {
     groups: { type: 'string', default: '10000' },
     wait: { type: 'string', default: '25' },
+    release: { type: 'string' },
     chat: { type: 'boolean', default: false },
   },
   strict: false,
@@ -171,12 +175,34 @@ async function measure(cluster: Cluster, notes: string): Promise<void> {
     process.exitCode = 1;
 }
 
+/** Returns the main file of the build to measure. */
+async function mainFile(): Promise<string> {
+  if (flags.release === undefined) return path.resolve('dist/io/bundle/main.js');
+  const release = String(flags.release) as Release;
+  const main =
+    release in RELEASES
+      ? await inScratch((folder) => buildFromGit(process.cwd(), release, () => folder))
+      : null;
+  if (main !== null) return main;
+  process.stderr.write(
+    `--release needs one of ${Object.keys(RELEASES).join(', ')}, and its git history\n`,
+  );
+  return process.exit(2);
+}
+
+const main = await mainFile();
 await inScratch(async (folder) => {
   const notes = path.join(folder, 'stalls');
   await mkdir(notes);
   process.env['TOCSIN_BENCH_WATCH'] = notes;
   const watch = pathToFileURL(path.resolve('dist-bench/bench/storm/watch.js')).href;
-  const cluster = await Cluster.start(folder, configuration(await listen()), [`--import=${watch}`]);
+  const cluster = await Cluster.start(
+    folder,
+    configuration(await listen()),
+    [`--import=${watch}`],
+    3,
+    main,
+  );
   try {
     await measure(cluster, notes);
   } finally {
