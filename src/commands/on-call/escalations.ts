@@ -19,8 +19,6 @@ const stepSchema = record({
 
 export const URGENCIES = ['high', 'low'] as const;
 
-export type Urgency = (typeof URGENCIES)[number];
-
 export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
 
 export const escalationPolicySchema = record(
