@@ -106,7 +106,7 @@ test('a critical alert of Prometheus falls back to a warning: one sentence says 
     03:08:00 > DiskFull db-1 critical heals
     03:08:00 #ops edit 1  [RESOLVED] DiskFull on db-1 (critical) | Resolved
     03:10:30 ana ntfy 3   [DOWNGRADED] DiskFull on db-1 fell from critical to warning | DiskFull on db-1 fell from critical to warning
-    03:10:30 #ops post 2  [DOWNGRADED] DiskFull on db-1 fell from critical to warning | DiskFull on db-1 fell from critical to warning: Disk is over 80% full | Acknowledged by ana. | <LINK|Acknowledge> | Acknowledged by ana
+    03:10:30 #ops post 2  [DOWNGRADED] DiskFull on db-1 fell from critical to warning | DiskFull on db-1 fell from critical to warning: Disk is over 80% full | ana has it. | <LINK|Acknowledge> | Acknowledged by ana
     "
   `);
 });

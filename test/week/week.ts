@@ -180,7 +180,7 @@ export class Week {
   /** Sends a request to the API, as the web interface, the command line and jobs do. */
   async posts(path: string, body: unknown): Promise<void> {
     const { status, text } = await this.#desk.post(path, body);
-    expect(status, text).toBeLessThan(300);
+    if (status >= 300) throw new Error(`POST ${path}: ${text}`);
     this.#note(`POST ${path} ${JSON.stringify(body)}`);
   }
 
@@ -224,7 +224,7 @@ export class Week {
       .split('\n');
     for (const [type, text] of await onOtherChannels(this.#notifiers, delivery)) {
       if (process.env['TOCSIN_PRINT_TEXTS'] === '1') process.stdout.write(`--- ${type}\n${text}\n`);
-      for (const line of lines) expect(text, type).toContain(line);
+      for (const line of lines) expect(`${type}: ${text}`).toContain(line);
     }
   }
 

@@ -143,9 +143,12 @@ export function ownerLines({ notification, owners }: Story): readonly string[] {
   const { decidedAt, onCall, reason } = notification;
   if (owners === '') return [];
   if (reason === 'taken over') return [`${owners} has taken over from you.`];
-  if (onCall?.heldUntil === undefined) return [`Acknowledged by ${owners}.`];
+  if (reason === 'acknowledged') return [`Acknowledged by ${owners}.`];
+  // These words are also true of a held alert, which its owner may not have seen yet.
+  const hasIt = `${owners} ${owners.includes(', ') ? 'have' : 'has'} it.`;
+  if (onCall?.heldUntil === undefined) return [hasIt];
   const until = timeText(onCall.heldUntil, decidedAt);
-  return [`${owners} has it. No page for it until ${until}.`];
+  return [`${hasIt} No page for it until ${until}.`];
 }
 
 /** Returns the sentences about the alerts that the headline does not name. Each names at most `max` alerts. */
