@@ -91,7 +91,7 @@ test('five hosts fail in turn: one page, then quiet messages that name each new 
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
     03:01:00 > HostDown node-2 fires
-    03:02:00 > ana replies with the code, and reads: Acknowledged by ana. This does not cover 1 newer alert of the group, so the escalation goes on.
+    03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     03:05:30 ana ntfy 3   [COVERED:2] HostDown on node-2 | HostDown on node-2: No answer to ping | ana has it. No page for it until 04:02 UTC (in 57 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | ana also has node-1. | Acknowledge: LINK
     03:05:30 ana SMS      COVERED (2) HostDown on node-2: No answer to ping. ana has it. No page for it until 04:02 UTC (in 57 minutes). ana also has node-1. | Ack: LINK | Reply CODE to acknowledge

@@ -16,12 +16,13 @@ import { existing, get } from '../../projections/store/table.ts';
 import { matchingSilences } from '../../projections/suppressors/silence.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import type { AckLink } from '../lib/ack-links.ts';
 import { counted } from '../lib/text/counted.ts';
 import { durationText, HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
 import type { AnswerAction } from '../ports/answers.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { nextSteps } from '../queries/on-call/next-steps.ts';
-import type { Coverage } from './coverage.ts';
+import { coverageOf, type Coverage } from './coverage.ts';
 import { namesText } from './wording.ts';
 
 /** The most alerts that one answer silences. Each gets a silence of its own. */
@@ -42,6 +43,7 @@ const TAKE_OVER_HINTS: Readonly<Record<AnswerChannel, string>> = {
 export interface Situation extends StateAtTime {
   /** How far the cluster's wall clock is ahead of log time. */
   readonly offsetMs: number;
+  readonly link: AckLink;
   readonly coverage: Coverage;
   readonly channel: AnswerChannel;
   readonly author: string;
@@ -88,7 +90,7 @@ const PLANS: Readonly<Record<AnswerAction, (situation: Situation) => Steps<Plan>
   silence,
 };
 
-function* acknowledge({ actor, author, channel, coverage, terms }: Situation): Steps<Plan> {
+function* acknowledge({ actor, author, channel, coverage, link, terms }: Situation): Steps<Plan> {
   const { alerts, before, inDip } = coverage;
   const commands = (yield* inParts([...alerts, ...inDip])).map((part): Command => ({
     kind: 'ack',
@@ -104,7 +106,8 @@ function* acknowledge({ actor, author, channel, coverage, terms }: Situation): S
       // Read the authors after the commit, because another person may have been quicker.
       const authors = yield* authorsOf(after, now, alerts);
       const others = authors.filter((each) => each !== author);
-      const warning = newerWarning(coverage);
+      // A hold may have taken the newer alerts.
+      const warning = newerWarning(yield* coverageOf(after, now, link));
       if (authors.length === 0)
         return `This has just resolved. If it fires again, people are paged again.${warning}`;
       if (others.length === 0) return `Acknowledged by ${namesText([author])}.${warning}`;
@@ -127,17 +130,19 @@ function* take(situation: Situation): Steps<Plan> {
     if (ack?.author !== author || ack.isHeld === true) alerts.push(each);
     yield;
   }
-  const warning = newerWarning(coverage);
   if (alerts.length === 0 && coverage.alerts.length > 0)
-    return nothing(`You have already acknowledged this.${warning}`);
+    return nothing(`You have already acknowledged this.${newerWarning(coverage)}`);
   const former = (yield* authorsOf(state, now, alerts)).filter((each) => each !== author);
   const plain = yield* acknowledge({ ...situation, coverage: { ...coverage, alerts } });
   const commands = plain.commands.map((command) => ({ ...command, take: true }));
   if (former.length === 0) return { ...plain, commands };
-  return withText(
+  return {
     commands,
-    `Taken over by ${namesText([author])} from ${namesText(former)}.${warning}`,
-  );
+    *reply(after, at) {
+      const warning = newerWarning(yield* coverageOf(after, at, situation.link));
+      return `Taken over by ${namesText([author])} from ${namesText(former)}.${warning}`;
+    },
+  };
 }
 
 function* unacknowledge({ actor, coverage, now, state }: Situation): Steps<Plan> {

@@ -101,6 +101,7 @@ export async function takeAnswer(
     state,
     now,
     offsetMs,
+    link,
     coverage,
     channel,
     author,
