@@ -1,6 +1,5 @@
 /** Rules through faults of the real Prometheus, beside two Prometheus that push to Alertmanager. */
 
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -10,30 +9,11 @@ import type { ExplanationAnswer } from '../../../src/io/api/notifications.ts';
 import type { RulesAnswer } from '../../../src/io/api/rules.ts';
 import { startAlertmanager } from '../../http/alertmanager/oracle.ts';
 import { freePort } from '../../support/ports.ts';
+import { startPrometheus } from '../../support/servers.ts';
 import { hasTool } from '../../support/tools.ts';
 import { configFile, Receiver, scratch, start, tocsin, until, type Daemon } from '../program.ts';
 
 const hasTools = hasTool('prometheus') && hasTool('prometheus-alertmanager');
-
-/** Starts Prometheus with an empty disk, and gives the function that kills it. */
-async function prometheus(address: string, config: string): Promise<() => Promise<unknown>> {
-  const folder = await scratch();
-  await writeFile(`${folder}/prometheus.yml`, `global: {scrape_interval: 1s}\n${config}`);
-  const flags = [
-    `--config.file=${folder}/prometheus.yml`,
-    `--storage.tsdb.path=${folder}/tsdb`,
-    `--web.listen-address=${address}`,
-    '--rules.alert.resend-delay=1s',
-  ];
-  const child = spawn('prometheus', flags, { stdio: 'ignore' });
-  const exited = once(child, 'exit');
-  const kill = (): Promise<unknown> => {
-    child.kill('SIGKILL');
-    return exited;
-  };
-  onTestFinished(async () => void (await kill()));
-  return kill;
-}
 
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
 const targets = (address: string): string => `static_configs: [{targets: ['${address}']}]`;
@@ -94,8 +74,8 @@ it.runIf(hasTools)(
     const config = `rule_files: ['${folder}/rules.yml']
 scrape_configs: [{job_name: host, ${targets(`127.0.0.1:${(exporter.address() as AddressInfo).port}`)}}]
 alerting: {alertmanagers: [{${targets(alertmanager)}}]}`;
-    let killA = await prometheus(a, config);
-    const killB = await prometheus(b, config);
+    let killA = await startPrometheus(a, config);
+    const killB = await startPrometheus(b, config);
     const monitors = `monitors: [{name: prom, prometheus: {url: ['http://${a}', 'http://${b}'], rule_files: [rules.yml]}}]`;
     const options = {
       config: await configFile(folder, routing(ours) + monitors),
@@ -123,7 +103,7 @@ alerting: {alertmanagers: [{${targets(alertmanager)}}]}`;
     await until(async () =>
       (await rulesOf(daemon)).every(({ failingReplicas }) => failingReplicas === 1),
     );
-    killA = await prometheus(a, config);
+    killA = await startPrometheus(a, config);
     await until(() => has(a, 'Full', 'firing'));
     expect(await has(a, 'Crashed', 'inactive')).toBe(true);
     metrics.slow = 0;
@@ -175,7 +155,7 @@ it.runIf(hasTools)('a rule that reads ALERTS fires once Prometheus scrapes them'
     labels: {severity: none}`);
   const { stderr, stdout } = await tocsin('check', 'config', config);
   expect(stdout + stderr).toMatch(/rules\[3\]\.expr: reads ALERTS.*\/tocsin\/v1\/rules\/metrics/);
-  await prometheus(
+  await startPrometheus(
     address,
     `scrape_configs: [{job_name: alerts, metrics_path: /tocsin/v1/rules/metrics, honor_labels: true, ${targets(daemon.addresses.http)}}]`,
   );
@@ -187,7 +167,7 @@ it.runIf(hasTools)('a rule that reads ALERTS fires once Prometheus scrapes them'
 
 it.runIf(hasTools)('a failed remote read is no result, so absent() does not page', async () => {
   const { address, daemon } = await nodeWith('\n  - {alert: Gone, expr: absent(remote_metric)}');
-  await prometheus(
+  await startPrometheus(
     address,
     `remote_read: [{url: 'http://${await freeAddress()}/read', read_recent: true}]`,
   );

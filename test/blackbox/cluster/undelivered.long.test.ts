@@ -1,12 +1,11 @@
 /** Three real processes, the real ntfy, and a mock of Twilio that reports a lost SMS only after the leader was killed. */
 
-import { spawn, spawnSync } from 'node:child_process';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { hasTool } from '../../support/tools.ts';
+import { startNtfy } from '../../support/servers.ts';
 import { configFile, leaderOf, scratch, start, together, tocsin, until } from '../program.ts';
-
-const hasNtfy = spawnSync('ntfy', ['--help']).status === 0;
 
 /** The start of links. Nothing listens there: the test asks a member for their paths. */
 const EXTERNAL = 'http://127.0.0.1:9';
@@ -16,19 +15,7 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** Starts ntfy, and returns its URL. */
-async function startNtfy(): Promise<string> {
-  const placeholder = createServer();
-  const address = `127.0.0.1:${await portOf(placeholder)}`;
-  await new Promise((resolve) => placeholder.close(resolve));
-  const ntfy = spawn('ntfy', ['serve', '--listen-http', address], { stdio: 'ignore' });
-  onTestFinished(() => void ntfy.kill());
-  const url = `http://${address}`;
-  await until(async () => (await fetch(`${url}/v1/health`).catch(() => null))?.ok === true);
-  return url;
-}
-
-it.skipIf(!hasNtfy)(
+it.skipIf(!hasTool('ntfy'))(
   'an SMS that reached nobody uses the fallback across a failover, and every view tells tried from reached',
   { timeout: 180_000 },
   async () => {
