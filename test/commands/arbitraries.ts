@@ -11,6 +11,7 @@ import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/d
 import { annotationsFrom, labelsFrom, type Labels } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import type { Matcher } from '../../src/commands/matchers.ts';
+import { URGENCIES, type EscalationPolicy } from '../../src/commands/on-call/escalations.ts';
 
 /** Any code point that has a UTF-8 form: all but the surrogates. */
 const character = fc
@@ -78,19 +79,34 @@ const checks: fc.Arbitrary<Check> = fc.record({
 
 const range = fc.record({ from: fc.integer({ min: -366, max: 9_999 }), to: fc.nat(9_999) });
 
-const config: fc.Arbitrary<Config> = fc.record({
+const policy: fc.Arbitrary<EscalationPolicy> = fc.record(
+  {
+    name: text,
+    steps: list(fc.record({ notify: list(text), waitMs: fc.option(time) })),
+    resumeWithinMs: time,
+    ackHoldMs: time,
+    urgency: fc.constant('low'),
+  },
+  { requiredKeys: ['name', 'steps'] },
+);
+
+const plainConfig: fc.Arbitrary<Config> = fc.record({
   resolveTimeoutMs: time,
   route: routes(2),
   receivers: list(
     fc.record({
       name: text,
       integrations: list(
-        fc.record({
-          type: text,
-          position: fc.nat(9),
-          sendResolved: fc.boolean(),
-          settings: text,
-        }),
+        fc.record(
+          {
+            type: text,
+            position: fc.nat(9),
+            sendResolved: fc.boolean(),
+            settings: text,
+            urgency: fc.constantFrom(...URGENCIES),
+          },
+          { requiredKeys: ['type', 'position', 'sendResolved', 'settings'] },
+        ),
       ),
     }),
   ),
@@ -123,6 +139,10 @@ const config: fc.Arbitrary<Config> = fc.record({
     }),
   ),
 });
+
+const config: fc.Arbitrary<Config> = fc
+  .tuple(plainConfig, list(policy))
+  .map(([plain, escalations]) => ({ ...plain, ...(escalations.length > 0 && { escalations }) }));
 
 function writtenRoutes(depth: number): fc.Arbitrary<WrittenRoute> {
   return fc.record(
@@ -158,6 +178,7 @@ const definition = fc.record({
   attachment: text,
   model: fc.oneof(
     fc.record({ checks }),
+    fc.record({ escalations: policy }),
     fc.record({ timeIntervals: fc.record({ name: text, parts: fc.constant([]) }) }),
   ),
   routes: fc.array(writtenRoutes(1), { maxLength: 2 }),
@@ -377,13 +398,17 @@ const FIELDS: {
     after: time,
     dueAt: time,
   }),
-  ack: fc.record({
-    alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
-    author: text,
-    comment: text,
-    durationMs: fc.option(fc.integer({ min: 1, max: 2_000_000_000 })),
-    before: time,
-  }),
+  ack: fc.record(
+    {
+      alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
+      author: text,
+      comment: text,
+      durationMs: fc.option(fc.integer({ min: 1, max: 2_000_000_000 })),
+      before: time,
+      take: fc.boolean(),
+    },
+    { requiredKeys: ['alerts', 'author', 'comment', 'durationMs', 'before'] },
+  ),
   unack: fc.record({ alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)) }),
   page: fc.record({ labels, to: text, summary: text, author: text }),
   closePage: fc.record({ fingerprint: fc.stringMatching(/^[0-9a-f]{16}$/) }),
