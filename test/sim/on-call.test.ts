@@ -1,17 +1,38 @@
-/** Acknowledgements, escalations, a fallback and a digest in clusters under random faults. */
+/** Acknowledgements, holds, escalations, a fallback and a digest in clusters under random faults. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { thorough } from '../support/thorough.ts';
-import { hasNotices, hasSms, runOnCall } from './on-call.ts';
+import { hasHolds, hasLowUrgency, hasNotices, hasSms, runOnCall } from './on-call.ts';
+
+const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
 
 const SEEDS = thorough(
-  [
-    ...Array.from({ length: 40 }, (_, i) => i + 1),
-    ...Array.from({ length: 12 }, (_, i) => i + 101),
-  ],
-  [2],
+  [...seedsFrom(1, 40), ...seedsFrom(101, 12), ...seedsFrom(201, 8), ...seedsFrom(301, 4)],
+  [2, 204, 301],
 );
+
+/** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
+const RARE: Readonly<Record<number, readonly string[]>> = {
+  2: [
+    'answer taken',
+    'escalation moved',
+    'page opened',
+    'step requested',
+    'step requested in a dip',
+    'acknowledgement withdrawn in a dip',
+  ],
+  204: [
+    'alert escalated after its hold',
+    'alert taken over',
+    'delivered: covered by acknowledgement',
+    'delivered: taken over',
+    'held alert acknowledged by hand',
+    'held alert released: expired',
+    'held alert released: hold ended',
+  ],
+  301: ['delivered: digest'],
+};
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
@@ -25,16 +46,9 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   expect(counts.get('delivered: hand-over')).toBeGreaterThan(0);
   expect(counts.get('step taken')).toBeGreaterThan(5);
   expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
-  // Not every run has these.
-  const rare = [
-    'answer taken',
-    'escalation moved',
-    'page opened',
-    'step requested',
-    'step requested in a dip',
-    'acknowledgement withdrawn in a dip',
-  ];
-  if (seed === 2) expect(rare.filter((each) => !counts.has(each))).toEqual([]);
+  expect((RARE[seed] ?? []).filter((each) => !counts.has(each))).toEqual([]);
+  expect(counts.has('alert held')).toBe(hasHolds(seed));
+  expect(counts.has('attempt of low urgency')).toBe(hasLowUrgency(seed));
   expect(counts.has('unconfirmed: escalation step')).toBe(hasSms(seed));
   expect(counts.has('delivered: shift')).toBe(hasNotices(seed));
   expect(counts.has('delivered: acknowledged')).toBe(hasNotices(seed));

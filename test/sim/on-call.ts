@@ -1,6 +1,7 @@
 /** The simulated cluster with people, a rotating and an empty schedule, ladders, a fallback and a digest. */
 
 import type { Config, Receiver } from '../../src/commands/config/config.ts';
+import { URGENCIES } from '../../src/commands/on-call/escalations.ts';
 import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { NEWEST_BUILD } from '../simulator/builds.ts';
@@ -78,12 +79,55 @@ const WITH_NOTICES: Config = {
   schedules: (ON_CALL.schedules ?? []).map((each) => ({ ...each, gapWarningMs: 60_000 })),
 };
 
-/** Whether a seed runs the configuration with notices. */
+/** Gives a person one further integration for each urgency. */
+function withUrgencies(each: Receiver): Receiver {
+  const { integrations } = each;
+  const [first] = integrations;
+  if (first === undefined) return each;
+  const further = URGENCIES.map((urgency, i) => ({
+    ...first,
+    position: integrations.length + i,
+    urgency,
+  }));
+  return withOwnUrls({ ...each, integrations: [...integrations, ...further] });
+}
+
+/** The same as `WITH_NOTICES`, but the policy has `ack_hold`, and ana has integrations that serve only one urgency. */
+const WITH_HOLDS: Config = {
+  ...WITH_NOTICES,
+  receivers: WITH_NOTICES.receivers.map((each) =>
+    each.name === 'ana' ? withUrgencies(each) : each,
+  ),
+  escalations: (ON_CALL.escalations ?? []).map((each) => ({ ...each, ackHoldMs: 7_000 })),
+};
+
+/** The same as `WITH_HOLDS`, but the policy has low urgency. The fallback with the digest stands in for cy only. */
+const WITH_LOW_URGENCY: Config = {
+  ...WITH_HOLDS,
+  receivers: WITH_HOLDS.receivers.map(({ fallback: _fallback, ...each }) =>
+    each.name === 'cy' ? { ...each, fallback: { receiver: 'mail', afterMs: 2_000 } } : each,
+  ),
+  escalations: (WITH_HOLDS.escalations ?? []).map((each) => ({ ...each, urgency: 'low' })),
+};
+
+/** Whether a seed runs a configuration with `ack_hold`. */
+export function hasHolds(seed: number): boolean {
+  return seed > 200;
+}
+
+/** Whether a seed runs the configuration with low urgency. */
+export function hasLowUrgency(seed: number): boolean {
+  return seed > 300;
+}
+
+/** Whether a seed runs a configuration with notices. */
 export function hasNotices(seed: number): boolean {
   return seed > 100;
 }
 
 function configOf(seed: number): Config {
+  if (hasLowUrgency(seed)) return WITH_LOW_URGENCY;
+  if (hasHolds(seed)) return WITH_HOLDS;
   if (hasNotices(seed)) return WITH_NOTICES;
   return hasSms(seed) ? WITH_SMS : ON_CALL;
 }

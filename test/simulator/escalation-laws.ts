@@ -23,8 +23,10 @@ import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { ClimbingLaw } from './on-call/climbing-law.ts';
+import { HoldLaws } from './on-call/hold-laws.ts';
 import { NoticeLaws } from './on-call/notice-laws.ts';
 import { OffCallLaw } from './on-call/off-call-law.ts';
+import { UrgencyLaws } from './on-call/urgency-laws.ts';
 
 const NEXT_STEP = 'an open alert has a next step';
 const NOT_LOST = 'no step is lost';
@@ -78,7 +80,7 @@ export class EscalationLaws {
   /** The log index of the last reload. */
   #reloadedAt = 0;
   readonly #count: (condition: string) => void;
-  readonly #furtherLaws: readonly (ClimbingLaw | NoticeLaws | OffCallLaw)[];
+  readonly #furtherLaws: readonly Pick<EscalationLaws, 'applied'>[];
   readonly #running = new Map<string, Running>();
   /**
    * These maps hold log indexes: when each alert began to fire, when it last became open, and when each group last
@@ -97,6 +99,8 @@ export class EscalationLaws {
   readonly #requested = new Set<string>();
   /** The alerts for which somebody has asked for the next step during a dip, until they fire again. */
   readonly #requestedInDip = new Set<string>();
+  /** For each group, the muted alerts of its last decision. */
+  readonly #muted = new Map<string, readonly string[]>();
   readonly #acknowledged = new Set<string>();
   readonly #resolved = new Set<string>();
   /** Alerts that have resolved without an acknowledgement, or that a person has handed back during their dip. */
@@ -111,6 +115,8 @@ export class EscalationLaws {
       new ClimbingLaw(count),
       new OffCallLaw(cluster, localTimeIn, count),
       new NoticeLaws(),
+      new HoldLaws(config.escalations?.[0]?.ackHoldMs ?? 0, count),
+      new UrgencyLaws(config, count),
     ];
   }
 
@@ -120,6 +126,11 @@ export class EscalationLaws {
     for (const law of this.#furtherLaws) law.applied(entry, state);
     const { batch, index, transitions } = entry;
     this.#at = batch.at;
+    for (const command of batch.commands) {
+      if (command.kind !== 'flush') continue;
+      const muted = command.muted.map(({ fingerprint }) => fingerprint);
+      this.#muted.set(command.group, muted);
+    }
     const ticks = new Set<Flush>();
     for (const transition of transitions) {
       this.#follow(transition, index, batch.at);
@@ -180,11 +191,13 @@ export class EscalationLaws {
         this.#dipped.add(transition.fingerprint);
     } else if (transition.kind === 'acknowledged') {
       if (transition.isRestored === true) this.#fired.delete(transition.fingerprint);
-      if ((this.#fired.get(transition.fingerprint) ?? 0) > Number(transition.ack.comment))
+      const { comment, isHeld } = transition.ack;
+      // A hold is meant to cover later occurrences. `HoldLaws` checks its bounds.
+      if (isHeld !== true && (this.#fired.get(transition.fingerprint) ?? 0) > Number(comment))
         throw new LawBroken(ONE_OCCURRENCE, `${transition.fingerprint} at ${index}`);
       this.#acknowledged.add(transition.fingerprint);
       if (transition.actor?.kind === 'sms' && transition.isRestored !== true)
-        this.#onAnswer(transition.ack.comment, index);
+        this.#onAnswer(comment, index);
     } else if (transition.kind === 'stepRequested') {
       this.#requested.add(transition.fingerprint);
       if (this.#resolved.has(transition.fingerprint)) {
@@ -257,7 +270,9 @@ export class EscalationLaws {
     const before = this.#running.get(group);
     const position = (each: { readonly round: number; readonly step: number }): number =>
       (each.round - 1) * steps.length + each.step;
-    const isRequested = escalation.alerts.filter((each) => this.#requested.delete(each)).length > 0;
+    // A person may ask for the next step of a muted alert, which the escalation then does not list.
+    const alerts = [...escalation.alerts, ...(this.#muted.get(group) ?? [])];
+    const isRequested = alerts.filter((each) => this.#requested.delete(each)).length > 0;
     if (isRequested) this.#count('step requested');
     const to = position(escalation);
     // After an acknowledgement, a request continues where the escalation had ended.
@@ -349,12 +364,17 @@ export class EscalationLaws {
       throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
   }
 
-  /** Returns the settings of the named receivers' integrations, except integrations that have an `after` delay. */
+  /** Returns the settings of the named receivers' integrations that a step notifies at once. */
   #integrationsOf(names: readonly string[] = []): readonly string[] {
+    const ofPolicy = this.#config.escalations?.[0]?.urgency ?? 'high';
     return this.#config.receivers
       .filter(({ name }) => names.includes(name))
       .flatMap(({ integrations }) =>
-        integrations.filter(({ afterMs }) => afterMs === undefined).map(({ settings }) => settings),
+        integrations
+          .filter(
+            ({ afterMs, urgency = ofPolicy }) => afterMs === undefined && urgency === ofPolicy,
+          )
+          .map(({ settings }) => settings),
       );
   }
 }

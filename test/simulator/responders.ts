@@ -1,12 +1,13 @@
 /**
  * Simulates activity in a cluster with escalations: alerts resolve and fire again, and people acknowledge alerts,
- * create silences and reload the configuration.
+ * create silences and reload the configuration. If the policy has `ack_hold`, several alerts are alike, and people also
+ * take alerts over.
  */
 
 import type { Command } from '../../src/commands/command.ts';
 import { renamedTurn } from '../../src/commands/on-call/schedules.ts';
 import type { Config } from '../../src/commands/config/config.ts';
-import { fingerprint, labelsFrom, type Labels } from '../../src/commands/labels.ts';
+import { fingerprint, labelsFrom, labelValue, type Labels } from '../../src/commands/labels.ts';
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { Disturbances } from './on-call/disturbances.ts';
@@ -23,18 +24,29 @@ const ALERTS = ['a1', 'a2', 'b1', 'c1'].map((name) =>
     [RECURRING_LABEL, name],
   ]),
 );
+/** The alerts for a policy with `ack_hold`. They are in one group, and all but the last are alike. */
+const HOSTS = ['h1', 'h2', 'h3', 'h4'].map((name) =>
+  labelsFrom([
+    ['alertname', 'down'],
+    ['group', 'hosts'],
+    ['severity', name === 'h4' ? 'critical' : 'warning'],
+    [RECURRING_LABEL, name],
+  ]),
+);
 
 export class Responders {
   readonly #config: Config;
   readonly #cluster: SimulatedCluster;
   readonly #random: SeededRandom;
   readonly #seed: number;
+  readonly #hasHolds: boolean;
   #silences = 0;
 
   constructor(config: Config, seed: number, cluster: SimulatedCluster) {
     this.#config = config;
     this.#cluster = cluster;
     this.#seed = seed;
+    this.#hasHolds = config.escalations?.[0]?.ackHoldMs !== undefined;
     this.#random = new SeededRandom(seed ^ 0xac5);
   }
 
@@ -51,7 +63,7 @@ export class Responders {
     const { time } = this.#cluster;
     if (time.nowMs > untilMs) return;
     const node = this.#pick(this.#cluster.living())?.process?.node;
-    const labels = this.#pick(ALERTS) ?? [];
+    const labels = this.#pick(this.#hasHolds ? HOSTS : ALERTS) ?? [];
     if (node !== undefined) {
       for (const command of this.#commands(labels, node.time().at, node.view().index))
         void node.propose([command]);
@@ -86,7 +98,9 @@ export class Responders {
       [this.#silence(labels, now, spanMs)],
       [this.#reload(spanMs)],
     ];
-    return this.#pick(choices) ?? [];
+    const take = { ...ack, durationMs: null, take: true };
+    const forHolds = this.#hasHolds ? [[take], [take], [take], [end, fire], [end, fire]] : [];
+    return this.#pick([...choices, ...forHolds]) ?? [];
   }
 
   /** Returns an Unacknowledge or an Escalate. */
@@ -96,12 +110,12 @@ export class Responders {
       : { kind: 'escalate', alerts, author: 'ana', before: seenIndex + 1 };
   }
 
-  #silence([, value = '']: Labels, now: number, spanMs: number): Command {
+  #silence(labels: Labels, now: number, spanMs: number): Command {
     return {
       kind: 'silence',
       id: '',
       freshId: `silence-${++this.#silences}`,
-      matchers: [{ name: 'alertname', op: '=', value }],
+      matchers: [{ name: RECURRING_LABEL, op: '=', value: labelValue(labels, RECURRING_LABEL) }],
       startsAt: now,
       endsAt: now + spanMs,
       createdBy: 'ana',
@@ -116,8 +130,8 @@ export class Responders {
    */
   #reload(waitMs: number): Command {
     const variant = variantOf(this.#config, waitMs);
-    const escalations = (variant.escalations ?? []).map(({ name, steps }) => ({
-      name,
+    const escalations = (variant.escalations ?? []).map(({ steps, ...rest }) => ({
+      ...rest,
       steps: steps.map(({ notify }) => ({ notify, waitMs })),
     }));
     const config = { ...variant, escalations };
@@ -156,7 +170,8 @@ function withOtherNames(config: Config): Config {
         people: each.people.map((turn) => renamedTurn(turn, other)),
       })),
     })),
-    escalations: escalations.map(({ name, steps }) => ({
+    escalations: escalations.map(({ name, steps, ...rest }) => ({
+      ...rest,
       name: other(name),
       steps: steps.map((each) => ({ ...each, notify: each.notify.map(other) })),
     })),

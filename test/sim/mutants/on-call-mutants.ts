@@ -44,4 +44,32 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
     'isOccurrenceBefore(alert, command.before)',
     'isOccurrenceBefore(alert, Infinity)',
   ),
+  // The seeds from 201 on have `ack_hold`, and the seeds from 301 on also have low urgency.
+  {
+    ...mutant(
+      'a hold lasts twice as long as ack_hold',
+      'ack-holds',
+      'tx.at + policy.ackHoldMs',
+      'tx.at + 2 * policy.ackHoldMs',
+    ),
+    firstSeed: 201,
+  },
+  {
+    ...mutant(
+      'a held alert is announced by a page',
+      'hold-verdicts',
+      'notify ? COVERED : STILL_SENDING',
+      "notify ? 'new alerts added' : STILL_SENDING",
+    ),
+    firstSeed: 201,
+  },
+  {
+    ...mutant(
+      'a policy of low urgency uses an integration with after',
+      'urgency',
+      'integration.afterMs === undefined && ',
+      '',
+    ),
+    firstSeed: 301,
+  },
 ];

@@ -10,7 +10,7 @@ const ONCE = 'a notice is created once';
 const TRUE = 'a notice names only acknowledgements that are in force';
 
 export class NoticeLaws {
-  /** The log index of the acknowledgement that is in force, by fingerprint. */
+  /** The log index of the acknowledgement by hand that is in force, by fingerprint. */
   readonly #acknowledged = new Map<string, number>();
   /** What each integration has been told. An integration is identified by its settings, which survive a rename. */
   readonly #told = new Set<string>();
@@ -21,9 +21,11 @@ export class NoticeLaws {
   applied({ index, transitions }: AppliedEntry, state: State | undefined): void {
     const config = state?.config?.command.config;
     for (const transition of transitions) {
-      if (transition.kind === 'acknowledged' && !this.#acknowledged.has(transition.fingerprint))
-        this.#acknowledged.set(transition.fingerprint, index);
-      else if (transition.kind === 'unacknowledged')
+      if (transition.kind === 'acknowledged') {
+        const { ack, fingerprint } = transition;
+        const isNew = !this.#acknowledged.has(fingerprint) || ack.takenFrom !== undefined;
+        if (isNew && ack.isHeld !== true) this.#acknowledged.set(fingerprint, index);
+      } else if (transition.kind === 'unacknowledged')
         this.#acknowledged.delete(transition.fingerprint);
       else if (transition.kind === 'overridden' || transition.kind === 'overrideCancelled')
         this.#overrides++;
