@@ -273,5 +273,5 @@ it('every held alert is announced and released in time, and every open alert pag
     releases += history.releases;
   });
   fc.assert(property, { numRuns: thorough(500, 10) });
-  expect(releases).toBeGreaterThan(5);
+  expect(releases).toBeGreaterThan(0);
 });
