@@ -40,6 +40,36 @@ test('an acknowledged alert dips for a minute between two flushes: nobody is pag
   `);
 });
 
+test('Ana answers during a dip of a minute: the reply says that the return is held, and it is', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:01': (week) => week.heals(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:03': (week) => week.fires(host(1)),
+      '03:30': null,
+    },
+    HOLD,
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toContain('Your acknowledgement holds a quick return');
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:01:00 > HostDown node-1 heals
+    03:01:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
+    03:02:00 > ana replies with the code, and reads: This has just resolved. Your acknowledgement holds a quick return. A later return pages people again.
+    03:03:00 > HostDown node-1 fires
+    03:03:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Held by ana until 2024-03-06 04:02 UTC
+    03:05:30 ana ntfy 3   [COVERED:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ana has it. No page for it until 04:02 UTC (in 57 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | Acknowledge: LINK
+    03:05:30 ana SMS      COVERED HostDown on node-1: No answer to ping. ana has it. No page for it until 04:02 UTC (in 57 minutes). | Ack: LINK | Reply CODE to acknowledge
+    "
+  `);
+});
+
 test('the pod of an acknowledged alert is replaced: nobody is paged', async () => {
   const { ledger, woken } = await play(
     {

@@ -23,7 +23,7 @@ import type { AnswerAction } from '../ports/answers.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { nextSteps } from '../queries/on-call/next-steps.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
-import { namesText } from './wording.ts';
+import { HELD_RETURN, namesText } from './wording.ts';
 
 /** The most alerts that one answer silences. Each gets a silence of its own. */
 const SILENCES_MAX = 100;
@@ -107,9 +107,12 @@ function* acknowledge({ actor, author, channel, coverage, link, terms }: Situati
       const authors = yield* authorsOf(after, now, alerts);
       const others = authors.filter((each) => each !== author);
       // A hold may have taken the newer alerts.
-      const warning = newerWarning(yield* coverageOf(after, now, link));
-      if (authors.length === 0)
-        return `This has just resolved. If it fires again, people are paged again.${warning}`;
+      const covered = yield* coverageOf(after, now, link);
+      const warning = newerWarning(covered);
+      const onReturn = covered.isReturnHeld
+        ? HELD_RETURN
+        : 'If it fires again, people are paged again.';
+      if (authors.length === 0) return `This has just resolved. ${onReturn}${warning}`;
       if (others.length === 0) return `Acknowledged by ${namesText([author])}.${warning}`;
       const hint = hasRule(after, 'ackTakeOvers') ? ` ${TAKE_OVER_HINTS[channel]}` : '';
       return others.length === authors.length

@@ -7,9 +7,10 @@
 
 import { canAcknowledgeInDip } from '../../projections/on-call/acks.ts';
 import { suspendedAck } from '../../projections/on-call/dips.ts';
+import { areAlike, endOfHold, likenessOf } from '../../projections/on-call/held-alerts.ts';
 import type { Group, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
-import { entries, get } from '../../projections/store/table.ts';
+import { entries, existing, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../queries/on-call/acks.ts';
@@ -47,6 +48,8 @@ export interface Coverage extends Addressee {
   readonly tried: readonly string[];
   /** Whether the group's escalation is paused, waiting for one of the alerts in `inDip`. */
   readonly isPaused: boolean;
+  /** Whether a hold would take one of the `resolved` alerts if it fired again now. */
+  readonly isReturnHeld: boolean;
 }
 
 /**
@@ -129,6 +132,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     resolved: [...resolved],
     waitingAck,
     isPaused: inDip.some((key) => paused.has(key)),
+    isReturnHeld: yield* wouldHoldAny(state, now, groups, resolved),
     hasFiredAgain: row?.firing.some((key) => uncovered.has(key)) === true,
     newer,
     isEscalating: groups.some(
@@ -188,6 +192,23 @@ function* successorsOf(
     before = Math.max(before, (alert.firedIndex ?? 0) + 1);
   }
   return { all: [...successors], before, firing, hasReplaced: successors.size > 0 };
+}
+
+function* wouldHoldAny(
+  state: State,
+  now: number,
+  groups: readonly Group[],
+  alerts: Iterable<string>,
+): Steps<boolean> {
+  const holds = groups
+    .flatMap(({ ackHolds = [] }) => ackHolds)
+    .filter((hold) => now < endOfHold(hold));
+  for (const key of holds.length === 0 ? [] : alerts) {
+    const likeness = likenessOf(existing(state.alerts, key));
+    if (holds.some((hold) => areAlike(hold, likeness))) return true;
+    yield;
+  }
+  return false;
 }
 
 function* escalatingGroupsOf(state: State, alerts: readonly string[]): Steps<readonly Group[]> {

@@ -17,3 +17,7 @@ export function namesText(names: Iterable<string>): string {
 export function minuteText(epochMs: number): string {
   return `${new Date(epochMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
+
+/** What a person is told who acknowledges an alert that has just resolved, if a hold would take its return. */
+export const HELD_RETURN =
+  'Your acknowledgement holds a quick return. A later return pages people again.';

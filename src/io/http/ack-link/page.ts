@@ -24,6 +24,7 @@ import { breachOfAlert } from '../../queries/alerts/alert-details.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
+import { HELD_RETURN } from '../../answers/wording.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
@@ -192,7 +193,7 @@ export function endedPage(
   answer: AnswerInDip | undefined,
 ): string {
   const [title, text] =
-    answer === undefined ? endedTexts(coverage, now) : answeredTexts(coverage.author, answer);
+    answer === undefined ? endedTexts(coverage, now) : answeredTexts(coverage, answer);
   const body = html`<h1>${title}</h1>
     ${outcomeLine(outcome)}
     <p>${text}</p>
@@ -205,11 +206,17 @@ type TitleAndText = readonly [title: string, text: string];
 
 const DIP_TEXT = durationText(DIP_MS_MAX);
 
-function answeredTexts(author: string, { durationMs, hasEndedPause }: AnswerInDip): TitleAndText {
+function answeredTexts(
+  { author, isReturnHeld }: Coverage,
+  { durationMs, hasEndedPause }: AnswerInDip,
+): TitleAndText {
   const done = hasEndedPause ? ' Your acknowledgement has ended their paused escalation.' : '';
+  const withoutDuration = isReturnHeld
+    ? HELD_RETURN
+    : 'If they fire again, they are not acknowledged, and people are paged again.';
   const onReturn =
     durationMs === null
-      ? 'If they fire again, they are not acknowledged, and people are paged again.'
+      ? withoutDuration
       : `If they fire again within ${DIP_TEXT}, they stay acknowledged until ${durationText(durationMs)} from now.`;
   return [
     hasEndedPause ? 'Escalation ended' : `Acknowledged by ${author}`,
