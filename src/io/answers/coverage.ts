@@ -1,13 +1,15 @@
 /**
  * Determines which alerts an acknowledgement link covers.
  *
- * A link covers the alerts of its group that were firing when its notification was decided, and that still fire. If an
- * edit of a check has replaced such an alert, the link covers its successors.
+ * A link covers the alerts that its notification lists and that still fire. It also covers the alerts of its group that
+ * were firing but inhibited, such as the warning below a critical alert. It covers no silenced alert, which must page
+ * when its silence ends. If an edit of a check has replaced a covered alert, the link covers its successors.
  */
 
 import { canAcknowledgeInDip } from '../../projections/on-call/acks.ts';
 import { suspendedAck } from '../../projections/on-call/dips.ts';
 import { areAlike, endOfHold, likenessOf } from '../../projections/on-call/held-alerts.ts';
+import { mutedAmong } from '../../projections/on-call/pauses.ts';
 import type { Group, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { entries, existing, get } from '../../projections/store/table.ts';
@@ -36,7 +38,7 @@ export interface Coverage extends Addressee {
   readonly waitingAck: Ack | undefined;
   /** True if an alert of the notification has resolved and fired again. The link does not cover the new occurrence. */
   readonly hasFiredAgain: boolean;
-  /** The number of firing, unacknowledged alerts in the group that the link does not cover. */
+  /** The number of firing alerts in the group that are neither acknowledged nor silenced, and that the link does not cover. */
   readonly newer: number;
   /** Whether the group has a running escalation. */
   readonly isEscalating: boolean;
@@ -82,7 +84,16 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   // Include the alerts that the notification lists, because a reload may have moved them to other groups.
   const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
   const departed = groups.flatMap((group) => group.departed ?? []);
-  const own = yield* firingAmong(state, now, listed ?? members, link.index);
+  const { inhibited, silenced } = yield* mutedAmong(
+    members,
+    groups.flatMap(({ last }) => last?.muted ?? []),
+  );
+  // Without the row of the notification, only the log index of its decision says which alerts it listed.
+  const sent =
+    row === undefined
+      ? members.filter((key) => !silenced.has(key))
+      : [...row.firing, ...inhibited.keys()];
+  const own = yield* firingAmong(state, now, listed ?? sent, link.index);
   const successors = yield* successorsOf(state, [...(listed ?? members), ...departed], link.index);
   const toldFiring = row === undefined ? [] : stillAnnounced(state, link.notification);
   const announced = yield* firingAmong(state, now, toldFiring);
@@ -116,7 +127,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     yield;
     if (alerts.has(key)) continue;
     uncovered.add(key);
-    if (ackInForce(state, now, key) === undefined) newer++;
+    if (ackInForce(state, now, key) === undefined && !silenced.has(key)) newer++;
   }
   const [reached, tried] = [new Set<string>(), new Set<string>()];
   for (const group of groups) {

@@ -5,8 +5,11 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { ackUrlOf, previewAckUrl, withoutToken } from '../../../src/io/lib/ack-links.ts';
 import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
+import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { decide } from '../../../src/projections/decide.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { entries } from '../../../src/projections/store/table.ts';
-import { check, config, receiver, route } from '../../support/scenario-config.ts';
+import { check, config, inhibit, receiver, route } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 
 const MINUTE = 60_000;
@@ -205,6 +208,38 @@ describe('a link', () => {
     expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>', B: '<ana>' }]);
     expect(page.text).toContain('Acknowledged by &#60;ana&#62;');
     expect(page.text).toContain('<h1 class="">1 newer alert not acknowledged</h1>');
+  });
+
+  it('covers an inhibited alert of its group, but no alert under a maintenance silence', async () => {
+    const inhibitRules = [inhibit('alertname="A"', 'alertname="Inhibited"')];
+    const desk = await openDesk({}, { ...MODEL, inhibitRules });
+    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    const matchers = [{ name: 'alertname', value: 'Silenced', isRegex: false }];
+    await desk.post('/api/v2/silences', {
+      matchers,
+      startsAt: time(0),
+      endsAt: time(HOUR),
+      createdBy: 'cy',
+      comment: 'maintenance',
+    });
+    for (const name of ['A', 'Inhibited', 'Silenced']) await push(desk, name);
+    desk.node.decide();
+    const page = await desk.request(linkOf(desk), { method: 'POST' });
+    expect(await authors(desk)).toEqual({ A: '<ana>', Inhibited: '<ana>' });
+    expect(page.text).not.toContain('newer alert');
+  });
+
+  it('does not cover an alert that arrived between its decision and the commit of that decision', async () => {
+    const desk = await openDesk({}, MODEL);
+    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    await push(desk, 'A');
+    const options = { localTimeIn, integrationTypes: new Set(['webhook']), groupsMax: 1 };
+    const decisions = runToCompletion(decide(desk.node.view().state, NOON, options));
+    await push(desk, 'B');
+    desk.node.fold(decisions);
+    const page = await desk.request(linkOf(desk), { method: 'POST' });
+    expect(await authors(desk)).toEqual({ A: '<ana>' });
+    expect(page.text).toContain('1 newer alert not acknowledged');
   });
 
   it('shows the age and the runbook of an alert, and links only to a web address', async () => {
