@@ -181,3 +181,19 @@ test.each([
   expect(problem?.includes('set --external-url') ?? false).toBe(hasProblem);
   expect([await check(settings), await interactive.connectionOf(settings)]).toEqual([null, null]);
 });
+
+test.each([
+  ['no-answer', 0],
+  ['busy', 0],
+  ['completed', 0],
+  ['failed', 1],
+])('a call that ends as %s without a key makes %i integrations fail', async (status, count) => {
+  const { call, desk, phone } = await called();
+  call.status = status;
+  expect(await follow(phone)).toMatchObject({ status: 'rejected' });
+  for (const path of ['status', 'integrations', 'alerts/details']) {
+    const answer = await desk.request(`/tocsin/v1/${path}`);
+    expect([path, answer.status]).toEqual([path, 200]);
+    expect([path, answer.text.includes('"failingSince":"')]).toEqual([path, count > 0]);
+  }
+});

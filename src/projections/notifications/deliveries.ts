@@ -7,9 +7,10 @@
  */
 
 import { integrationKey } from '../../commands/config/config.ts';
+import { UNDELIVERED_DETAIL } from '../../commands/notifications/delivery.ts';
 import { pausedUntil } from './attempt-queue.ts';
 import type { RowPage } from '../store/row-page.ts';
-import type { Notification, State } from '../state.ts';
+import type { Failure, Notification, State } from '../state.ts';
 import { runToCompletion, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { visitRows } from '../store/visited.ts';
@@ -44,12 +45,29 @@ export function deliveries(state: State): readonly DeliveryView[] {
   return runToCompletion(deliveriesInSteps(state));
 }
 
+/** How the stored result of a call begins if nobody picked up, if the line was busy, or if nobody pressed a key. */
+const UNANSWERED_CALLS = [
+  'Twilio reports no-answer for ',
+  'Twilio reports busy for ',
+  'no key was pressed; ',
+].map((detail) => `rejected: ${UNDELIVERED_DETAIL}: ${detail}`);
+
+/** Whether the last attempt was a call that the person did not answer. The integration that placed the call works. */
+export function isUnansweredCall({ lastResult }: Pick<Failure, 'lastResult'>): boolean {
+  return UNANSWERED_CALLS.some((start) => lastResult.startsWith(start));
+}
+
+/** Whether views show the integration with this row of `failures` as failing. */
+export function countsAsFailing(failure: Failure | undefined): boolean {
+  return failure !== undefined && failure.count > 0 && !isUnansweredCall(failure);
+}
+
 /** Returns the number of failing integrations. This is cheap, because it reads no notifications. */
 export function failingCount({ config, failures }: State): number {
   if (config === null || failures.size === 0) return 0;
   return config.command.config.receivers
     .flatMap(({ name, integrations }) => integrations.map((each) => integrationKey(name, each)))
-    .filter((integration) => (get(failures, integration)?.count ?? 0) > 0).length;
+    .filter((integration) => countsAsFailing(get(failures, integration))).length;
 }
 
 /** Like {@link deliveries}, but yields to the event loop while it works. */
@@ -60,7 +78,7 @@ export function* deliveriesInSteps(state: State): Steps<readonly DeliveryView[]>
     integrations.map((each): DeliveryView => {
       const integration = integrationKey(name, each);
       const failure = get(state.failures, integration);
-      const isFailing = failure !== undefined && failure.count > 0;
+      const isFailing = failure !== undefined && countsAsFailing(failure);
       const { count, firstTryAt, since, waiting } = owed.get(integration) ?? NOTHING;
       return {
         integration,

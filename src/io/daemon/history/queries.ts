@@ -6,6 +6,7 @@
  * it. Entries beyond the node's applied index at the time of the query are not shown.
  */
 
+import { countsAsFailing } from '../../../projections/notifications/deliveries.ts';
 import { get } from '../../../projections/store/table.ts';
 import {
   HISTORY_PATHS,
@@ -239,7 +240,7 @@ type Listed = readonly [event: TimelineEvent, failingSince: string | undefined];
 function failingSinceOf(event: TimelineEvent, { state }: Replay): string | undefined {
   if (event.what !== 'outcome' || event.result === 'delivered' || state === null) return undefined;
   const failure = get(state.failures, event.integration);
-  return failure !== undefined && failure.count > 0 ? timeText(failure.since) : undefined;
+  return failure !== undefined && countsAsFailing(failure) ? timeText(failure.since) : undefined;
 }
 
 async function* lines(run: Replay, listing: Listing): AsyncGenerator<string> {

@@ -2,6 +2,7 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
+import { isUnansweredCall } from '../../../projections/notifications/deliveries.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
@@ -180,6 +181,7 @@ class DetailsFinder {
     }
     this.#rejections ??= yield* rejectionsOf(state);
     for (const [integration, row] of this.#rejections.get(key) ?? []) {
+      if (isUnansweredCall(row)) continue;
       const told = group.told[integration];
       const deliveredAt = told?.unconfirmed?.deliveredAt ?? told?.at ?? 0;
       const isCurrent = row.decidedAt >= Math.max(deliveredAt, group.createdAt);
