@@ -128,3 +128,21 @@ test('tocsin test --record keeps what people did, and leaves the rest to the hol
   ]);
   expect((await ask(testCommand, file)).code).toBe(0);
 });
+
+test('a later message to a person who took over does not count as a slow first notification', async () => {
+  const { text } = await ask(explainCommand, await recorded(), 'host=h1', '--full');
+  expect(text).toMatch(/benedict notified: covered by acknowledgement$/m);
+  const held = await ask(explainCommand, await recorded(), 'host=h3', '--full');
+  expect(held.text).toMatch(/benedict notified: covered by acknowledgement.* after it began/);
+});
+
+test('explain and replay say that a hold ended, and not that an acknowledgement expired', async () => {
+  const folder = await recorded(incident().at('70:00'));
+  for (const { text } of [
+    await ask(explainCommand, folder, 'host=h3', '--full'),
+    await ask(replayCommand, folder),
+  ]) {
+    expect(text).toContain('the hold under the acknowledgement of benedict ended');
+    expect(text).not.toMatch(/acknowledgement of \w+ expired/);
+  }
+});

@@ -14,3 +14,19 @@ it.each([
 ])('"%s" and "%s" make %i lines', (a, b, count) => {
   expect(mergeLines([line(a), line(b)])).toHaveLength(count);
 });
+
+it('keeps outages of different lengths apart', () => {
+  const outages = ['6s', '29s'].map((span) => ({
+    ...line(`nobody led for ${span}, until vm did`),
+    what: 'no leader' as const,
+  }));
+  expect(mergeLines(outages)).toEqual(outages);
+});
+
+it.each([
+  [[91, 91], '91 is above 90'],
+  [[91, 99, 95, 91], '91 is above 90 (the first time; later details differ)'],
+])('merges the readings %j into "%s"', (readings, text) => {
+  const lines = readings.map((reading) => line(`${reading} is above 90`));
+  expect(mergeLines(lines)).toMatchObject([{ text, times: readings.length }]);
+});

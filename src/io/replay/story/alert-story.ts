@@ -41,6 +41,7 @@ import {
   NOTICE_LINES,
   noteOutcome,
   GIVEN_UP,
+  joinsLate,
   newProgress,
   noteAccepted,
   notifiedTimes,
@@ -254,7 +255,10 @@ export class AlertStory {
       const isAboutThis = isListed && progress.clock?.stage !== 'receiver';
       if (isAboutThis) progress.clock?.move('queue', at);
       const text = reasonText(event);
-      if (!progress.isNotified) progress.hasWaited = text !== reason || reason === 'digest';
+      const isRouted = this.#receivers.includes(receiverOf(integration));
+      const isLate = !isRouted && joinsLate(progress, this.#progress);
+      if (!progress.isNotified)
+        progress.hasWaited = text !== reason || reason === 'digest' || isLate;
       progress.owed = { at, index: event.index, reason: text };
     } else if (
       BLOCKING_REASONS.has(reason) &&

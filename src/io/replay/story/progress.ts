@@ -18,8 +18,8 @@ export interface Progress {
   clock: StageClock | null;
   isNotified: boolean;
   /**
-   * Whether the notification waited for an escalation step, a fallback deadline or a digest. No latency is shown then,
-   * because a latency has no stage for these waits.
+   * Whether the notification waited for an escalation step, a fallback deadline or a digest, or for its person to join
+   * the incident. No latency is shown then, because a latency has no stage for these waits.
    */
   hasWaited?: boolean;
   /** The last line about this integration. Further events that say the same are counted in it. */
@@ -34,6 +34,16 @@ export interface Progress {
 
 export function newProgress(receiver: string, clock: StageClock | null): Progress {
   return { receiver, clock, isNotified: false, open: null, owed: null, failed: new Set() };
+}
+
+/**
+ * Whether an integration's first notification is decided only after another integration was notified of the alert. That
+ * happens to a person who takes the alert over, for example.
+ */
+export function joinsLate(progress: Progress, all: ReadonlyMap<string, Progress>): boolean {
+  // A decision that replaces an undelivered notification does not change when the person joined.
+  if (progress.owed !== null) return progress.hasWaited === true;
+  return [...all.values()].some(({ isNotified }) => isNotified);
 }
 
 /** Records that a service has accepted the owed notification, and returns the line that says so. */

@@ -146,13 +146,15 @@ export function mergeLines<L extends Mergeable>(lines: readonly L[]): readonly L
   const byKey = new Map<string, L>();
   for (const line of lines) {
     const said = line.what === 'flapped' ? undefined : line.key;
-    const key = `${line.what} ${line.receiver} ${said ?? line.text.replace(AMOUNT, '0')}`;
+    // The length of an outage is the point of its line, so it is not ignored like other numbers.
+    const pattern = line.what === 'no leader' ? line.text : line.text.replace(AMOUNT, '0');
+    const key = `${line.what} ${line.receiver} ${said ?? pattern}`;
     const same = byKey.get(key);
     const { until, untilIndex } = line;
     const about =
       same?.what === 'flapped'
         ? mergeFlapped(same, line)
-        : { text: withoutTries(same?.text ?? '') };
+        : { text: mergedText(same ?? line, line) };
     byKey.set(
       key,
       same === undefined
@@ -161,6 +163,15 @@ export function mergeLines<L extends Mergeable>(lines: readonly L[]): readonly L
     );
   }
   return [...byKey.values()];
+}
+
+const DETAILS_DIFFER = ' (the first time; later details differ)';
+
+/** Returns the text of the first line, with a remark if that text is not true of the later line. */
+function mergedText(first: Mergeable, later: Mergeable): string {
+  const text = withoutTries(first.text);
+  const needsRemark = text !== withoutTries(later.text) && !text.endsWith(DETAILS_DIFFER);
+  return needsRemark ? text + DETAILS_DIFFER : text;
 }
 
 /** Removes the number of tries from a line's text, because that number is wrong for a merged line. */

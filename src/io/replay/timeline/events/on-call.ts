@@ -122,20 +122,37 @@ const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
   'by hand': 'was withdrawn',
   escalated: 'ended because the alert was escalated',
   expired: 'expired',
-  'hold ended': 'ended with its hold',
+  'hold ended': 'ended',
   resolved: 'ended with the alert',
   suspended: `applies again if the alert returns within ${durationText(DIP_MS_MAX)}`,
 };
 
 export const unack = defineEvent(
   'unack',
-  { ...ACK_FIELDS, cause: openEnum<AckEndCause>() },
+  {
+    ...ACK_FIELDS,
+    cause: openEnum<AckEndCause>(),
+    /** Present if the alert was held. The acknowledgement that began the hold may still stand. */
+    isHeld: z.literal(true).optional(),
+  },
   {
     ...ABOUT_ACK,
     text: (event) => `${unackText(event)}${otherActorSuffix(event)} [${event.fingerprint}]`,
     fromTransition: {
-      unacknowledged: ({ ack: { author }, actor, cause, fingerprint, labels }, position) => [
-        { ...position, what: 'unack', fingerprint, labels, author, cause, actor },
+      unacknowledged: (
+        { ack: { author, isHeld }, actor, cause, fingerprint, labels },
+        position,
+      ) => [
+        {
+          ...position,
+          what: 'unack',
+          fingerprint,
+          labels,
+          author,
+          cause,
+          actor,
+          ...(isHeld && { isHeld }),
+        },
       ],
     },
     fromCommand: {
@@ -156,12 +173,18 @@ export function unackText({
   actor,
   author,
   cause,
+  isHeld,
 }: {
   readonly actor: Actor | null;
   readonly author: string;
   readonly cause: AckEndCause;
+  readonly isHeld?: true | undefined;
 }): string {
   const by = channelSuffix(actor) === '' ? '' : ` by ${actorText(actor)}`;
+  if (isHeld) {
+    const end = cause === 'expired' ? 'ended' : ACK_ENDS[cause];
+    return `the hold under the acknowledgement of ${author} ${end}${by}`;
+  }
   return `the acknowledgement${author === '' ? '' : ` of ${author}`} ${ACK_ENDS[cause]}${by}`;
 }
 

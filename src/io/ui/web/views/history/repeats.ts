@@ -107,6 +107,7 @@ const WORDS: Readonly<Record<string, string>> = {
 export function wordOf(event: HistoryEvent): string {
   const { cause, change, isHeld, isRestored, otherName, problem, result, takenFrom, what } = event;
   if (what === 'ack' && isHeld) return 'held';
+  if (what === 'unack' && isHeld) return 'hold ended';
   if (what === 'ack' && takenFrom !== undefined && !isRestored) return 'taken over';
   if (what === 'resolved' && cause === 'replaced') return 'replaced';
   if (what === 'definition') return otherName === undefined ? (change ?? what) : 'renamed';
