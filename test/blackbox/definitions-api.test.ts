@@ -170,3 +170,34 @@ it('an edit that moves a running shift says so, by whichever way it comes', asyn
   await until(() => logged().length >= 2);
   expect(logged()).toEqual(['primary from cem to dia', 'second from ana to ben']);
 });
+
+it('a reload that leaves firing alerts without a policy says so, unlike a rename or regrouping', async () => {
+  const folder = await scratch();
+  const write = (policy: string, matcher: string, groupBy: string): Promise<string> => {
+    const routes = [{ matchers: [matcher], escalation: policy, group_by: [groupBy] }];
+    const file = {
+      route: { receiver: 'team', group_wait: '0s', routes },
+      receivers: [{ name: 'team' }],
+      people: [{ name: 'ana', webhook_configs: [{ url: 'http://127.0.0.1:1/' }] }],
+      escalations: [{ name: policy, steps: [{ notify: ['ana'] }] }],
+    };
+    return configFile(folder, JSON.stringify(file));
+  };
+  const config = await write('old', 'severity="critical"', 'host');
+  const daemon = await start({ config, dataDir: path.join(folder, 'data') });
+  await daemon.getWhenReady('/tocsin/v1/schedules');
+  const alerts = ['a', 'b', 'c', 'd', 'e', 'f'].map((host) => ({
+    labels: { alertname: 'Down', severity: 'critical', host },
+  }));
+  await daemon.post('/api/v2/alerts', alerts);
+  const reload = async (matcher: string): Promise<string> => {
+    await write('ops', matcher, 'alertname');
+    return (await daemon.post('/-/reload', '')).text();
+  };
+
+  expect(await reload('severity="critical"')).toBe('OK\n');
+  expect(await reload('host!="a"')).toMatch(/warning: .*1 firing alert .*"ops".*host="a"/);
+  expect(await reload('severity="critcal"')).toMatch(/5 firing alerts .*"ops".*Down.* and 2 more/);
+  await daemon.logged('5 firing alerts');
+  expect(await reload('severity="critcal"')).toBe('OK\n');
+});

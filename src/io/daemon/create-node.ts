@@ -112,9 +112,9 @@ export async function createNode(
       },
       observer: {
         ...metrics,
-        applied: (entry, configBefore) => {
+        applied: (entry, before) => {
           metrics.applied(entry);
-          if (entry.index > storedIndex) config.applied(entry, configBefore?.command.config, node);
+          if (entry.index > storedIndex) config.applied(entry, before, node);
           if (node.isServing()) warnOfFailedAttempts(entry, logger);
         },
         refused: (limit, count) => instruments.refused(limit, count),

@@ -102,8 +102,8 @@ export type StateLimitName = 'max_series' | 'max_alerts' | 'max_silences' | 'mem
 export interface NodeObserver {
   /** Called when an entry became durable on this node, `seconds` after it was passed to the log. */
   appended(seconds: number): void;
-  /** Called after an entry was folded. `configBefore` is the configuration that was in force before the entry. */
-  applied(entry: AppliedEntry, configBefore?: State['config']): void;
+  /** Called after an entry was folded. `before` is the state before the entry. */
+  applied(entry: AppliedEntry, before?: State): void;
   snapshotTaken(written: SnapshotWritten): void;
   /** Called at every tick with the delay of the event loop in milliseconds. */
   ticked?(lateMs: number): void;

@@ -22,6 +22,7 @@ import type { NodeConfiguration } from '../../node/options.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
+import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
@@ -62,10 +63,10 @@ const HELD_BACK =
 /** How many outcomes of `config` entries are kept for reloads that still wait for their result. */
 const OUTCOMES_KEPT = 16;
 
-/** What the fold did with a file. The warnings about moved shifts are computed in turns, so they come later. */
+/** What the fold did with a file. The warnings about on-call are computed in turns, so they come later. */
 interface Outcome {
   readonly reloaded: Reloaded;
-  readonly moved: Promise<readonly string[]>;
+  readonly onCallWarnings: Promise<readonly string[]>;
 }
 
 export class ConfigFile implements NodeConfiguration {
@@ -211,18 +212,23 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /**
-   * Called with each applied entry, and the configuration before that entry. Every member logs the warnings, whichever
-   * member made the change: about running shifts that a file or a definition moved, about API definitions that a file
-   * replaced, and about on-call overrides whose schedule or person a file removed.
+   * Called with each applied entry, and the state before that entry. Every member logs the warnings, whichever
+   * member made the change: about running shifts that a file or a definition moved, about firing alerts that lost their
+   * escalation policy, about API definitions that a file replaced, and about on-call overrides whose schedule or person
+   * a file removed.
    */
   applied(
     { batch, index, transitions }: AppliedEntry,
-    before: Config | undefined,
+    before: State | undefined,
     node: Pick<NodeHandle, 'time' | 'view'>,
   ): void {
     if (!batch.commands.some(({ kind }) => kind === 'config' || kind === 'define')) return;
     const { state } = node.view();
-    const moved = this.#warnOfMovedShifts(before, state, batch.at + node.time().offsetMs);
+    const onCallWarnings = this.#warnOfOnCallChanges(
+      before,
+      state,
+      batch.at + node.time().offsetMs,
+    );
     if (!batch.commands.some(({ kind }) => kind === 'config')) return;
     const replaced = transitions.flatMap((each) =>
       each.kind === 'definition' && each.isReplaced ? { kind: each.of, name: each.name } : [],
@@ -238,20 +244,26 @@ export class ConfigFile implements NodeConfiguration {
     );
     const isApplied = message === undefined || transitions.some(({ kind }) => kind === 'config');
     const reloaded: Reloaded = isApplied ? { ok: true, warnings } : { ok: false, message };
-    this.#outcomes.set(index, { reloaded, moved });
+    this.#outcomes.set(index, { reloaded, onCallWarnings });
     const [oldest = 0] = this.#outcomes.keys();
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Logs and returns the warnings about the shifts that are running at `now`, and have other people than `before`. */
-  async #warnOfMovedShifts(
-    before: Config | undefined,
-    { config }: State,
+  /** Logs and returns the warnings about firing alerts that lost their policy, and about running shifts that moved. */
+  async #warnOfOnCallChanges(
+    before: State | undefined,
+    after: State,
     now: number,
   ): Promise<readonly string[]> {
-    if (before?.schedules === undefined || config === null) return [];
-    const steps = movedShiftWarnings(before, config.command.config, now);
-    const warnings = await runInTurns(this.#modules.clock, steps);
+    if (before === undefined || before.config === null || after.config === null) return [];
+    const { clock } = this.#modules;
+    const [from, to] = [before.config.command.config, after.config.command.config];
+    const lost = await runInTurns(clock, lostPolicyWarnings(before, after));
+    const moved =
+      from.schedules === undefined
+        ? []
+        : await runInTurns(clock, movedShiftWarnings(from, to, now));
+    const warnings = [...lost, ...moved];
     this.#warn(warnings);
     return warnings;
   }
@@ -299,7 +311,11 @@ export class ConfigFile implements NodeConfiguration {
     this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
     logger.info('configuration applied', { file: this.#options.file });
     const missing = missingRuleWarnings(config.command.config, config.warnings);
-    const warnings = [...((await outcome?.moved) ?? []), ...(reloaded.warnings ?? []), ...missing];
+    const warnings = [
+      ...((await outcome?.onCallWarnings) ?? []),
+      ...(reloaded.warnings ?? []),
+      ...missing,
+    ];
     return warnings.length === 0 ? reloaded : { ok: true, warnings };
   }
 

@@ -38,6 +38,7 @@ import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import { runInTurns } from '../../lib/turns.ts';
+import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import type {
   Declined,
   Definitions,
@@ -190,7 +191,8 @@ export class DefinitionChanges implements Definitions {
     if (!proposed.ok) return proposed;
     const { state } = node.view();
     if (!wasDefined(state, command)) return null;
-    return { ...done, version: proposed.index, state };
+    const lost = await runInTurns(clock, lostPolicyWarnings(before, state));
+    return { ...done, warnings: [...lost, ...warnings], version: proposed.index, state };
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {

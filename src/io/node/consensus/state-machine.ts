@@ -130,12 +130,12 @@ export class StateMachine {
   *#fold(entry: Entry): Steps<Batch> {
     const decoded = this.#batches.get(entry.data) ?? this.#decodeStored(entry.data);
     this.#batches.delete(entry.data);
-    const { config: configBefore } = this.#projection.state;
+    const before = this.#projection.state;
     const { batch, transitions } = yield* this.#projection.foldInSteps(entry.index, decoded);
     this.#commandTerm = entry.term;
     this.#appliedAt = batch.at;
     this.#modules.advanceTo(batch.at);
-    this.#modules.observer.applied({ index: entry.index, batch, transitions }, configBefore);
+    this.#modules.observer.applied({ index: entry.index, batch, transitions }, before);
     this.#noteTransitions(entry, batch.at, transitions);
     return batch;
   }
