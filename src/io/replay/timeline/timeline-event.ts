@@ -27,6 +27,7 @@ import * as senders from './events/senders.ts';
 import * as monitors from './events/monitors.ts';
 import * as notifications from './events/notifications.ts';
 import * as onCall from './events/on-call.ts';
+import * as overrides from './events/overrides.ts';
 import * as recording from './events/recording.ts';
 import * as rules from './events/rules.ts';
 import * as silences from './events/silences.ts';
@@ -47,7 +48,7 @@ const DEFINITIONS = [
   connection,
   silences.silence,
   silences.expired,
-  onCall.override,
+  overrides.override,
   calendarLink,
   checks.breach,
   checks.recovered,
@@ -106,8 +107,8 @@ const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIO
   escalate: [onCall.escalate],
   page: [onCall.page],
   closePage: [onCall.page],
-  override: [onCall.override],
-  cancelOverride: [onCall.override],
+  override: [overrides.override],
+  cancelOverride: [overrides.override],
   calendarLink: [calendarLink],
   revokeCalendarLink: [calendarLink],
   ping: [heartbeats.ping],

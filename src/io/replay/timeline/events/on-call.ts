@@ -1,4 +1,4 @@
-/** The timeline events of on-call: acknowledgements, the course of an escalation, and overrides of schedules. */
+/** The timeline events of on-call: acknowledgements, pages by hand, and the course of an escalation. */
 
 import { z } from 'zod';
 import { get } from '../../../../projections/store/table.ts';
@@ -6,12 +6,11 @@ import type { EscalationChange } from '../../../../commands/notifications/decisi
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { DIP_MS_MAX } from '../../../../projections/on-call/dips.ts';
 import type { Pause } from '../../../../projections/tables/groups.ts';
-import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
 import type { AckEndCause, EscalationEndCause } from '../../../../projections/transitions.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName, receiverOf, stepName } from '../../../queries/wording/names.ts';
-import { anySelected, defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 import { actorText, channelSuffix, type Actor } from '../../../../commands/actor.ts';
 
@@ -464,53 +463,4 @@ export function stoppedText(event: {
 }): string {
   const why = event.hasReplaced ? 'an edit has replaced its alerts' : ESCALATION_ENDS[event.cause];
   return `ended ${afterStep(event)}: ${why}`;
-}
-
-/** An override of a schedule was created, or cancelled. */
-export const override = defineEvent(
-  ['override', 'cancel'],
-  {
-    schedule: z.string(),
-    id: z.string(),
-    /** If the state is unknown, a cancellation has empty values in the fields from `person` to `comment`. */
-    person: z.string(),
-    startsAt: timeField,
-    endsAt: timeField,
-    author: z.string(),
-    comment: z.string(),
-    actor: actorField,
-  },
-  {
-    stage: 'input',
-    subject: ({ schedule }) => schedule,
-    text({ actor, author, comment, endsAt, id, person, startsAt, what }) {
-      const by = actorSuffix(actor ?? undefined);
-      if (what === 'cancel')
-        return `override ${id}${person === '' ? '' : ` for ${person}`} is cancelled${by}`;
-      const why = comment === '' ? '' : `: ${comment}`;
-      return `${person} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} of ${author}${by}${why}`;
-    },
-    concerns: anySelected,
-    fromTransition: {
-      overridden: ({ actor, override: row, schedule }, position) => [
-        { ...position, what: 'override', schedule, ...overrideFields(row), actor },
-      ],
-      overrideCancelled: ({ actor, override: row, schedule }, position) => [
-        { ...position, what: 'cancel', schedule, ...overrideFields(row), actor },
-      ],
-    },
-    fromCommand: {
-      override({ actor = null, schedule, ...row }, position) {
-        return [{ ...position, what: 'override', schedule, ...overrideFields(row), actor }];
-      },
-      cancelOverride({ actor = null, id, schedule }, position) {
-        const unknown = { person: '', startsAt: 0, endsAt: 0, author: '', comment: '' };
-        return [{ ...position, what: 'cancel', schedule, id, ...unknown, actor }];
-      },
-    },
-  },
-);
-
-function overrideFields({ author, comment, endsAt, id, person, startsAt }: Omit<Override, 'at'>) {
-  return { id, person, startsAt, endsAt, author, comment };
 }

@@ -1,0 +1,56 @@
+/** The timeline event for an override of a schedule. */
+
+import { z } from 'zod';
+import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
+import { timeText } from '../../../lib/time/time-text.ts';
+import { anySelected, defineEvent } from '../event-definition.ts';
+import { actorField, actorSuffix, timeField } from '../event-fields.ts';
+
+/** An override of a schedule was created, or cancelled. */
+export const override = defineEvent(
+  ['override', 'cancel'],
+  {
+    schedule: z.string(),
+    id: z.string(),
+    /** If the state is unknown, a cancellation has empty values in the fields from `person` to `comment`. */
+    person: z.string(),
+    startsAt: timeField,
+    endsAt: timeField,
+    author: z.string(),
+    comment: z.string(),
+    actor: actorField,
+  },
+  {
+    stage: 'input',
+    subject: ({ schedule }) => schedule,
+    text({ actor, author, comment, endsAt, id, person, startsAt, what }) {
+      const by = actorSuffix(actor ?? undefined);
+      if (what === 'cancel')
+        return `override ${id}${person === '' ? '' : ` for ${person}`} is cancelled${by}`;
+      const why = comment === '' ? '' : `: ${comment}`;
+      return `${person} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} of ${author}${by}${why}`;
+    },
+    concerns: anySelected,
+    fromTransition: {
+      overridden: ({ actor, override: row, schedule }, position) => [
+        { ...position, what: 'override', schedule, ...overrideFields(row), actor },
+      ],
+      overrideCancelled: ({ actor, override: row, schedule }, position) => [
+        { ...position, what: 'cancel', schedule, ...overrideFields(row), actor },
+      ],
+    },
+    fromCommand: {
+      override({ actor = null, schedule, ...row }, position) {
+        return [{ ...position, what: 'override', schedule, ...overrideFields(row), actor }];
+      },
+      cancelOverride({ actor = null, id, schedule }, position) {
+        const unknown = { person: '', startsAt: 0, endsAt: 0, author: '', comment: '' };
+        return [{ ...position, what: 'cancel', schedule, id, ...unknown, actor }];
+      },
+    },
+  },
+);
+
+function overrideFields({ author, comment, endsAt, id, person, startsAt }: Omit<Override, 'at'>) {
+  return { id, person, startsAt, endsAt, author, comment };
+}
