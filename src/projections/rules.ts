@@ -36,6 +36,8 @@ export const RULES = {
   ackTakeOvers: { since: 10, fields: ['take'] },
   /** An escalation records who has pressed Escalate in its current round, to spare them their delayed integrations. */
   stepRequesters: { since: 10 },
+  /** A pushed alert records that it has expired, so that a message does not report a recovery. */
+  expiryMarks: { since: 10 },
 
   /** An integration can refuse the answers of strangers. An older member would take these answers. */
   knownPeopleOnly: {

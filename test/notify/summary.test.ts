@@ -80,6 +80,45 @@ test.each<[string, readonly Pairs[]]>([
   expect(sms(all.map((labels) => firing(labels)))).toBe(`FIRING ${expected}`);
 });
 
+const KUBE_STATE =
+  'job=kube-state-metrics instance=10.42.0.7:8080 endpoint=http service=kps-kube-state-metrics';
+const KUBE_STATE_POD = `${KUBE_STATE} container=kube-state-metrics pod=kps-kube-state-metrics-5d`;
+
+test.each([
+  [
+    'db-1:9100 name=postgresql.service',
+    'instance=db-1:9100 job=node name=postgresql.service state=failed type=notify',
+  ],
+  ['db-1 /var', 'instance=db-1 device=/dev/sda1 fstype=ext4 mountpoint=/var team=db'],
+  [
+    '10.0.0.1:9100 eth0',
+    'instance=10.0.0.1:9100 device=eth0 job=node-exporter container=node-exporter pod=node-exporter-x',
+  ],
+  ['https://shop.example', 'instance=https://shop.example job=blackbox module=http_2xx'],
+  ['db:9187 datname=shop', 'instance=db:9187 job=postgres datid=16384 datname=shop'],
+  ['mq queue=mail vhost=/', 'instance=mq job=rabbitmq durable=true queue=mail vhost=/'],
+  ['k consumergroup=bill topic=orders', 'instance=k consumergroup=bill partition=3 topic=orders'],
+  [
+    'sw ifName=Gi0/1 ifAlias=uplink',
+    'instance=sw ifAlias=uplink ifDescr=Gigabit ifIndex=1 ifName=Gi0/1',
+  ],
+  ['web service=pay', 'instance=web job=app service=pay'],
+  ['pay-1', 'pod=pay-1 job=pay service=pay container=pay'],
+  ['checkout', `${KUBE_STATE_POD} deployment=checkout`],
+  ['node-1', `${KUBE_STATE_POD} node=node-1 condition=Ready status=true`],
+  ['horizontalpodautoscaler=web', `${KUBE_STATE_POD} horizontalpodautoscaler=web`],
+  ['web-1 container=app', `${KUBE_STATE} pod=web-1 container=app reason=CrashLoopBackOff uid=a1`],
+  [
+    'data-0',
+    'job=kubelet instance=10.0.0.1:10250 metrics_path=/metrics persistentvolumeclaim=data-0',
+  ],
+  ['node-exporter-x', `${KUBE_STATE} pod=node-exporter-x`],
+  ['10.42.0.7:8080', KUBE_STATE],
+])("the place of an exporter's alert is %s", (expected, pairs) => {
+  const labels = pairs.split(' ').map((pair) => pair.split('=') as [string, string]);
+  expect(sms([firing(Object.fromEntries(labels))])).toBe(`FIRING Disk on ${expected}`);
+});
+
 test('a label by which the route groups is shown', () => {
   expect(sms([firing({ host: 'a', team: 'db' })], { groupLabels: ['team', 'db'] })).toBe(
     'FIRING Disk on a (db)',

@@ -156,9 +156,9 @@ test('Ana presses Escalate: Ben is paged at once, and her own call is cancelled'
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
     03:02:00 > ana presses Escalate in Slack, and reads: Escalated to ben.
-    03:02:00 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
-    03:02:00 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:07:00 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 2. Press 1 to acknowledge. Press 2 to escalate.
+    03:02:00 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ana has escalated this to you. | Escalation ops, step 2. Acknowledge: LINK
+    03:02:00 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has escalated this to you. | Ack: LINK | Reply CODE to acknowledge
+    03:07:00 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. ana has escalated this to you. Escalation ops, step 2. Press 1 to acknowledge. Press 2 to escalate.
     "
   `);
 });

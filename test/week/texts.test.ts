@@ -242,3 +242,53 @@ test('a nightly job is late: the page says since when', async () => {
     "
   `);
 });
+
+const EXPIRED = 'HostDown on node-1 is no longer reported by its sender. The problem may remain';
+
+test('Prometheus stops pushing: no message calls the alert resolved', async () => {
+  const { ledger } = await play({ '03:00': (week) => week.firesOnce(host(1)), '03:07': null });
+  expect(ledger).toContain(`ana ntfy 3   [EXPIRED] ${EXPIRED}`);
+  expect(ledger).not.toMatch(/resolved/i);
+});
+
+test.each([
+  ['heals', 2, `${EXPIRED}. | No longer firing: node-2.`],
+  ['fires', 2, `${EXPIRED}. | Still open: node-2.`],
+  ['fires', 3, `Also firing: node-2. | ${EXPIRED}.`],
+] as const)('host 1 expires, and a host %s (%i): both are named', async (verb, number, text) => {
+  const { ledger } = await play({
+    '03:00': (week) => week.firesOnce(host(1)),
+    '03:00:10': (week) => week.fires(host(2)),
+    '03:03': (week) => week[verb](host(number)),
+    '03:07': null,
+  });
+  expect(ledger).toContain(text);
+});
+
+test('only the step that Ana has asked for says so, also in its call', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:02': (week) => week.presses('ana', 'Escalate'),
+    '03:50': null,
+  });
+  expect(ledger.match(/^\S+ \w+ \w+(?=.*ana has escalated this to you\.)/gm)).toEqual([
+    '03:02:00 ben ntfy',
+    '03:02:00 ben SMS',
+    '03:07:00 ben call',
+  ]);
+});
+
+test("the link's page says why a job failed, and that Escalate at the last step starts a new round", async () => {
+  const { ledger } = await play(
+    {
+      '02:40': (week) => week.posts('/ping/backup/fail', 'disk full'),
+      '02:41': (week) => week.opensLink('ana'),
+      '02:57': (week) => week.opensLink('ana'),
+      '02:58': (week) => week.opensLink('ben'),
+    },
+    JOB,
+  );
+  expect(ledger).toMatch(/02:41:00 .* backup failed: disk full .* Escalate to ben /);
+  expect(ledger).toMatch(/02:57:00 .* Escalate: start a new round and page you again /);
+  expect(ledger).toMatch(/02:58:00 .* Escalate: start a new round and page ana /);
+});

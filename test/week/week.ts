@@ -137,6 +137,12 @@ export class Week {
     return this.#push('fires', alerts, new Date(timeOf('23:59')));
   }
 
+  /** Pushes alerts for the last time. Prometheus lets each push last four minutes. */
+  firesOnce(...alerts: readonly Alert[]): Promise<void> {
+    for (const { labels } of alerts) this.#starts.set(JSON.stringify(labels), this.#now());
+    return this.#push('is pushed once', alerts, new Date(this.#desk.clock.now() + 240_000));
+  }
+
   heals(...alerts: readonly Alert[]): Promise<void> {
     return this.#push('heals', alerts, this.#now());
   }
@@ -170,11 +176,20 @@ export class Week {
 
   /** Submits the form behind the link of the person's newest SMS. */
   async usesLink(person: string): Promise<void> {
-    const sms = this.#team.twilio.textsTo(numberOf(person)).at(-1) ?? '';
-    const { status } = await this.#desk.request(/\/ack\/\S+/.exec(sms)?.[0] ?? '', {
-      method: 'POST',
-    });
+    const { status } = await this.#desk.request(this.#linkOf(person), { method: 'POST' });
     this.#note(`${person} uses the link, and gets the status ${status}`);
+  }
+
+  /** Opens the link of the person's newest SMS, and notes the text of the page. */
+  async opensLink(person: string): Promise<void> {
+    const { text } = await this.#desk.get(this.#linkOf(person));
+    const words = text.replace(/^[^]*<main>/, '').replace(/(?:<[^>]*>|\s)+/g, ' ');
+    this.#note(`${person} opens the link, and reads:${words}`);
+  }
+
+  #linkOf(person: string): string {
+    const sms = this.#team.twilio.textsTo(numberOf(person)).at(-1) ?? '';
+    return /\/ack\/\S+/.exec(sms)?.[0] ?? '';
   }
 
   /** Sends a request to the API, as the web interface, the command line and jobs do. */

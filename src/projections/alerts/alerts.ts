@@ -302,7 +302,13 @@ export function alertDue(tx: Transaction, key: string): void {
     if (passToNextSource(tx, key, alert)) return;
     const endsAt = clientTimeOf(expiresAt, alert);
     const cause = alert.page === undefined ? 'expired' : 'page expired';
-    resolveAlert(tx, key, { ...alert, endsAt, resolved: true, updatedAt: tx.at }, cause);
+    const ended = { ...alert, endsAt, resolved: true, updatedAt: tx.at };
+    // A resolution also ends here if the clock of its sender is slightly ahead.
+    const isMarked =
+      cause === 'expired' &&
+      hasRule(tx, 'expiryMarks') &&
+      !isNearEnd(tx, expiresAt, alert.updatedAt);
+    resolveAlert(tx, key, isMarked ? { ...ended, hasExpired: true } : ended, cause);
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
     // Gaps in which no node listened have extended the alert. Store the later `endsAt`, and reset `updatedAt` so that
     // the same gaps are not added twice.

@@ -63,6 +63,7 @@ export function* applyEscalationChange(
     ...(reviewAt !== undefined && { reviewAt }),
     ...(startedAt !== undefined && { startedAt }),
     ...(isSameRound && before.requestedBy !== undefined && { requestedBy: before.requestedBy }),
+    ...requestedStepOf(change.isStart ? undefined : before, change.next),
     ...(hasHold && stepIndex !== undefined && { stepIndex }),
   };
   const about = { group: key, groupLabels: group.labels };
@@ -76,6 +77,17 @@ export function* applyEscalationChange(
   if (isStep) tx.note({ kind: 'escalated', ...about, escalation });
   const after = { ...rest, escalation };
   return reached.some(({ isOffCall }) => isOffCall === true) ? withoutOwedSteps(tx, after) : after;
+}
+
+/** Records who asked for the step that a decision takes. Any other decision keeps the record until the round ends. */
+function requestedStepOf(
+  before: Escalation | undefined,
+  { round, step }: Pick<Escalation, 'round' | 'step'>,
+): Pick<Escalation, 'requestedStep'> {
+  const author = before?.isStepRequested === true ? before.requestedBy?.at(-1) : undefined;
+  if (author !== undefined) return { requestedStep: { step, author } };
+  const requestedStep = before?.round === round ? before.requestedStep : undefined;
+  return requestedStep === undefined ? {} : { requestedStep };
 }
 
 /**

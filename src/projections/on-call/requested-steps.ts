@@ -223,6 +223,7 @@ function makeStepDue(
   const before = continued ?? newEscalation(tx, request);
   const group =
     continued === undefined ? withoutEscalation(tx, key, request.group, 'resolved') : request.group;
+  const earlierAuthors = (before.requestedBy ?? []).filter((each) => !authors.includes(each));
   const escalation: Escalation = {
     ...before,
     // The clock of a paused escalation stands at the start of the pause.
@@ -232,7 +233,7 @@ function makeStepDue(
     index: tx.index,
     isStepRequested: true,
     ...(hasRule(tx, 'stepRequesters') && {
-      requestedBy: [...new Set([...(before.requestedBy ?? []), ...authors])].slice(-REQUESTERS_MAX),
+      requestedBy: [...new Set([...earlierAuthors, ...authors])].slice(-REQUESTERS_MAX),
     }),
   };
   tx.put('groups', key, { ...group, escalation });

@@ -28,6 +28,8 @@ export interface Alert extends ByClientClock {
   /** True when `endsAt` was filled in from `resolve_timeout`. */
   readonly endsByTimeout: boolean;
   readonly resolved: boolean;
+  /** Present on a pushed alert that is resolved only because its sender stopped pushing it. */
+  readonly hasExpired?: true;
   readonly updatedAt: number;
   /**
    * The time of the alert's timer in `foldTimers`, or 0 if it has none. The timer may be earlier than necessary; the

@@ -156,6 +156,8 @@ export interface Escalation extends NonNullable<EscalationChange['next']> {
   readonly isStepRequested?: true;
   /** The authors who have asked for a step in this round. Their integrations with `after` are not notified. */
   readonly requestedBy?: readonly string[];
+  /** The last step of this round that was taken on request, and who asked for it. */
+  readonly requestedStep?: { readonly step: number; readonly author: string };
   /**
    * The log index of the last step. No step has announced an alert that began to fire later. Present only if the policy
    * has `ack_hold`.

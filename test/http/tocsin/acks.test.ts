@@ -264,7 +264,7 @@ describe('a link', () => {
       return text;
     };
     const { text } = await desk.request(link, { method: 'POST' });
-    expect(text).toMatch(/Escalate to &#60;ana&#62;/);
+    expect(text).toContain('Escalate: start a new round and page you again');
     const after = await press(shownIn(text));
     expect(after).toContain('Escalated to &#60;ana&#62;.');
     expect(await press(shownIn(text))).toContain('already taken');
@@ -300,7 +300,7 @@ describe('a link', () => {
     expect([(await press('snooze')).status, await authors(desk)]).toEqual([400, {}]);
     const { text } = await press('silence');
     expect(text).toContain('Silenced for 1 hour.');
-    expect(text).not.toContain('Escalate to');
+    expect(text).not.toContain('value="escalate"');
     const silence = { createdBy: '<ana>', endsAt: time(HOUR) };
     expect((await desk.get('/api/v2/silences')).json()).toMatchObject([silence, silence]);
     expect((await press('escalate')).status).toBe(409);

@@ -9,6 +9,7 @@
 import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { labelValue } from '../../../commands/labels.ts';
+import { notifiedAlert } from '../../../projections/notifications/contents.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -19,6 +20,8 @@ import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { labelsObject, textsOf } from '../../../projections/views.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
+import { problemOf } from '../../notify/summary/problem.ts';
+import type { NextSteps } from '../../queries/on-call/next-steps.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
 import { breachOfAlert } from '../../queries/alerts/alert-details.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
@@ -72,8 +75,8 @@ interface PageData extends Coverage {
   readonly outcome: Outcome;
   /** The log index of `state`. A form sends it back, so that a form which is submitted twice takes effect once. */
   readonly index: number;
-  /** The people and receivers whom Escalate would notify. If it is empty, the page has no such button. */
-  readonly nextNotified: readonly string[];
+  /** What Escalate would do. If it would notify nobody, the page has no such button. */
+  readonly next: NextSteps;
 }
 
 export function* ackPage({
@@ -83,7 +86,7 @@ export function* ackPage({
   index,
   isEscalating,
   newer,
-  nextNotified,
+  next,
   now,
   outcome,
   reached,
@@ -121,13 +124,14 @@ export function* ackPage({
   const canAcknowledge = open.length + held.length > 0;
   const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
   const hasForm = canAcknowledge || (own !== undefined && outcome !== 'posted');
-  const lead = `${summaryOf(state, existing(state.alerts, first))}${rest > 0 ? `, and ${rest} more` : ''}`;
+  const lead = `${summaryOf(state, existing(state.alerts, first), now)}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
     <p>${lead}</p>
     ${hasReplaced ? html`<p class="dim">An edit has replaced alerts of this message. This page has their successors.</p>` : ''}
     ${hasForm ? form(state, author, canAcknowledge, own) : ''}
-    ${canTakeOver ? takeOverForm(index, author, names) : ''} ${otherActions(index, nextNotified)}
+    ${canTakeOver ? takeOverForm(index, author, names) : ''}
+    ${otherActions(index, escalateLabel(next, author))}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
     ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
     <ul>
@@ -153,15 +157,25 @@ function takeOverForm(index: number, author: string, formerAuthors: string): Mar
 }
 
 /** Renders Escalate and Silence 1h. They have a form of their own, so that Enter in the comment never presses them. */
-function otherActions(index: number, nextNotified: readonly string[]): Markup {
-  const escalate = html`<button name="action" value="escalate">
-    Escalate to ${namesText(nextNotified)}
-  </button>`;
+function otherActions(index: number, label: string): Markup {
+  const escalate = html`<button name="action" value="escalate">${label}</button>`;
   return html`<form method="post" class="others">
     <input type="hidden" name="shown" value="${index}" />
-    ${nextNotified.length > 0 ? escalate : ''}
+    ${label === '' ? '' : escalate}
     <button name="action" value="silence">Silence 1h</button>
   </form>`;
+}
+
+/** Returns the label of the button Escalate, or an empty string if the button would notify nobody. */
+function escalateLabel(next: NextSteps, reader: string): string {
+  if (!next.canEscalate || next.notifies.length === 0) return '';
+  const others = next.notifies.filter((name) => name !== reader);
+  const hasReader = others.length < next.notifies.length;
+  const whom = hasReader
+    ? `you again${others.length > 0 ? `, and ${namesText(others)}` : ''}`
+    : namesText(others);
+  if (next.startsNewRound) return `Escalate: start a new round and page ${whom}`;
+  return hasReader ? `Escalate: page ${whom}` : `Escalate to ${whom}`;
 }
 
 function namesText(names: readonly string[]): string {
@@ -279,7 +293,7 @@ function form(state: State, author: string, hasOpen: boolean, own: Ack | undefin
 function alertItem(state: State, alert: Alert, ack: Ack | undefined, now: number): Markup {
   const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
   return html`<li>
-    <p><strong>${summaryOf(state, alert)}</strong></p>
+    <p><strong>${summaryOf(state, alert, now)}</strong></p>
     <p>${ageText(alert, now)}</p>
     ${runbookLine(state, alert)}
     <p class="dim">${cut(labels.join(', '))}</p>
@@ -317,8 +331,13 @@ function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): 
   return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;
 }
 
-function summaryOf(state: State, alert: Alert): string {
-  const { description, summary } = alertTexts(textsOf(state, alert));
+function summaryOf(state: State, alert: Alert, now: number): string {
+  const described = { ...notifiedAlert('', alert, false, null), ...textsOf(state, alert) };
+  const { headline, text } = problemOf(described, state, now);
+  // The page names the author of a page by hand on another line.
+  if (headline !== undefined && alert.page === undefined)
+    return cut(text === '' ? headline : `${headline}: ${text}`);
+  const { description, summary } = alertTexts(described);
   const name = labelValue(alert.labels, 'alertname') || 'Alert';
   const breach = breachOfAlert(state, alert);
   return cut(summary || description || (breach === null ? name : `${name}: ${breach.text}`));

@@ -69,8 +69,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     const next = await c
       .get('work')
       .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));
-    const nextNotified = next.canEscalate ? next.notifies : [];
-    const shown = { ...moment, index, nextNotified, outcome, ...coverage };
+    const shown = { ...moment, index, next, outcome, ...coverage };
     if (coverage.alerts.length === 0) return c.html(endedPage(shown, answerInDip), 410);
     return c.html(await c.get('work').steps(ackPage(shown)), status);
   };

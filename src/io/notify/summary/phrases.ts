@@ -202,7 +202,9 @@ export class Phrases {
   }
 
   #problemOf(alert: NotifiedAlert): Problem {
-    const problem = this.#problems.get(alert) ?? problemOf(alert, this.#delivery);
+    const { notification, state } = this.#delivery;
+    const problem =
+      this.#problems.get(alert) ?? problemOf(alert, state?.(), notification.decidedAt);
     this.#problems.set(alert, problem);
     return problem;
   }

@@ -14,8 +14,23 @@ const SELF_EVIDENT = new Set([...WORKLOADS, ...HOSTS, ...PARTS]);
 /** These labels follow the places in parentheses, if all listed alerts have the same value. */
 export const CONTEXT_LABELS = ['severity', 'env', 'environment', 'cluster', 'region', 'namespace'];
 
+/** These labels say how an alert is routed, how its metric was scraped, or what state a thing is in. They name no thing. */
+const NOT_SUBJECTS = new Set([
+  ...'alertname alertgroup grafana_folder team owner priority tier dc datacenter zone'.split(' '),
+  ...'job endpoint metrics_path module monitor prometheus prometheus_replica replica'.split(' '),
+  ...'state status condition phase reason type fstype mode image uid id'.split(' '),
+  ...CONTEXT_LABELS,
+  ...SELF_EVIDENT,
+]);
+/** A place has at most this many subjects. A subject is a label such as `queue`, which says which thing is broken. */
+const SUBJECTS_MAX = 2;
+
+/** Matches the jobs whose `instance` is the address of an exporter that reports on other Kubernetes objects. */
+const KUBERNETES_JOB = /kube-state-metrics|kubelet|cadvisor/;
+const EXPORTER_JOB = /kube-state-metrics|kubelet|exporter/;
+
 /** A place has at most this many labels. Alerts that differ only in further labels look the same. */
-const PLACE_LABELS_MAX = 4;
+const PLACE_LABELS_MAX = 6;
 /** Only this many label names are tried, which bounds the work for alerts with very many labels. */
 const CANDIDATES_MAX = 32;
 
@@ -26,12 +41,21 @@ export function placeLabels(alerts: readonly Labels[]): readonly string[] {
   );
   const countPlaces = (names: readonly string[]): number =>
     new Set(alerts.map((labels) => names.map((name) => labelValue(labels, name)).join('\n'))).size;
+  const telling = new Set(alerts.flatMap(tellingLabels));
   const firstOf = (names: readonly string[]): readonly string[] =>
-    names.filter((name) => present.has(name)).slice(0, 1);
+    names.filter((name) => telling.has(name)).slice(0, 1);
   const [workload, host] = [firstOf(WORKLOADS), firstOf(HOSTS)];
+  const subjects = [...telling]
+    .filter((name) => !NOT_SUBJECTS.has(name) && !name.startsWith('__'))
+    .sort((a, b) => Number(/name$/i.test(b)) - Number(/name$/i.test(a)))
+    .slice(0, SUBJECTS_MAX);
+  const isAboutObject =
+    workload.length + subjects.length > 0 &&
+    alerts.every((labels) => KUBERNETES_JOB.test(labelValue(labels, 'job')));
   // If many pods share one `instance`, that label is the address of the exporter, and says nothing about the pods.
-  const isExporter = host[0] === 'instance' && countPlaces(workload) > 1 && countPlaces(host) === 1;
-  const chosen = [...workload, ...(isExporter ? [] : host), ...firstOf(PARTS)];
+  const isShared = countPlaces(workload) > 1 && countPlaces(host) === 1;
+  const isExporter = host[0] === 'instance' && (isAboutObject || isShared);
+  const chosen = [...workload, ...(isExporter ? [] : host), ...firstOf(PARTS), ...subjects];
   const others = [...present]
     .filter((name) => name !== 'alertname' && name !== 'severity')
     .sort((a, b) => Number(SELF_EVIDENT.has(b)) - Number(SELF_EVIDENT.has(a)))
@@ -45,6 +69,20 @@ export function placeLabels(alerts: readonly Labels[]): readonly string[] {
   }
   if (chosen.length > 0) return chosen;
   return others.filter((name) => !CONTEXT_LABELS.includes(name)).slice(0, PLACE_LABELS_MAX);
+}
+
+/** Returns the names of an alert's labels, without bare numbers, flags, and the labels that only name the scrape target. */
+function tellingLabels(labels: Labels): readonly string[] {
+  const job = labelValue(labels, 'job');
+  const exporter = EXPORTER_JOB.exec(job)?.[0];
+  const isTelling = ([name, value]: readonly [string, string]): boolean => {
+    // The Prometheus operator adds the exporter's own pod, container and service to a metric that lacks these labels.
+    if (['pod', 'container', 'service'].includes(name) && exporter !== undefined)
+      return !value.includes(exporter);
+    if (value === job && labelValue(labels, 'pod').startsWith(`${job}-`)) return false;
+    return SELF_EVIDENT.has(name) || !/^(?:\d+|true|false)$/.test(value);
+  };
+  return [...labelPairs(labels)].filter(isTelling).map(([name]) => name);
 }
 
 /** Returns a place such as `db-1 /var` or `queue=mail`. It is empty if the alert has none of these labels. */

@@ -5,11 +5,11 @@ import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
 import { dueAtOf } from '../../../projections/heartbeats/deadlines.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
+import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
 import type { DescribedAlert } from '../template-data.ts';
-import type { Summarized } from './sections.ts';
 import { oneLine, timeText } from './words.ts';
 
 export interface Problem {
@@ -26,12 +26,13 @@ export const PROBLEM_MAX = 1_024;
 /** How much of a failed job's output the problem shows. The output of a job usually ends with the error. */
 const OUTPUT_MAX = 120;
 
-export function problemOf(alert: DescribedAlert, delivery: Summarized): Problem {
+/** `now` is the time from which words such as `31 minutes ago` count. */
+export function problemOf(alert: DescribedAlert, state: State | undefined, now: number): Problem {
   const all = alertTexts(alert);
   const name = labelValue(alert.labels, 'alertname');
-  const heartbeat = delivery.state && heartbeatsOf(delivery.state()).get(name);
+  const heartbeat = state && heartbeatsOf(state).get(name);
   if (heartbeat !== undefined && sameLabels(heartbeat.labels, alert.labels))
-    return jobProblem(alert, all, heartbeat, delivery);
+    return jobProblem(alert, all, heartbeat, { now, state });
   const author = /^Paged by (.+)/s.exec(all['description'] ?? '')?.[1];
   if (name === PAGE_ALERT_NAME && author !== undefined) {
     const headline = `Page from ${oneLine(author)} to ${oneLine(labelValue(alert.labels, 'to'))}`;
@@ -47,7 +48,7 @@ function jobProblem(
   alert: DescribedAlert,
   { output = '', output_end: end = output, reason, summary = '', ...annotations }: KeyValues,
   heartbeat: Heartbeat,
-  { notification: { decidedAt }, state }: Summarized,
+  { now, state }: { readonly now: number; readonly state: State | undefined },
 ): Problem {
   const { graceMs, name } = heartbeat;
   const problem = (words: string, text: string, more: KeyValues = {}): Problem => ({
@@ -62,11 +63,11 @@ function jobProblem(
     const lastLine = oneLine(end.trimEnd().split('\n').at(-1) ?? '', OUTPUT_MAX);
     return problem('failed', lastLine, { output: whole });
   }
-  const stored = state && get(state().heartbeats, name);
+  const stored = state && get(state.heartbeats, name);
   // If the job has pinged since the decision, its row no longer has the times that made it overdue.
   const row = stored?.down?.reason === reason ? stored : undefined;
   const since = row && (reason === 'late' ? dueAtOf(heartbeat, row) : row.started?.at);
-  const time = timeText(since || alert.startsAt - graceMs, decidedAt);
+  const time = timeText(since || alert.startsAt - graceMs, now);
   return reason === 'late'
     ? problem('is late', `it was due at ${time}`)
     : problem('has not finished', `it started at ${time}`);

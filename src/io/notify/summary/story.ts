@@ -5,6 +5,7 @@
 
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Summarized } from './sections.ts';
@@ -16,8 +17,8 @@ const AUTHORS_MAX = 3;
 export interface Story {
   readonly notification: Notification;
   readonly phrases: Phrases;
-  /** What the message is about. `update` means that some alerts have resolved while other alerts still fire. */
-  readonly topic: 'firing' | 'downgraded' | 'update' | 'resolved';
+  /** What the message is about. `update` means that some alerts have ended while other alerts still fire. */
+  readonly topic: 'firing' | 'downgraded' | 'update' | 'resolved' | 'expired';
   readonly leading: Listing;
   /** The names of the people who have acknowledged the alerts of the topic. Empty if nobody has. */
   readonly owners: string;
@@ -27,6 +28,9 @@ export interface Story {
   readonly open: Listing;
   readonly acknowledged: readonly (readonly [authors: string, alerts: Listing])[];
   readonly resolved: Listing;
+  readonly expired: Listing;
+  /** Who asked for the escalation step that sends the message. Empty if nobody did. */
+  readonly requester: string;
   /** The firing alerts, in the order in which the message names them. */
   readonly firing: readonly NotifiedAlert[];
 }
@@ -47,12 +51,13 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     kind.context = kind.context.filter((name) => name !== 'severity');
   const acknowledged = yield* listingsByAuthor(sections.acknowledged, authors);
   const phrases = new Phrases(delivery);
-  const lists = { leading, downgraded, open, resolved };
+  const expired = yield* listingOf(sections.expired);
+  const lists = { leading, downgraded, open, resolved, expired };
   yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
   const firing = sections.leading
     .concat(fallen, sections.open, sections.acknowledged)
     .filter((alert) => !alert.resolved);
-  const end = firing.length > 0 ? 'update' : 'resolved';
+  const end = firing.length > 0 ? 'update' : expired.count > 0 ? 'expired' : 'resolved';
   const owners = yield* groupByAuthor(leading.count > 0 ? sections.leading : fallen, authors);
   return {
     ...lists,
@@ -63,7 +68,15 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     fall: fallText(sections.downgrades),
     acknowledged,
     firing,
+    requester: requesterOf(delivery),
   };
+}
+
+function requesterOf({ notification: { group, onCall, reason }, state }: Summarized): string {
+  const escalation = state && get(state().groups, group)?.escalation;
+  if (reason !== 'escalation step' || escalation?.requestedStep === undefined) return '';
+  const { author, step } = escalation.requestedStep;
+  return onCall?.round === escalation.round && onCall.step === step ? oneLine(author) : '';
 }
 
 type Authors = ReadonlyMap<string, string>;
@@ -111,8 +124,14 @@ export function headline(story: Story, extent: Extent): string {
   if (topic === 'firing') return phrases.line(leading, extent);
   if (topic === 'resolved') return phrases.line(resolved, extent);
   if (topic === 'downgraded') return downgradeLine(story, extent);
+  if (story.expired.count > 0) return expiredLine(story, extent.alerts);
   const others = counted(firing.length, 'other alert remains', 'other alerts remain');
   return `${resolvedLine(story, extent)}; ${others}`;
+}
+
+function expiredLine({ expired, phrases }: Story, max: number): string {
+  const [verb, whose] = expired.kinds.length === 1 ? ['is', 'its'] : ['are', 'their'];
+  return `${phrases.names(expired, max)} ${verb} no longer reported by ${whose} sender. The problem may remain.`;
 }
 
 function resolvedLine({ phrases, resolved }: Story, { alerts }: Extent): string {
@@ -138,10 +157,10 @@ function downgradeLine({ downgraded, fall, phrases }: Story, extent: Extent): st
   return `${phrases.names(downgraded, extent.alerts)} fell ${fall}${problem}`;
 }
 
-/** Returns the sentence that says who has the alerts of the headline, or no sentence if nobody has them. */
-export function ownerLines({ notification, owners }: Story): readonly string[] {
+/** Returns the sentence that says who has the alerts of the headline, or else who has escalated them, if anybody. */
+export function ownerLines({ notification, owners, requester }: Story): readonly string[] {
   const { decidedAt, onCall, reason } = notification;
-  if (owners === '') return [];
+  if (owners === '') return requester === '' ? [] : [`${requester} has escalated this to you.`];
   if (reason === 'taken over') return [`${owners} has taken over from you.`];
   if (reason === 'acknowledged') return [`Acknowledged by ${owners}.`];
   // These words are also true of a held alert, which its owner may not have seen yet.
@@ -153,18 +172,20 @@ export function ownerLines({ notification, owners }: Story): readonly string[] {
 
 /** Returns the sentences about the alerts that the headline does not name. Each names at most `max` alerts. */
 export function otherLines(story: Story, max: number): readonly string[] {
-  const { acknowledged, downgraded, open, phrases, resolved, topic } = story;
+  const { acknowledged, downgraded, expired, open, phrases, resolved, topic } = story;
   const about = (words: string, alerts: Listing): readonly string[] =>
     alerts.count === 0 ? [] : [`${words} ${phrases.places(alerts, max)}.`];
   const ownerWords = (authors: string): string => {
     if (authors.includes(', ')) return `Acknowledged by ${authors}:`;
     return authors === story.owners ? `${authors} also has` : `${authors} has acknowledged`;
   };
+  const isAboutFiring = topic === 'firing' || topic === 'downgraded';
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
   return [
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
     ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),
-    ...(topic === 'firing' || topic === 'downgraded' ? about('No longer firing:', resolved) : []),
+    ...(isAboutFiring && expired.count > 0 ? [expiredLine(story, max)] : []),
+    ...(isAboutFiring || expired.count > 0 ? about('No longer firing:', resolved) : []),
   ];
 }

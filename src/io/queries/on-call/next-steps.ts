@@ -36,6 +36,8 @@ export type NextSteps =
       readonly steps: readonly NextStep[];
       /** The people and receivers that all of `steps` would notify, without duplicates. */
       readonly notifies: readonly string[];
+      /** True if one of `steps` begins a new round, because its policy has no further step. */
+      readonly startsNewRound: boolean;
       /**
        * Some of `alerts` may be in a dip. They take their step if they fire again, and `steps` does not list that step.
        * This is the time at which the first of these dips ends, or Infinity if no alert is in a dip.
@@ -100,6 +102,7 @@ export function* nextSteps(
   const { config } = configOf(state).command;
   const [alerts, steps] = [new Set<string>(), [] as NextStep[]];
   let isAllMuted = true;
+  let startsNewRound = false;
   for (const [group, request] of requests.byGroup) {
     const unmuted: string[] = [];
     for (const fingerprint of request.alerts) {
@@ -119,6 +122,7 @@ export function* nextSteps(
     const { round, step, targets } = stepAfter(staff, policy, last, true);
     if (targets.length === 0) continue;
     const notifies = targets.map(([{ name }]) => name);
+    startsNewRound ||= round > last.round;
     steps.push({ group, escalation: policy.name, round, step, notifies });
     for (const fingerprint of unmuted) alerts.add(fingerprint);
   }
@@ -138,7 +142,7 @@ export function* nextSteps(
   }
   if (alerts.size === 0) return refusal(isAllMuted ? 'muted' : 'nobody is on call');
   const notifies = [...new Set(steps.flatMap((each) => each.notifies))];
-  return { canEscalate: true, alerts: [...alerts], steps, notifies, dipEndsAt };
+  return { canEscalate: true, alerts: [...alerts], steps, notifies, startsNewRound, dipEndsAt };
 }
 
 function refusal(obstacle: keyof typeof WHY_NOT): NextSteps {

@@ -145,6 +145,7 @@ const GROUP: Redactors<Group, RowContext> = {
     ...field.RUNNING_ESCALATION,
     alerts: fingerprints,
     requestedBy: each(field.person),
+    requestedStep: { author: field.person },
   },
   ackHolds: {
     alertname: field.alertName,
