@@ -277,13 +277,15 @@ export function checkGroup(
  * 6. A notification that a group owes to an integration names both, and is not final. It is marked as a possible
  *    duplicate exactly while the result of a delivery to the integration is uncertain.
  */
-export function checkOwed(state: Pick<State, 'notifications'>, key: string, group: Group): void {
+export function checkOwed(state: State, key: string, group: Group): void {
   for (const [integration, id] of Object.entries(group.owed)) {
     const row = get(state.notifications, id);
     hold(6, row?.status === 'owed' || row?.status === 'trying', `${id} is ${row?.status}`);
     hold(6, row?.group === key, `${id} is owed by ${key} and names ${row?.group}`);
     hold(6, row?.integration === integration, `${id} is owed to another integration`);
     const isInDoubt = group.doubts?.[integration] !== undefined;
+    // Before the fold rule `overtaking`, the late outcome of an earlier notification did not update this mark.
+    if (!hasRule(state, 'overtaking') && group.doubts?.[integration]?.notification !== id) continue;
     hold(6, isInDoubt === row?.uncertain, `${key} knows another fate of ${id} than its row`);
   }
 }
