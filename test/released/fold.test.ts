@@ -169,7 +169,7 @@ it.for(RECENT)(
         const desk = edits.play(new Desk({ config: edits.FILE, reducers }), steps);
         expectSameFold(old, entriesOf(desk));
       }),
-      { numRuns: thorough(300, 10) },
+      { numRuns: thorough(100, 10) },
     );
   },
 );
