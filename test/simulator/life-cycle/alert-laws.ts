@@ -36,7 +36,10 @@ export class AlertLaws {
   /** Whether the fold rule `sharedAlerts`, under which an alert lists its sources, applies to the whole log. */
   readonly #knowsSources: boolean;
   readonly #firing = new Set<string>();
-  /** For each replaced alert, its successors that are still firing. */
+  /**
+   * For each replaced alert, its direct successors that still fire or still have successors. If an edit is undone, a
+   * replaced alert fires again, and its predecessors no longer wait for its former successors.
+   */
   readonly #successors = new Map<string, Set<string>>();
   /** The firing and the resolved alerts of each notification, as receivers name them. */
   readonly #contents = new Map<string, readonly (readonly string[])[]>();
@@ -75,12 +78,16 @@ export class AlertLaws {
   #resolved({ fingerprint, replacedBy = [] }: TransitionOf<'resolved'>): void {
     this.#firing.delete(fingerprint);
     const successors = replacedBy.filter((each) => this.#firing.has(each));
-    for (const open of this.#successors.values()) {
-      if (open.delete(fingerprint)) for (const each of successors) open.add(each);
-    }
-    if (successors.length === 0) return;
+    if (successors.length === 0) return this.#release(fingerprint);
     this.#successors.set(fingerprint, new Set(successors));
     this.#modules.count('alert replaced');
+  }
+
+  /** Ends the wait for an alert whose problem is over, and for each predecessor that then has no successor left. */
+  #release(fingerprint: string): void {
+    for (const [predecessor, open] of this.#successors) {
+      if (open.delete(fingerprint) && open.size === 0) this.#release(predecessor);
+    }
   }
 
   #owed({ id, row }: TransitionOf<'notification'>): void {
