@@ -62,6 +62,7 @@ test.each<[string, readonly Pairs[]]>([
     'Disk on db-1 /var (critical, prod)',
     [{ instance: 'db-1', mountpoint: '/var', job: 'node', env: 'prod', severity: 'critical' }],
   ],
+  ['(3) Disk on a rack=r7, b, c', ['a', 'b', 'c'].map((host) => ({ host, rack: 'r7' }))],
   ['Disk on queue=mail', [{ queue: 'mail' }]],
   [
     '(2) Disk on mq queue=a, mq queue=b',

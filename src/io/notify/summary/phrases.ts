@@ -5,7 +5,7 @@ import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { CONTEXT_LABELS, placeLabels, placeText } from './places.ts';
+import { CONTEXT_LABELS, placeLabels, placeText, placeTexts } from './places.ts';
 import { PROBLEM_MAX, problemOf, type Problem } from './problem.ts';
 import type { Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
@@ -189,7 +189,10 @@ export class Phrases {
   #placesText({ count, first }: Kind, max: number): string {
     // In a list, the last place takes hardly more space than the words "and 1 more".
     const shown = max > 2 && count === max + 1 ? first : first.slice(0, max);
-    const places = shown.flatMap((alert) => this.#placeOf(alert) || []);
+    const places = placeTexts(
+      shown.map(({ labels }) => labels),
+      this.#placeLabels.get(nameOf(first[0].labels)) ?? [],
+    );
     return places.length === 0 ? '' : listText(places, count);
   }
 

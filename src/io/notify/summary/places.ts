@@ -95,3 +95,11 @@ export function placeText(labels: Labels, names: readonly string[]): string {
     })
     .join(' ');
 }
+
+/** Returns the places of a list of alerts. A subject that they all share, such as `rack=r7`, is in the first place only. */
+export function placeTexts(alerts: readonly Labels[], names: readonly string[]): readonly string[] {
+  const differs = (name: string): boolean =>
+    new Set(alerts.map((labels) => labelValue(labels, name))).size > 1;
+  const repeated = names.filter((name) => SELF_EVIDENT.has(name) || differs(name));
+  return alerts.flatMap((labels, i) => placeText(labels, i === 0 ? names : repeated) || []);
+}
