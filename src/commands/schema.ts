@@ -197,6 +197,7 @@ export function record(fields: Fields, later?: Fields): Schema<RecordOf<Fields>>
 function extendedRecord(fields: Fields, later: Fields): Schema<RecordOf<Fields>> {
   const optionals = Object.entries(later).map(([name, each]) => [name, omittable(each)] as const);
   const full = fixedRecord({ ...fields, ...Object.fromEntries(optionals) });
+  const required = fixedRecord(fields);
   const countMin = Object.keys(fields).length;
   const countMax = countMin + optionals.length;
   return {
@@ -208,9 +209,13 @@ function extendedRecord(fields: Fields, later: Fields): Schema<RecordOf<Fields>>
       if (!Array.isArray(wire) || wire.length < countMin || wire.length > countMax) {
         throw new MalformedCommand(where, `is not a list of ${countMin} to ${countMax} fields`);
       }
-      const padded = Array.from({ length: countMax }, (_, i): unknown => wire[i] ?? null);
-      const given = Object.entries(full.decode(padded, where));
-      return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+      if (wire.length === countMin) return required.decode(wire, where);
+      const value: Record<string, unknown> = required.decode(wire.slice(0, countMin), where);
+      for (const [i, [name, schema]] of optionals.entries()) {
+        const field = schema.decode(wire[countMin + i] ?? null, `${where}.${name}`);
+        if (field !== undefined) value[name] = field;
+      }
+      return value;
     },
   };
 }

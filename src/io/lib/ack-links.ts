@@ -107,6 +107,8 @@ export function previewAckUrl(externalUrl: string, notification: Notification): 
 export function withoutToken(text: string, ackUrl: string | undefined): string {
   if (ackUrl === undefined) return text;
   const start = ackUrl.slice(-TOKEN_LENGTH, 8 - TOKEN_LENGTH);
+  // Compiling a pattern for each delivery would cost more than signing its link.
+  if (!text.includes(start)) return text;
   return text.replaceAll(new RegExp(`${start}[0-9A-Za-z]*`, 'g'), '<secret>');
 }
 

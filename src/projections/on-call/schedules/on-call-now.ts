@@ -5,7 +5,7 @@
 
 import { configOf } from '../../match/routing.ts';
 import type { State } from '../../state.ts';
-import type { LocalTimeIn } from '../../suppressors/muting.ts';
+import type { LocalTime, LocalTimeIn } from '../../suppressors/muting.ts';
 import { directoryOf } from '../directory.ts';
 import { overridesOf } from './overrides.ts';
 import { hasSamePeople, peopleOnCall } from './schedules.ts';
@@ -18,6 +18,18 @@ import { partsOf } from './shifts.ts';
 const LOOK_AHEAD_MS = 7 * 86_400_000;
 const PARTS_MAX = 4;
 
+/** Remembers the results of `localTimeIn`, because the schedules of one zone ask for the same few instants. */
+function cached(localTimeIn: LocalTimeIn): LocalTimeIn {
+  const byZone = new Map<string, Map<number, LocalTime>>();
+  return (at, zone) => {
+    let times = byZone.get(zone);
+    if (times === undefined) byZone.set(zone, (times = new Map()));
+    let time = times.get(at);
+    if (time === undefined) times.set(at, (time = localTimeIn(at, zone)));
+    return time;
+  };
+}
+
 export class OnCallNow {
   readonly #state: State;
   readonly #now: number;
@@ -28,7 +40,7 @@ export class OnCallNow {
   constructor(state: State, now: number, localTimeIn: LocalTimeIn) {
     this.#state = state;
     this.#now = now;
-    this.#localTimeIn = localTimeIn;
+    this.#localTimeIn = cached(localTimeIn);
   }
 
   /**
