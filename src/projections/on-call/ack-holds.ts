@@ -8,7 +8,7 @@
  */
 
 import type { Flush } from '../../commands/notifications/decisions.ts';
-import { groupOf } from '../match/routing.ts';
+import { groupOf, routingOf } from '../match/routing.ts';
 import type { Alert, Group } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
@@ -196,6 +196,26 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
     group,
     holds.filter((each) => alive.has(each)),
   );
+}
+
+/**
+ * Follows an edit of people: a hold takes the new name of its author, and ends if the author has left. The held alerts
+ * are reviewed at the end of the entry.
+ */
+export function followHoldAuthors(
+  tx: Transaction,
+  key: string,
+  renames: ReadonlyMap<string, string>,
+): void {
+  const group = tx.get('groups', key);
+  if (group?.ackHolds === undefined) return;
+  const isPerson = ({ config }: Pick<Transaction, 'config'>, name: string): boolean =>
+    config !== null && routingOf(config.command.config).receivers.get(name)?.isPerson === true;
+  const holds = group.ackHolds.flatMap((hold) => {
+    const author = renames.get(hold.author) ?? hold.author;
+    return isPerson(tx.base, hold.author) && !isPerson(tx, author) ? [] : { ...hold, author };
+  });
+  tx.put('groups', key, withPart(group, 'ackHolds', holds));
 }
 
 /** Replaces the holds of a group with `kept`, and releases the alerts of the other holds. */

@@ -10,6 +10,7 @@ import type { Config } from '../../commands/config/config.ts';
 import type { Reach, Verdict } from '../../commands/notifications/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
+import { followHoldAuthors } from '../on-call/ack-holds.ts';
 import { digestTimer } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey } from '../on-call/directory.ts';
 import { withPart } from '../on-call/group-parts.ts';
@@ -68,7 +69,9 @@ function* applyRenames(tx: Transaction, pairing: Pairing): Steps<void> {
   if (integrations.size + policies.size + receivers.size + schedules.size === 0) return;
   for (const row of tx.walk('groups')) {
     yield;
-    if (row !== undefined) renameGroup(tx, pairing, ...row);
+    if (row === undefined) continue;
+    renameGroup(tx, pairing, ...row);
+    followHoldAuthors(tx, row[0], pairing.receivers);
   }
   yield* renameDigests(tx, pairing);
   for (const row of tx.walk('notifications')) {
@@ -145,11 +148,6 @@ function renameGroup(tx: Transaction, pairing: Pairing, key: string, group: Grou
   after = withPart(after, 'pausedDeadlines', rekeyByIntegration(pairing, group.pausedDeadlines));
   after = withPart(after, 'fallbacks', Object.fromEntries(fallbacks));
   after = withPart(after, 'held', rekeyByIntegration(pairing, group.held));
-  const holds = (group.ackHolds ?? []).map((each) => ({
-    ...each,
-    author: newName(pairing.receivers, each.author),
-  }));
-  after = withPart(after, 'ackHolds', holds);
   if (group.escalation !== undefined) {
     const { name, reached } = group.escalation;
     const escalation = {
@@ -181,7 +179,6 @@ function isConcerned(pairing: Pairing, group: Group): boolean {
     integrations.has(integration);
   return (
     receivers.has(receiver) ||
-    group.ackHolds?.some(({ author }) => receivers.has(author)) === true ||
     policies.has(escalation?.name ?? '') ||
     escalation?.reached.some((each) => isChanged(each) || schedules.has(each.schedule ?? '')) ===
       true ||

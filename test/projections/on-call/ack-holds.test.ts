@@ -248,6 +248,13 @@ describe('a hold ends', () => {
     );
   });
 
+  it('when its author leaves the configuration', () => {
+    const receivers = [...holding().receivers, person('dev')];
+    const desk = ack(new Desk({ config: holding({ receivers }) }).push(H1), H1, 'dev');
+    desk.at('2:00').push(H2).at('4:00').config(holding());
+    expect(messages(desk).at(-1)).toBe('4:00 ana | escalation step | h1 h2');
+  });
+
   it('without a page for an alert that somebody has acknowledged by hand', () => {
     const desk = ack(withHeld(), H2, 'ben').at('50:00');
     expect(ackOf(desk, H2)).toMatchObject({ author: 'ben', expiresAt: 0 });
