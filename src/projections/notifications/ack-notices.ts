@@ -18,7 +18,7 @@ import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import { alertsOf } from './contents.ts';
 import { confirmedAlerts } from './followed.ts';
-import { informsQuietly, oweNotice } from './notices.ts';
+import { quietIntegrations, oweNotice } from './notices.ts';
 
 /**
  * If one request acknowledges alerts in more groups than this, an integration gets a single notice about all of them.
@@ -92,8 +92,10 @@ export function* announceAcks(tx: Transaction): Steps<void> {
       yield;
       const receiver = routingOf(config).receivers.get(takenFrom);
       if (receiver?.isPerson !== true) continue;
-      for (const each of receiver.integrations) {
-        if (!informsQuietly(each) || !serves(each, policyOfGroup(tx, group))) continue;
+      const serving = receiver.integrations.filter((each) =>
+        serves(each, policyOfGroup(tx, group)),
+      );
+      for (const each of quietIntegrations(serving)) {
         const integration = integrationKey(receiver.name, each);
         addAlert(
           tellingOf({ integration, receiver, author, reason: 'taken over' }),

@@ -28,9 +28,14 @@ export function takesNotices(integration: Integration): boolean {
   return sendsMessages(integration.type) && !isCall(integration);
 }
 
-/** Whether an integration can tell its person something at once and without paging them. */
-export function informsQuietly(integration: Integration): boolean {
-  return integration.afterMs === undefined && takesNotices(integration);
+/**
+ * Returns the integrations of a person that tell them something at once and without paging them. People reserve for
+ * high urgency the channels that wake them, so such an integration is used only if the person has no other.
+ */
+export function quietIntegrations(all: readonly Integration[]): readonly Integration[] {
+  const usable = all.filter((each) => each.afterMs === undefined && takesNotices(each));
+  const calm = usable.filter(({ urgency }) => urgency !== 'high');
+  return calm.length > 0 ? calm : usable;
 }
 
 /** Creates a notice for which no attempt starts after the log time `expiresAt`. Returns the id of the notice. */

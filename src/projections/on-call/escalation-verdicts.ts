@@ -22,7 +22,7 @@ import {
   selectionFor,
   type CurrentAlerts,
 } from './announced.ts';
-import { recipientOf, type Recipient } from './directory.ts';
+import { receiverOfKey, recipientOf, type Recipient } from './directory.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
 
 export interface VerdictInput {
@@ -121,8 +121,16 @@ function hasNewAlert(
   sendResolved: boolean,
 ): boolean {
   const last = reach.status === 'refused' ? undefined : group.told[reach.integration];
+  // A person who has passed held alerts on is not paged for them on the channels that their quiet message left out.
+  const name = receiverOfKey(reach.integration);
+  const channels =
+    group.escalation?.requestedBy?.includes(name) === true
+      ? recordedKeys(group).filter((key) => receiverOfKey(key) === name)
+      : [reach.integration];
   const known = new Set(
-    last === undefined ? group.escalation?.alerts : alertsKnownTo(group, reach.integration),
+    last === undefined
+      ? group.escalation?.alerts
+      : channels.flatMap((key) => alertsKnownTo(group, key)),
   );
   // An alert that has left the group is no longer known when it returns. If it could not leave, only its start shows
   // the return.

@@ -4,7 +4,7 @@ import { integrationKey } from '../../commands/config/config.ts';
 import { COVERED, type Verdict } from '../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { hasMissedTick, STILL_SENDING } from '../alerts/missed-ticks.ts';
-import { informsQuietly } from '../notifications/notices.ts';
+import { quietIntegrations } from '../notifications/notices.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { alertsKnownTo } from './announced.ts';
@@ -72,8 +72,8 @@ function integrationsToTell(
 ): readonly string[] {
   const bySteps = policy.steps.map((_, i) =>
     targetsOf(input, policy, i + 1).flatMap(([{ integrations, name }]) =>
-      integrations
-        .filter((each) => informsQuietly(each) && input.integrationTypes.has(each.type))
+      quietIntegrations(integrations)
+        .filter((each) => input.integrationTypes.has(each.type))
         .map((each) => ({ name, key: integrationKey(name, each) })),
     ),
   );

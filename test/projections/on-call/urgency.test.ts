@@ -5,7 +5,7 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { isUrgent } from '../../../src/io/notify/urgency.ts';
 import { get } from '../../../src/projections/store/table.ts';
 import { Desk } from '../../support/scenario.ts';
-import { A, end, escalateCommand } from './desk.ts';
+import { A, ack, end, escalateCommand } from './desk.ts';
 
 const CALL = `{account_sid: AC${'0'.repeat(32)}, auth_token: t, from: '+15005550006', to: '+15005550009', type: call}`;
 const hook = (name: string, keys = '') =>
@@ -123,6 +123,27 @@ describe('a policy', () => {
       .at('1:00')
       .config(modelOf(file('urgency: low')));
     expect(sent(desk.at('11:00')).slice(2)).toEqual(['10:00 ben/webhook[0] quiet']);
+  });
+});
+
+describe('the announcement of a held alert', () => {
+  const held = (source: string) =>
+    ack(deskOf(source).push(A), A)
+      .at('1:00')
+      .push({ ...A, host: 'b' })
+      .at('6:00');
+  const later = (desk: Desk) => sent(desk).filter((line) => !/^0:00|team/.test(line));
+
+  it('spares an integration for high urgency, also after its person has pressed Escalate', () => {
+    const desk = held(file('ack_hold: 1h').replace('urgency: low', ''));
+    expect(later(desk.append(escalateCommand(A)).at('20:00'))).toEqual([
+      '5:00 ana/webhook[1] quiet',
+      '6:00 ben/webhook[0]',
+    ]);
+  });
+
+  it('uses that integration if the policy may use no other', () => {
+    expect(later(held(file('ack_hold: 1h')))).toEqual(['5:00 ana/webhook[0] quiet']);
   });
 });
 

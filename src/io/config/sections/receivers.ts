@@ -24,7 +24,7 @@ import { warnOfIntegration } from '../warnings/integrations.ts';
 import { warnOfReceivers } from '../warnings/receivers.ts';
 import { IDENTITY_FIELDS, readIdentities, refuseSharedIdentities } from './identities.ts';
 import {
-  informsQuietly,
+  quietIntegrations,
   sendsMessages,
   takesNotices,
 } from '../../../projections/notifications/notices.ts';
@@ -141,7 +141,7 @@ function readShiftNotice(
   const at = [...path, 'shift_notice'];
   const shiftNoticeMs = reader.read(shiftNoticeField, value['shift_notice'], at);
   if (shiftNoticeMs === undefined) return {};
-  if (!integrations.some(informsQuietly)) {
+  if (quietIntegrations(integrations).length === 0) {
     const message =
       'this person gets no shift notices, because a notice is never a call or an incident';
     reader.warning(at, message, 'add an integration that sends messages, and that has no after');

@@ -10,7 +10,7 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '../../../commands/on-call/schedules.ts';
 import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
 import { configOf, routingOf } from '../../match/routing.ts';
-import { oweNotice, informsQuietly, withdrawNotice } from '../../notifications/notices.ts';
+import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { ShiftNotice } from '../../tables/notifications.ts';
 import type { AnnouncedShift, ScheduleWatch } from '../../tables/on-call/schedule-watches.ts';
@@ -144,8 +144,7 @@ class Announcer {
     const receiver = this.#personNamed(person);
     if (receiver?.shiftNoticeMs === undefined) return;
     const schedule = this.#schedule;
-    for (const each of receiver.integrations) {
-      if (!informsQuietly(each)) continue;
+    for (const each of quietIntegrations(receiver.integrations)) {
       const content = {
         groupText: GROUP_TEXT,
         groupLabels: labelsFrom([]),
