@@ -59,6 +59,32 @@ describe('the story of an alert', () => {
     expect(text).not.toContain('has not been yet');
   });
 
+  test('says "resolved before anyone was told" only of a firing that the integration missed', async () => {
+    const team = receiver('team');
+    const integrations = team.integrations.flatMap((each) => [each, { ...each, position: 1 }]);
+    const receivers = [{ ...team, integrations }];
+    const desk = new Desk({
+      config: config({
+        checks: [check({ for: '2m' })],
+        route: route({ interval: '1m' }),
+        receivers,
+      }),
+    });
+    desk.reading('servers.a.cpu', 99).at('3:00');
+    desk.answers('team/webhook[1]', ...Array<number>(1_000).fill(503));
+    // The second breach is pending from 5:00, while one integration still fails to take the resolution.
+    desk.reading('servers.a.cpu', 5).at('5:00').reading('servers.a.cpu', 99).at('6:50');
+    expect(desk.withheld().join()).toContain('resolved before anyone was told');
+    const { text } = await explained(desk, 'HighCpu');
+    expect(text).toContain('team/webhook[0] notified of the resolution');
+    expect(text).not.toContain('resolved before anyone was told');
+
+    desk.at('7:05').reading('servers.a.cpu', 5).at('9:00');
+    expect((await explained(desk, 'HighCpu')).text).toContain(
+      'team/webhook[0] not notified: resolved before anyone was told',
+    );
+  });
+
   test('shows which receivers were notified, and each cause of delay', async () => {
     const { exit, lines } = await explained(outage(), 'HighCpu');
     expect(lines).toMatchInlineSnapshot(`

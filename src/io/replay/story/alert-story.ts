@@ -24,7 +24,7 @@ import {
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
-import { BLOCKING_REASONS, mutedBlocker, withheldBlocker } from '../../queries/why-not/blocker.ts';
+import { mutedBlocker } from '../../queries/why-not/blocker.ts';
 import { resolvedLine, firingLine } from './alert-lines.ts';
 import { definitionLine, keepsReceivers } from './definitions.ts';
 import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
@@ -40,6 +40,7 @@ import {
   addReceiverLine,
   NOTICE_LINES,
   noteOutcome,
+  noteWithheld,
   GIVEN_UP,
   joinsLate,
   newProgress,
@@ -193,6 +194,7 @@ export class AlertStory {
     if (this.#clock === null || check === null) this.#begin('group', at);
     else this.#clock.move('group', at);
     if (state !== null) this.#trail.begin(state, this.fingerprint);
+    for (const progress of this.#progress.values()) progress.knowsOfLastFiring = false;
     this.#firings++;
     this.#breach = null;
     this.#firedAt ??= at;
@@ -260,16 +262,8 @@ export class AlertStory {
       if (!progress.isNotified)
         progress.hasWaited = text !== reason || reason === 'digest' || isLate;
       progress.owed = { at, index: event.index, reason: text };
-    } else if (
-      BLOCKING_REASONS.has(reason) &&
-      [...firing, ...resolved].includes(this.fingerprint)
-    ) {
-      const blocker = withheldBlocker(reason, progress.receiver);
-      addReceiverLine(this.#lines, progress, event, {
-        what: 'held back',
-        text: `not notified: ${reason}`,
-        blocker,
-      });
+    } else if ([...firing, ...resolved].includes(this.fingerprint)) {
+      noteWithheld(this.#lines, progress, event);
     }
   }
 

@@ -5,6 +5,7 @@ import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
+import { BLOCKING_REASONS, withheldBlocker } from '../../queries/why-not/blocker.ts';
 import { integrationName, receiverOf } from '../../queries/wording/names.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line, LineContent, StoryLines } from './story-lines.ts';
@@ -17,6 +18,11 @@ export interface Progress {
    */
   clock: StageClock | null;
   isNotified: boolean;
+  /**
+   * Whether the integration was notified of the alert or of its resolution since the alert last fired. Unlike
+   * `isNotified`, it stays true while a new breach is pending.
+   */
+  knowsOfLastFiring?: boolean;
   /**
    * Whether the notification waited for an escalation step, a fallback deadline or a digest, or for its person to join
    * the incident. No latency is shown then, because a latency has no stage for these waits.
@@ -82,6 +88,25 @@ export function addReceiverLine(
   return progress.open;
 }
 
+/** Adds a line for a decision not to notify, if the decision has kept news of the alert from the integration. */
+export function noteWithheld(
+  lines: StoryLines,
+  progress: Progress,
+  event: EventOf<'notify' | 'withhold'>,
+): void {
+  const { reason } = event;
+  if (!BLOCKING_REASONS.has(reason)) return;
+  // A resolved alert stays in its group until every integration has taken the resolution. Meanwhile, each tick records
+  // this reason for the integrations that already have the resolution.
+  if (reason === 'resolved before anyone was told' && progress.knowsOfLastFiring === true) return;
+  const blocker = withheldBlocker(reason, progress.receiver);
+  addReceiverLine(lines, progress, event, {
+    what: 'held back',
+    text: `not notified: ${reason}`,
+    blocker,
+  });
+}
+
 /** Records the outcome of an attempt, and adds the line that says so. */
 export function noteOutcome(
   lines: StoryLines,
@@ -136,6 +161,7 @@ function noteDelivered(
   const latency =
     isFirst && progress.hasWaited !== true ? (progress.clock?.latencyAt(at) ?? null) : null;
   const ended = firing.includes(fingerprint) ? '' : ' of the resolution';
+  progress.knowsOfLastFiring = true;
   progress.isNotified ||= isFirst;
   if (isFirst) progress.clock = null;
   progress.failed.clear();
