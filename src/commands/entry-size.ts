@@ -149,7 +149,7 @@ function estimatedBytes(command: Command): number {
         512 + maxBytes([command.schedule, command.person ?? '', command.author, command.comment])
       );
     case 'scheduleReview':
-      return (command.outlook?.upcoming ?? []).reduce(
+      return [...(command.outlook?.upcoming ?? []), ...(command.movedShifts ?? [])].reduce(
         (sum, { period, person }) => sum + 64 + maxBytes([person, period.zone]),
         2_048 + maxBytes([command.schedule, ...(command.change?.others ?? [])]),
       );

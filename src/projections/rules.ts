@@ -38,6 +38,8 @@ export const RULES = {
   stepRequesters: { since: 10 },
   /** A pushed alert records that it has expired, so that a message does not report a recovery. */
   expiryMarks: { since: 10 },
+  /** If an edit moves a running shift, the people who gain or lose the shift get a shift notice. */
+  movedShiftNotices: { since: 10, fields: ['movedShifts'] },
 
   /** An integration can refuse the answers of strangers. An older member would take these answers. */
   knownPeopleOnly: {

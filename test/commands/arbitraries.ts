@@ -334,20 +334,24 @@ const FIELDS: {
     ),
   }),
   revokeCalendarLink: fc.record({ id, actor }),
-  scheduleReview: fc.record({
-    schedule: text,
-    basedOn: time,
-    decidedAt: time,
-    clock: time,
-    change: fc.option(fc.record({ period, others: list(text) })),
-    outlook: fc.option(
-      fc.record({
-        upcoming: list(fc.record({ person: text, period })),
-        gap: fc.option(period),
-        waitMs: time,
-      }),
-    ),
-  }),
+  scheduleReview: fc.record(
+    {
+      schedule: text,
+      basedOn: time,
+      decidedAt: time,
+      clock: time,
+      change: fc.option(fc.record({ period, others: list(text) })),
+      outlook: fc.option(
+        fc.record({
+          upcoming: list(fc.record({ person: text, period })),
+          gap: fc.option(period),
+          waitMs: time,
+        }),
+      ),
+      movedShifts: list(fc.record({ person: text, isGained: fc.boolean(), period })),
+    },
+    { requiredKeys: ['schedule', 'basedOn', 'decidedAt', 'clock', 'change', 'outlook'] },
+  ),
   signIn: fc.record({
     id,
     issuer: text,

@@ -6,6 +6,7 @@
 import { actorField } from '../actor.ts';
 import { LIMITS } from '../limits.ts';
 import {
+  flag,
   list,
   optional,
   record,
@@ -103,30 +104,39 @@ export const UPCOMING_SHIFTS_MAX = 256;
 /** The most people who are told that one override replaces their shifts. */
 export const REVIEWED_PEOPLE_MAX = 256;
 
-export const scheduleReviewSchema = record({
-  schedule: name,
-  /** The version of the schedule's row from which the leader made the review. */
-  basedOn: time,
-  /** The time of the review, as a log time and as a wall-clock time. */
-  decidedAt: time,
-  clock: time,
-  /**
-   * Present if the review is about the oldest override whose creation or cancellation is untold. `others` are the people
-   * whose shifts the override replaces.
-   */
-  change: optional(record({ period: periodSchema, others: list(name, REVIEWED_PEOPLE_MAX) })),
-  /** Present in every other review. */
-  outlook: optional(
-    record({
-      /** The shifts that begin within the `shift_notice` of their person, whether or not they were announced before. */
-      upcoming: list(record({ person: name, period: periodSchema }), UPCOMING_SHIFTS_MAX),
-      /** The first gap within `warn_before`, or null if there is none. */
-      gap: optional(periodSchema),
-      /** How long after `decidedAt` the next review is due. */
-      waitMs: span,
-    }),
-  ),
-});
+export const scheduleReviewSchema = record(
+  {
+    schedule: name,
+    /** The version of the schedule's row from which the leader made the review. */
+    basedOn: time,
+    /** The time of the review, as a log time and as a wall-clock time. */
+    decidedAt: time,
+    clock: time,
+    /**
+     * Present if the review is about the oldest override whose creation or cancellation is untold. `others` are the people
+     * whose shifts the override replaces.
+     */
+    change: optional(record({ period: periodSchema, others: list(name, REVIEWED_PEOPLE_MAX) })),
+    /** Present in every other review. */
+    outlook: optional(
+      record({
+        /** The shifts that begin within the `shift_notice` of their person, whether or not they were announced before. */
+        upcoming: list(record({ person: name, period: periodSchema }), UPCOMING_SHIFTS_MAX),
+        /** The first gap within `warn_before`, or null if there is none. */
+        gap: optional(periodSchema),
+        /** How long after `decidedAt` the next review is due. */
+        waitMs: span,
+      }),
+    ),
+  },
+  {
+    /** The people who have gained or lost the running shift through an edit. Present only together with `outlook`. */
+    movedShifts: list(
+      record({ person: name, isGained: flag, period: periodSchema }),
+      2 * PEOPLE_PER_SHIFT_MAX,
+    ),
+  },
+);
 
 /** The leader appends this command to record what lies ahead in a schedule, because the fold cannot compute shifts. */
 export type ScheduleReview = { readonly kind: 'scheduleReview' } & TypeOf<

@@ -81,7 +81,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Steps<void>
     yield* watchMissing(tx, checks);
   yield* regroup(tx, routing, pairing, last?.command.config);
   yield* reloadHeartbeats(tx, heartbeatsBefore);
-  yield* reloadWatches(tx);
+  yield* reloadWatches(tx, last?.command.config, pairing);
 }
 
 /** The number of checks to process before yielding to the event loop. */

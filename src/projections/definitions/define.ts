@@ -19,6 +19,7 @@ import { endHeartbeats, reloadHeartbeats } from '../heartbeats/heartbeats.ts';
 import { configOf } from '../match/routing.ts';
 import { reloadPolls } from '../monitors/polls.ts';
 import { forgetFailures } from '../notifications/failures.ts';
+import { NOTHING_CHANGED } from '../reload/pairing.ts';
 import { followRenames } from '../reload/renames.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -84,12 +85,16 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   const { config, rerouted } = yield* changedConfig(tx, last.command.config, changes);
   yield* changeChecks(tx, { ...last, command: { ...last.command, config } }, namesOf('checks'));
   yield* endHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
-  if (changes.some(({ kind }) => kind === 'receivers' || ON_CALL_KINDS.includes(kind)))
-    yield* forgetFailures(tx, config, yield* followRenames(tx, last.command.config));
+  const canRename = changes.some(
+    ({ kind }) => kind === 'receivers' || ON_CALL_KINDS.includes(kind),
+  );
+  const pairing = canRename ? yield* followRenames(tx, last.command.config) : NOTHING_CHANGED;
+  if (canRename) yield* forgetFailures(tx, config, pairing);
   if (rerouted.size > 0) yield* reroute(tx, rerouted);
   yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   if (namesOf('monitors').size > 0) yield* reloadPolls(tx);
-  if (changes.some(({ kind }) => !SOURCE_KINDS.includes(kind))) yield* reloadWatches(tx);
+  if (changes.some(({ kind }) => !SOURCE_KINDS.includes(kind)))
+    yield* reloadWatches(tx, last.command.config, pairing);
   for (const name of namesOf('escalations')) tx.changedPolicies.add(name);
   for (const name of namesOf('schedules')) tx.changedSchedules.add(name);
   yield* noteSchedulesWith(tx, namesOf('time_intervals'));

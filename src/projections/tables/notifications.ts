@@ -101,11 +101,19 @@ export interface ShiftNotice {
    * - `upcoming`: a shift of the person begins soon.
    * - `override`, `cancelled`: an override that puts the person on call was created, or was cancelled.
    * - `relieved`, `restored`: an override that replaces the person was created, or was cancelled.
+   * - `gained`, `lost`: an edit has given the running shift to the person, or has taken it from the person.
    */
-  readonly kind: 'upcoming' | 'override' | 'cancelled' | 'relieved' | 'restored';
-  /** The period of the upcoming shift, or of the override. */
+  readonly kind:
+    | 'upcoming'
+    | 'override'
+    | 'cancelled'
+    | 'relieved'
+    | 'restored'
+    | 'gained'
+    | 'lost';
+  /** The period of the upcoming shift, of the override, or of the rest of the running shift. */
   readonly period: Period;
-  /** The override, and the person whom it puts on call. Absent for an upcoming shift. */
+  /** The override, and the person whom it puts on call. Present only in a notice about an override. */
   readonly override?: { readonly id: string; readonly person: string };
 }
 

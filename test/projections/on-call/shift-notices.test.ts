@@ -7,6 +7,7 @@ import { noticeText } from '../../../src/projections/on-call/schedules/notice-te
 import { periodText } from '../../../src/projections/on-call/schedules/period-text.ts';
 import { get } from '../../../src/projections/store/table.ts';
 import { receiver } from '../../support/scenario-config.ts';
+import { define, put } from '../../support/scenario-definitions.ts';
 import { Desk } from '../../support/scenario.ts';
 import { override, rotation } from '../../support/schedules.ts';
 import { deskOf, MINUTE, onCall, person, START } from './desk.ts';
@@ -115,6 +116,77 @@ describe('the notice of a shift', () => {
     const desk = deskOf(roster({}, [person('ana'), person('ben')]));
     const { length } = desk.log;
     expect(desk.wait('2d').log).toHaveLength(length);
+  });
+});
+
+describe('an edit that moves the running shift', () => {
+  const edited = roster({ people: ['cy', 'ben'] });
+
+  it('is told once to the person who gains the shift and to the person who loses it', () => {
+    const desk = deskOf(roster()).at('9:00:00');
+    const appended = roster({ people: ['ana', 'ben', 'cy'] });
+    desk.config(appended).dies().at('9:01:00').leads('node-2').restarts().config(appended);
+    expect(texts(desk.at('10:00:00')).slice(2)).toEqual([
+      'Schedule changed: cy is now on call in primary from 09:00 until 12:00 (UTC).',
+      'Schedule changed: ana is no longer on call in primary from 09:00 until 12:00 (UTC).',
+    ]);
+  });
+
+  it('is told if the edit is a definition, also for a shift without an end', () => {
+    const second = (name: string) =>
+      define(
+        put({
+          name: 'second',
+          zone: 'UTC',
+          rotations: [rotation({ start: START, people: [name] })],
+        }),
+      );
+    const desk = deskOf(roster()).append(second('ben')).at('10:00');
+    expect(texts(desk.append({ ...second('cy'), request: 'edit' }))).toEqual([
+      'Schedule changed: cy is now on call in second from 00:10 on (UTC).',
+      'Schedule changed: ben is no longer on call in second from 00:10 on (UTC).',
+    ]);
+  });
+
+  it('is told by the next leader, under the names of a later rename', () => {
+    const people = [reminded('anna', 'ana'), reminded('ben'), reminded('cy')];
+    const desk = deskOf(roster()).dies().config(edited);
+    desk
+      .config(roster({ people: ['cy', 'ben'] }, people))
+      .at('1:00')
+      .leads('node-2');
+    expect(desk.at('10:00').notified()).toEqual(['1:00 cy | shift', '1:00 anna | shift']);
+  });
+
+  it('is told neither to a person who stays on call nor to a person without shift_notice', () => {
+    const people = [reminded('ana'), reminded('ben'), person('cy')];
+    const desk = deskOf(roster({ people: [['ana', 'ben']] }, people));
+    desk.config(roster({ people: [['cy', 'ana']] }, people));
+    expect(desk.notified()).toEqual(['0:00 ben | shift']);
+  });
+
+  it('withdraws an undelivered notice when the edit is undone', () => {
+    const desk = deskOf(roster()).answers('cy', 503).config(edited).config(roster()).at('10:00');
+    expect(texts(desk).filter((text) => text.includes('cy is'))).toEqual([
+      'Schedule changed: cy is no longer on call in primary from 00:00 until 04:00 (UTC).',
+    ]);
+  });
+
+  it('is not told while an override covers the time', () => {
+    const desk = deskOf(roster()).append(override('o', 'ben', START, START + 2 * HOUR));
+    expect(desk.at('10:00').config(edited).at('20:00').notified().slice(2)).toEqual([]);
+  });
+
+  it('is not confused with a rename or with a regular change of shifts', () => {
+    const people = [reminded('anna', 'ana'), reminded('ben'), reminded('cy')];
+    const desk = deskOf(roster()).config(roster({ people: ['anna', 'ben'] }, people));
+    desk.dies().config(roster({ people: ['anna', 'ben', 'cy'] }, people));
+    expect(desk.at('4:10:00').leads('node-2').at('5:00:00').notified()).toEqual([]);
+  });
+
+  it('is not told before reducer version 10', () => {
+    const desk = new Desk({ config: roster(), reducers: 9 });
+    expect(desk.config(edited).at('10:00').notified()).toEqual([]);
   });
 });
 

@@ -16,6 +16,8 @@ export class NoticeLaws {
   readonly #told = new Set<string>();
   /** The number of overrides that were created or cancelled. After each, a shift may need a new notice. */
   #overrides = 0;
+  /** The number of reloads and changed definitions. Each can move a running shift once. */
+  #edits = 0;
 
   /** Called once for each entry, when the first node folds it. */
   applied({ index, transitions }: AppliedEntry, state: State | undefined): void {
@@ -29,6 +31,7 @@ export class NoticeLaws {
         this.#acknowledged.delete(transition.fingerprint);
       else if (transition.kind === 'overridden' || transition.kind === 'overrideCancelled')
         this.#overrides++;
+      else if (transition.kind === 'config' || transition.kind === 'definition') this.#edits++;
       if (transition.kind !== 'notification' || !isNotice(transition.row.reason)) continue;
       const { id, row } = transition;
       if (row.status === 'trying' && !row.firing.every((each) => this.#acknowledged.has(each)))
@@ -42,8 +45,10 @@ export class NoticeLaws {
     }
   }
 
-  #newsOf({ firing, onCall: { shift } = {} }: Notification): readonly string[] {
+  #newsOf({ firing, onCall: { schedule, shift } = {} }: Notification): readonly string[] {
     if (shift === undefined) return firing.map((each) => `${each} ${this.#acknowledged.get(each)}`);
+    if (shift.kind === 'gained' || shift.kind === 'lost')
+      return [`${shift.kind} ${schedule} ${this.#edits}`];
     return [`${shift.kind} ${shift.override?.id ?? `${shift.period.start.at} ${this.#overrides}`}`];
   }
 }

@@ -10,6 +10,10 @@ export function noticeText(shift: ShiftNotice, person = '', schedule = ''): stri
   switch (shift.kind) {
     case 'upcoming':
       return `Upcoming shift: ${person} is on call ${when}.`;
+    case 'gained':
+      return `Schedule changed: ${person} is now on call ${when}.`;
+    case 'lost':
+      return `Schedule changed: ${person} is no longer on call ${when}.`;
     case 'override':
       return `New override: ${person} is on call ${when}.`;
     case 'relieved':

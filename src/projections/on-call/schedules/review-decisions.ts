@@ -1,6 +1,6 @@
 /**
- * Reviews watched schedules, on the leader: finds the shifts to announce, the people whom an override concerns, and the
- * next gap. The result is a pure function of the state and the time.
+ * Reviews watched schedules, on the leader: finds the shifts to announce, the people whom an override or an edit
+ * concerns, and the next gap. The result is a pure function of the state and the time.
  *
  * A review only states what lies ahead. The fold compares that with what it has already announced, so a repeated review
  * sends nothing twice: see `reviews.ts`.
@@ -107,8 +107,62 @@ class Reviewer {
     const [first] = changes;
     if (first !== undefined) return { ...head, change: yield* this.#change(first), outlook: null };
     const [upcoming, gap] = [yield* this.#upcoming(), yield* this.#gap()];
+    const movedShifts = yield* this.#movedShifts();
     const waitMs = Math.max(1, this.#nextAt - this.#clock);
-    return { ...head, change: null, outlook: { upcoming, gap, waitMs } };
+    return {
+      ...head,
+      change: null,
+      outlook: { upcoming, gap, waitMs },
+      ...(movedShifts.length > 0 && { movedShifts }),
+    };
+  }
+
+  /** Compares who is on call now with who would be on call without the edit, and returns the people who differ. */
+  *#movedShifts(): Steps<NonNullable<ScheduleReview['movedShifts']>> {
+    if (this.#row.beforeEdit === undefined) return [];
+    const { rotations, timeIntervals, zone } = this.#row.beforeEdit;
+    const roster = this.#roster;
+    const former = {
+      ...roster,
+      config: { ...roster.config, timeIntervals },
+      schedule: { ...roster.schedule, rotations, zone },
+    };
+    const [before, after] = [this.#peopleNow(former), this.#peopleNow(roster)];
+    const people = [...new Set([...after, ...before])].filter(
+      (person) => before.includes(person) !== after.includes(person) && this.#noticeMs(person) > 0,
+    );
+    const changes = yield* this.#nextChanges(roster, people);
+    const formerChanges = yield* this.#nextChanges(former, people);
+    return people.map((person) => {
+      const isGained = after.includes(person);
+      // A lost shift lasts until its former end, unless the person comes on call again before that end.
+      const formerEnd = isGained ? undefined : formerChanges.get(person);
+      const endsAt = Math.min(changes.get(person) ?? Infinity, formerEnd ?? Infinity);
+      return {
+        person,
+        isGained,
+        period: this.#period(this.#clock, endsAt === Infinity ? null : endsAt),
+      };
+    });
+  }
+
+  #peopleNow(roster: Roster): readonly string[] {
+    const [part] = partsOf(roster, this.#clock, this.#clock + 1);
+    return part?.people ?? [];
+  }
+
+  /** Returns when each of `people` next comes on call or goes off call. Omits a person with no such change in sight. */
+  *#nextChanges(roster: Roster, people: readonly string[]): Steps<ReadonlyMap<string, number>> {
+    const onCallNow = this.#peopleNow(roster);
+    const changes = new Map<string, number>();
+    for (const part of this.#partsOf(roster, this.#clock, this.#clock + END_SEARCH_MS)) {
+      yield;
+      for (const person of people)
+        if (!changes.has(person) && part.people.includes(person) !== onCallNow.includes(person))
+          changes.set(person, part.startsAt);
+      if (changes.size === people.length) break;
+    }
+    return changes;
   }
 
   /** Returns what remains of an override's period, and the people who would be on call in it without the override. */

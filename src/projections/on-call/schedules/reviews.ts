@@ -24,6 +24,8 @@ const GROUP_TEXT = 'shift:{}';
 const ANNOUNCED_MAX = 4 * UPCOMING_SHIFTS_MAX;
 /** The most waiting notices that a row lists. An older notice cannot be withdrawn, but it still expires. */
 const NOTICES_MAX = 4_096;
+/** How long the notice of a moved shift is retried if the shift has no end in sight. */
+const ENDLESS_SHIFT_NOTICE_MS = 86_400_000;
 
 export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<void> {
   const { basedOn, change, decidedAt, outlook, schedule } = review;
@@ -38,8 +40,9 @@ export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<
     const changes = row.changes.slice(1);
     return storeWatch(tx, schedule, { ...row, ...announcer.result(), changes }, tx.at);
   }
+  yield* announcer.announceMovedShifts(review.movedShifts ?? []);
   yield* announcer.announceShifts(outlook.upcoming);
-  const { gap: before, ...rest } = row;
+  const { gap: before, beforeEdit: _reviewed, ...rest } = row;
   if (outlook.gap === null) {
     const isWatched = configOf(tx).command.config.schedules?.some(
       ({ gapWarningMs, name }) => name === schedule && gapWarningMs !== undefined,
@@ -101,6 +104,18 @@ class Announcer {
         if (each.person === person && !current.has(key)) this.#announced.delete(key);
       this.#markAnnounced(person, startsAt);
       this.#send(person, { kind: 'upcoming', period }, startsAt);
+    }
+  }
+
+  /** Tells the people who have gained or lost the running shift, and withdraws their notices of earlier edits. */
+  *announceMovedShifts(moved: NonNullable<ScheduleReview['movedShifts']>): Steps<void> {
+    for (const { isGained, period, person } of moved) {
+      yield* this.#withdraw(
+        (receiver, { kind }) => receiver === person && (kind === 'gained' || kind === 'lost'),
+      );
+      const validUntil = period.end?.at ?? this.#clock + ENDLESS_SHIFT_NOTICE_MS;
+      if (validUntil > this.#clock)
+        this.#send(person, { kind: isGained ? 'gained' : 'lost', period }, validUntil);
     }
   }
 

@@ -10,10 +10,12 @@ import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.
 import { configOf } from '../../match/routing.ts';
 import { withdrawNotice } from '../../notifications/notices.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
+import { hasRule } from '../../rules.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';
 import type { ScheduleWatch } from '../../tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../transaction.ts';
+import { formerSchedules, withRenamedPeople } from './former-schedule.ts';
 import { continueGapAlert, endGapAlert, replaceGapAlert } from './gap-alert.ts';
 
 const NEW_WATCH: ScheduleWatch = {
@@ -37,15 +39,29 @@ export function storeWatch(
   tx.put('scheduleWatches', name, { ...row, version: row.version + 1, reviewAt });
 }
 
-/** Makes the rows match the configuration, and makes a review of each watched schedule due. */
-export function* reloadWatches(tx: Transaction): Steps<void> {
-  const watched = watchedSchedules(configOf(tx).command.config);
+/**
+ * Makes the rows match the configuration, and makes a review of each watched schedule due. `before` is the
+ * configuration before the edit, and `pairing` has the renames of the edit.
+ */
+export function* reloadWatches(
+  tx: Transaction,
+  before: Config | undefined,
+  pairing: Pairing,
+): Steps<void> {
+  const { config } = configOf(tx).command;
+  const watched = watchedSchedules(config);
+  const announcesEdits = hasRule(tx, 'movedShiftNotices') && config.receivers.some(wantsNotices);
+  const edited =
+    announcesEdits && before !== undefined ? yield* formerSchedules(before, config, pairing) : null;
   for (const [name, row] of tx.entries('scheduleWatches')) {
     yield;
     if (!watched.has(name)) endWatch(tx, name, row);
   }
   for (const name of watched) {
-    yield storeWatch(tx, name, tx.get('scheduleWatches', name) ?? NEW_WATCH, tx.at);
+    const row = tx.get('scheduleWatches', name) ?? NEW_WATCH;
+    // After several edits without a review, people still go by the schedule from before the first edit.
+    const beforeEdit = row.beforeEdit ?? edited?.get(name);
+    yield storeWatch(tx, name, { ...row, ...(beforeEdit && { beforeEdit }) }, tx.at);
   }
 }
 
@@ -96,7 +112,11 @@ export function* renameWatches(tx: Transaction, { receivers, schedules }: Pairin
       endWatch(tx, former, row);
       continue;
     }
-    const own = { announced: row.announced.map(renamed), changes: row.changes.map(renamed) };
+    const own = {
+      announced: row.announced.map(renamed),
+      changes: row.changes.map(renamed),
+      ...(row.beforeEdit && { beforeEdit: withRenamedPeople(row.beforeEdit, receivers) }),
+    };
     moved.push([[former, newName(schedules, former)], { ...row, ...own }]);
     if (schedules.has(former)) removeWatch(tx, former, row);
   }

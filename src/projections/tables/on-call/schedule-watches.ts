@@ -3,7 +3,8 @@
  * if any person has `shift_notice`. The row records which shifts were announced, and whether a gap is near.
  */
 
-import type { Period } from '../../../commands/on-call/schedules.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import type { OnCallSchedule, Period } from '../../../commands/on-call/schedules.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 
@@ -20,7 +21,13 @@ export interface ScheduleWatch {
   readonly notices: readonly string[];
   /** Present while a gap lies within `warn_before`. */
   readonly gap?: NearGap;
+  /** The schedule as it was before an edit. Present from the edit until the leader has reviewed the edit. */
+  readonly beforeEdit?: FormerSchedule;
 }
+
+/** The time zone and the rotations that a schedule had, and the time intervals that the rotations used. */
+export type FormerSchedule = Pick<OnCallSchedule, 'zone' | 'rotations'> &
+  Pick<Config, 'timeIntervals'>;
 
 export interface AnnouncedShift {
   readonly person: string;

@@ -61,6 +61,7 @@ const COMMANDS: {
     schedule: field.schedule,
     change: { period: field.PERIOD, others: each(field.person) },
     outlook: { upcoming: { person: field.person, period: field.PERIOD }, gap: field.PERIOD },
+    movedShifts: { person: field.person, period: field.PERIOD },
   },
   revokeCalendarLink: { id: keep, actor: ACTOR },
   lead: { node },

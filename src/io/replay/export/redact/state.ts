@@ -3,6 +3,7 @@
  * a program wrote is replaced with a pseudonym or left out.
  */
 
+import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
 import { isAckNotice } from '../../../../commands/notifications/decisions.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/notifications/ack-notices.ts';
 import type { Config } from '../../../../commands/config/config.ts';
@@ -228,6 +229,16 @@ const TABLES: Redactors<Tables, StateContext> = {
     changes: { id: keep, person: field.person },
     notices: keep,
     gap: { period: field.PERIOD },
+    beforeEdit: {
+      zone: keep,
+      rotations: {
+        people: (turns, context) =>
+          turns.map((turn) => renamedTurn(turn, (name) => field.person(name, context))),
+        muteIntervals: each(field.pseudonym('interval')),
+        activeIntervals: each(field.pseudonym('interval')),
+      },
+      timeIntervals: { name: field.pseudonym('interval'), parts: { zone: keep } },
+    },
   }),
   reviewTimers: timersOf(field.schedule),
   followed: tableOf(keep, { receipt: omit }),
