@@ -168,15 +168,31 @@ describe('the status of an accepted message', () => {
 });
 
 describe('a call', () => {
-  test('says labels as text, and no link', async () => {
+  test('says labels as text', async () => {
     const delivery = paged('</Say><Dial>+1900</Dial> & \u0007see https://wiki.example.com/a now');
     const { form, url } = await viaTwilio(`${CALL}, voice: Polly.Amy, language: en-GB`, delivery);
     expect(url).toMatch(/\/Calls\.json$/);
     expect(form['Twiml']).toBe(
       '<Response><Say loop="3" language="en-GB" voice="Polly.Amy">This is Tocsin. ' +
-        '1 alert is firing. DiskFull on db-0: &#60;/Say&#62;&#60;Dial&#62;+1900&#60;/Dial&#62; &#38; see now.' +
+        '1 alert is firing. DiskFull on db-0: &#60;/Say&#62;&#60;Dial&#62;+1900&#60;/Dial&#62; &#38; see wiki.example.com/a now.' +
         ' Escalation ops, step 1.</Say></Response>',
     );
+  });
+
+  test.each([
+    ['https://shop.example.com/checkout', 'shop.example.com/checkout'],
+    ['(https://shop.example.com/),', '(shop.example.com),'],
+    ['https://ana:secret@shop.example.com:8443/a?key=secret#b:', 'shop.example.com:8443/a:'],
+    ['postgres://ana:secret@db-1/shop', 'db-1/shop'],
+    ['http://[::1]', '[::1]'],
+    [`https://shop.example.com/hooks/${'x'.repeat(24)}`, 'shop.example.com'],
+    ['https://shop.example.com/hooks/xx…', 'shop.example.com'],
+    ['https://truncated-secret…', ''],
+    ['https://ana:sec/ret@shop.example.com', ''],
+    ['https://tocsin.example.com/prefix/ack/TOKEN', ''],
+  ])('says the URL %s as "%s"', async (url, speech) => {
+    const { form } = await viaTwilio(CALL, paged(`see ${url} now`));
+    expect(form['Twiml']).toContain(`${`see ${speech}`.trim()} now.`);
   });
 
   test('is cut between the escapes', async () => {

@@ -3,6 +3,7 @@
  * to report a pressed key.
  */
 
+import { ACK_PATH } from '../../lib/ack-links.ts';
 import { html } from '../../template/markup.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
@@ -26,11 +27,24 @@ export interface KeyOffer {
 /** The text is read out this many times, because somebody who has just woken up misses the first. */
 const REPEATS = 3;
 
-/** Returns a text without URLs, and without characters that XML forbids. */
+/** Matches a URL of any scheme, without the punctuation that follows the URL in a sentence. */
+const URL_IN_TEXT = /[a-z][a-z\d+]{0,31}:\/\/\S*[^\s.,:;!?)>"']/gi;
+/** Matches a path that is short and plain enough to speak. A longer path is hard to follow, and may contain a token. */
+const SHORT_PATH = /^[\w./-]{1,24}$/;
+
+/** Returns the host of a URL, with the path if it is short. Returns an empty string for an acknowledgement link. */
+function spokenUrl(text: string): string {
+  // If a URL was truncated before its path, the part that looks like a host may be the start of the credentials.
+  const url = /:\/\/[^/?#]*…/.test(text) ? null : URL.parse(text);
+  if (url === null || url.pathname.includes(`${ACK_PATH}/`)) return '';
+  return url.host + (SHORT_PATH.test(url.pathname) ? url.pathname.replace(/\/$/, '') : '');
+}
+
+/** Returns a text with its URLs shortened for speech, and without characters that XML forbids. */
 export function spoken(text: string): string {
   return text
     .toWellFormed()
-    .replace(/https?:\/\/\S+/gi, '')
+    .replace(URL_IN_TEXT, spokenUrl)
     .replace(/[\p{Cc}\s\ufffe\uffff]+/gu, ' ')
     .trim();
 }
