@@ -84,6 +84,22 @@ describe('with default settings', () => {
     expect(rig.pushover.ringing()).toEqual([]);
   });
 
+  it('the sirens of a person stop when a reload removes the person', async () => {
+    const rig = await ringing();
+    rig.configure('', (source) => source.replaceAll('ana', 'cem').replace('ANA', 'CEM'));
+    await rig.pass();
+    expect(rig.pushover.ringing()).not.toContain('ANA');
+  });
+
+  it('after a reload has replaced its integration, a siren rings until it is answered', async () => {
+    const rig = await ringing();
+    rig.configure('', (source) => source.replace('ANA', 'NEW'));
+    await rig.pass();
+    expect(rig.pushover.ringing()).toContain('ANA');
+    await acknowledge(rig);
+    expect(rig.pushover.ringing()).toEqual([]);
+  });
+
   it('Acknowledge in the app is no answer, and old sirens are forgotten without a request', async () => {
     const rig = await ringing();
     rig.pushover.acknowledge('ANA');

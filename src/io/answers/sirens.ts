@@ -15,7 +15,7 @@ import {
   isInteractive,
   type InteractiveIntegration,
 } from '../../projections/answers/interactive.ts';
-import { configOf } from '../../projections/match/routing.ts';
+import { configOf, integrationsOf, routingOf } from '../../projections/match/routing.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -61,6 +61,11 @@ export class Sirens {
   readonly #modules: SirensModules;
   /** The tasks that the last search has found, by the id of their message. */
   #tasks: ReadonlyMap<string, Task> = new Map();
+  /**
+   * The integration that this node last saw for each siren, by the id of the message. If a reload removes the
+   * integration, its settings are still needed to stop the siren.
+   */
+  #lastIntegrations: ReadonlyMap<string, InteractiveIntegration> = new Map();
   #isRequestRunning = false;
   /** The monotonic time at which the last read of a receipt began. */
   #readAt = -Infinity;
@@ -89,10 +94,14 @@ export class Sirens {
     const { clock, node } = this.#modules;
     const [{ state }, { at: now, offsetMs }] = [node.view(), node.time()];
     const [tasks, expired] = [new Map<string, Task>(), [] as string[]];
+    const integrations = new Map<string, InteractiveIntegration>();
     let moment: Moment | undefined;
     for (const [id, message] of entries(state.messages)) {
       yield;
       if (message.isSiren !== true) continue;
+      const configured = integrationOfMessage(configOf(state).command.config, message);
+      const integration = configured ?? this.#lastIntegrations.get(id);
+      if (integration !== undefined) integrations.set(id, integration);
       const row = get(state.notifications, id);
       // Wait for the last attempt. Otherwise its message could reach the service after the request to stop it.
       if (row?.status === 'owed' || row?.status === 'trying') continue;
@@ -100,11 +109,11 @@ export class Sirens {
         if (expired.length < EDITS_PER_COMMAND) expired.push(id);
         continue;
       }
-      const integration = integrationOfMessage(configOf(state).command.config, message);
       if (integration === undefined) continue;
       moment ??= { state, now, offsetMs, silences: yield* matchingSilences(state.silences, now) };
       const request = yield* requestFor(moment, id, message, integration);
-      if (request === null) continue;
+      // An integration that a reload has removed takes no answers.
+      if (request === null || (request.kind === 'read' && configured === undefined)) continue;
       const known = this.#tasks.get(id);
       // The first read waits, because the previous leader may just have read the same receipt.
       const firstAt = clock.monotonicMs() + (request.kind === 'read' ? REPEAT_MS.min : 0);
@@ -113,6 +122,7 @@ export class Sirens {
       tasks.set(id, { id, message, integration, request, dueAt, failures });
     }
     this.#tasks = tasks;
+    this.#lastIntegrations = integrations;
     return expired;
   }
 
@@ -185,7 +195,10 @@ function* requestFor(
   message: Message,
   integration: InteractiveIntegration,
 ): Steps<SirenRequest | null> {
+  const routing = routingOf(configOf(moment.state).command.config);
+  const isReceiverRemoved = integrationsOf(routing, integration.receiver).length === 0;
   const mustStop =
+    isReceiverRemoved ||
     message.isEscalated === true ||
     !(yield* viewOf(moment, id, message)).hasOpenAlert ||
     (yield* isHandedOver(moment.state, message, integration.receiver));
