@@ -40,6 +40,8 @@ export const RULES = {
   expiryMarks: { since: 10 },
   /** If an edit moves a running shift, the people who gain or lose the shift get a shift notice. */
   movedShiftNotices: { since: 10, fields: ['movedShifts'] },
+  /** A call that rang unanswered shows that its integration works, so the call clears the row in `failures`. */
+  unansweredCalls: { since: 10 },
 
   /** An integration can refuse the answers of strangers. An older member would take these answers. */
   knownPeopleOnly: {

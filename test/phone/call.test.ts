@@ -191,9 +191,40 @@ test.each([
   const { call, desk, phone } = await called();
   call.status = status;
   expect(await follow(phone)).toMatchObject({ status: 'rejected' });
+  expect(phone.state.failures.size).toBe(count);
   for (const path of ['status', 'integrations', 'alerts/details']) {
     const answer = await desk.request(`/tocsin/v1/${path}`);
     expect([path, answer.status]).toEqual([path, 200]);
     expect([path, answer.text.includes('"failingSince":"')]).toEqual([path, count > 0]);
   }
+});
+
+test.each([
+  [9, [1, 2, 3]],
+  [10, [1, 0, 1]],
+])(
+  'reducer version %i counts a failed, an unanswered and a failed call as %j',
+  async (reducers, expected) => {
+    const phone = await PhoneDesk.open('type: call', reducers);
+    phone.configure('type: call', withoutPolicy);
+    const counts: number[] = [];
+    for (const [i, status] of ['failed', 'no-answer', 'failed'].entries()) {
+      await phone.fire(`A${i}`);
+      (phone.twilio.calls[i] as Call).status = status;
+      await follow(phone);
+      const [[, failure] = []] = entries(phone.state.failures);
+      counts.push(failure?.count ?? 0);
+    }
+    expect(counts).toEqual(expected);
+  },
+);
+
+test('an unanswered call notifies the fallback at once', async () => {
+  const { call, phone, twilio } = await called((source) =>
+    withoutPolicy(source).replace('name: ana,', 'name: ana, deliver_within: 1h, fallback: ben,'),
+  );
+  call.status = 'no-answer';
+  await follow(phone);
+  await phone.notify();
+  expect(twilio.calls.map(({ to }) => to)).toEqual([ANA, BEN]);
 });

@@ -38,8 +38,8 @@ export class PhoneDesk {
   problem: string | undefined;
 
   /** `keys` are further keys of the integrations of ana and ben, who are steps 1 and 2 of a policy. */
-  static async open(keys = ''): Promise<PhoneDesk> {
-    const desk = await openDesk();
+  static async open(keys = '', reducers?: number): Promise<PhoneDesk> {
+    const desk = await openDesk({}, {}, reducers);
     const twilio = await new TwilioMock(() => desk.clock.now()).start();
     const phone = new PhoneDesk(desk, twilio);
     onTestFinished(() => {

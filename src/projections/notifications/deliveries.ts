@@ -57,7 +57,10 @@ export function isUnansweredCall({ lastResult }: Pick<Failure, 'lastResult'>): b
   return UNANSWERED_CALLS.some((start) => lastResult.startsWith(start));
 }
 
-/** Whether views show the integration with this row of `failures` as failing. */
+/**
+ * Whether views show the integration with this row of `failures` as failing. Before reducer version 10, an unanswered
+ * call also created a row.
+ */
 export function countsAsFailing(failure: Failure | undefined): boolean {
   return failure !== undefined && failure.count > 0 && !isUnansweredCall(failure);
 }

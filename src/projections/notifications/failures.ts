@@ -3,8 +3,8 @@
  * failures is also fed to checks as a series. That is how `delivery_failures` alerts one receiver when another receiver
  * fails.
  *
- * An integration has a row from its first failed attempt until its next delivery. A reload that moves or removes the
- * integration also moves or removes the row.
+ * An integration has a row from its first failed attempt until its next delivery, or until a call rings unanswered.
+ * A reload that moves or removes the integration also moves or removes the row.
  */
 
 import { integrationKey, type Config } from '../../commands/config/config.ts';
@@ -20,6 +20,7 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { FAILURES_SERIES, integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
+import { isUnansweredCall } from './deliveries.ts';
 import { isDetached } from './superseded.ts';
 
 /** Updates the integration's row in `failures` with the outcome of an attempt. */
@@ -31,7 +32,8 @@ export function noteAttempt(
   if (!hasRule(tx, 'failures')) return;
   if (isDetached({ group, reason })) return;
   const before = tx.get('failures', integration);
-  if (result === 'delivered') {
+  const hasRung = hasRule(tx, 'unansweredCalls') && isUnansweredCall({ lastResult });
+  if (result === 'delivered' || hasRung) {
     if (before !== undefined) recordRecovery(tx, integration, before);
     return;
   }
@@ -103,7 +105,7 @@ function* moveFailures(tx: Transaction, { integrations }: Pairing): Steps<void> 
 }
 
 /**
- * Clears the failure of an integration that has delivered. An unexpired Retry-After is kept: the successful attempt may
+ * Clears the failure of an integration that works again. An unexpired Retry-After is kept: the successful attempt may
  * have started before the receiver sent it.
  */
 function recordRecovery(tx: Transaction, integration: string, before: Failure): void {
