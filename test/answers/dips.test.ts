@@ -30,7 +30,7 @@ it('Unacknowledge pages step 1 when the alert returns', async () => {
 it('Escalate pages the next step when the alert returns', async () => {
   const { rig, text } = await pressInDip('Escalate');
   expect(text).toBe(
-    'This has resolved, so nobody is paged now. If it fires again within 27m, it escalates at once.',
+    'This is not firing, so nobody is paged now. If it fires again within 27m, it escalates at once.',
   );
   expect(rig.notified).toContain('ben');
 });

@@ -23,7 +23,7 @@ import type { AnswerAction } from '../ports/answers.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { nextSteps } from '../queries/on-call/next-steps.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
-import { HELD_RETURN, namesText } from './wording.ts';
+import { ENDING_TEXTS, HELD_RETURN, namesText } from './wording.ts';
 
 /** The most alerts that one answer silences. Each gets a silence of its own. */
 const SILENCES_MAX = 100;
@@ -60,7 +60,7 @@ export interface Plan {
 }
 
 export function* planOf(action: AnswerAction, situation: Situation): Steps<Plan> {
-  const { alerts, hasFiredAgain, hasReplaced } = situation.coverage;
+  const { alerts, ending, hasFiredAgain, hasReplaced } = situation.coverage;
   if (alerts.length > 0 || (yield* affectsReturn(action, situation)))
     return yield* PLANS[action](situation);
   if (hasFiredAgain)
@@ -68,7 +68,8 @@ export function* planOf(action: AnswerAction, situation: Situation): Steps<Plan>
       'This alert has resolved and fired again. If you have no newer message to answer, use the web interface.',
     );
   if (hasReplaced) return nothing('An edit has replaced this alert. Try again in a moment.');
-  return nothing(`This has already resolved.${newerWarning(situation.coverage)}`);
+  const ended = ending === 'resolved' ? 'This has already resolved.' : ENDING_TEXTS[ending];
+  return nothing(ended + newerWarning(situation.coverage));
 }
 
 /** Whether the action changes what happens if a resolved alert of the notification fires again. */
@@ -112,7 +113,8 @@ function* acknowledge({ actor, author, channel, coverage, link, terms }: Situati
       const onReturn = covered.isReturnHeld
         ? HELD_RETURN
         : 'If it fires again, people are paged again.';
-      if (authors.length === 0) return `This has just resolved. ${onReturn}${warning}`;
+      const ended = covered.ending === 'expired' ? ENDING_TEXTS.expired : 'This has just resolved.';
+      if (authors.length === 0) return `${ended} ${onReturn}${warning}`;
       if (others.length === 0) return `Acknowledged by ${namesText([author])}.${warning}`;
       const hint = hasRule(after, 'ackTakeOvers') ? ` ${TAKE_OVER_HINTS[channel]}` : '';
       return others.length === authors.length
@@ -181,7 +183,7 @@ function* escalate(situation: Situation): Steps<Plan> {
   const within = durationText(leftMs < MINUTE_MS ? leftMs : leftMs - (leftMs % MINUTE_MS));
   const lead =
     coverage.alerts.length === 0
-      ? 'This has resolved, so nobody is paged now. If it fires'
+      ? 'This is not firing, so nobody is paged now. If it fires'
       : 'Nobody is paged now: the firing alerts cannot be escalated. If a resolved alert fires';
   return withText(commands, `${lead} again within ${within}, it escalates at once.`);
 }

@@ -34,6 +34,11 @@ export interface Coverage extends Addressee {
    * and Silence 1h cover them too.
    */
   readonly resolved: readonly string[];
+  /**
+   * How the notification's alerts have ended, if none of them fires: `expired` if a sender has stopped reporting one of
+   * the alerts, and `unknown` if the state no longer has all of the alerts.
+   */
+  readonly ending: 'resolved' | 'expired' | 'unknown';
   /** An existing acknowledgement that would cover a resolved alert of the notification if that alert fired again. */
   readonly waitingAck: Ack | undefined;
   /** True if an alert of the notification has resolved and fired again. The link does not cover the new occurrence. */
@@ -141,6 +146,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     tried: [...tried].filter((name) => !reached.has(name)),
     inDip,
     resolved: [...resolved],
+    ending: yield* endingOf(state, notified),
     waitingAck,
     isPaused: inDip.some((key) => paused.has(key)),
     isReturnHeld: yield* wouldHoldAny(state, now, groups, resolved),
@@ -154,6 +160,17 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     before,
     hasReplaced: successors.hasReplaced,
   };
+}
+
+function* endingOf(state: State, fingerprints: readonly string[]): Steps<Coverage['ending']> {
+  let isKnown = fingerprints.length > 0;
+  for (const key of fingerprints) {
+    const alert = get(state.alerts, key);
+    if (alert?.hasExpired === true) return 'expired';
+    isKnown &&= alert !== undefined;
+    yield;
+  }
+  return isKnown ? 'resolved' : 'unknown';
 }
 
 /**

@@ -21,3 +21,10 @@ export function minuteText(epochMs: number): string {
 /** What a person is told who acknowledges an alert that has just resolved, if a hold would take its return. */
 export const HELD_RETURN =
   'Your acknowledgement holds a quick return. A later return pages people again.';
+
+/** What a person is told about a message whose alerts no longer fire, for each way in which the alerts can have ended. */
+export const ENDING_TEXTS = {
+  resolved: 'The alerts of this message have resolved.',
+  expired: 'An alert of this message is no longer reported by its sender. The problem may remain.',
+  unknown: 'The alerts of this message are no longer firing.',
+} as const;

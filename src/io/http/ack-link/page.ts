@@ -15,6 +15,8 @@ import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { existing } from '../../../projections/store/table.ts';
+import { matchingSilences } from '../../../projections/suppressors/silence.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Ack } from '../../../projections/tables/on-call/acks.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { labelsObject, textsOf } from '../../../projections/views.ts';
@@ -27,7 +29,7 @@ import { breachOfAlert } from '../../queries/alerts/alert-details.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
-import { HELD_RETURN } from '../../answers/wording.ts';
+import { ENDING_TEXTS, HELD_RETURN } from '../../answers/wording.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
@@ -93,14 +95,15 @@ export function* ackPage({
   state,
   tried,
 }: PageData): Steps<string> {
-  const [open, held, taken]: [string[], string[], string[]] = [[], [], []];
+  const silencedBy = yield* silenceAuthors(state, alerts, now);
+  const [open, held, silenced, taken]: [string[], string[], string[], string[]] = [[], [], [], []];
   const [holders, others] = [new Set<string>(), new Set<string>()];
   let own: Ack | undefined;
   for (const fingerprint of alerts) {
     yield;
     const ack = ackInForce(state, now, fingerprint);
     if (ack === undefined) {
-      open.push(fingerprint);
+      (silencedBy.has(fingerprint) ? silenced : open).push(fingerprint);
       continue;
     }
     (ack.isHeld === true ? held : taken).push(fingerprint);
@@ -108,7 +111,7 @@ export function* ackPage({
     if (ack.isHeld === true) holders.add(ack.author);
     else if (ack.author === author) own ??= ack;
   }
-  const shown = [...open, ...held, ...taken].slice(0, ALERTS_SHOWN);
+  const shown = [...open, ...held, ...silenced, ...taken].slice(0, ALERTS_SHOWN);
   const [first = ''] = shown;
   const rest = alerts.length - 1;
   const names = namesText([...others]);
@@ -118,10 +121,18 @@ export function* ackPage({
   else if (newer > 0) heading = `${counted(newer, 'newer alert')} not acknowledged`;
   else if (held.length > 0)
     heading = `${counted(held.length, 'alert')} held by ${namesText([...holders])}`;
+  else if (silenced.length > 0)
+    heading = `${counted(silencedBy.size, 'alert')} silenced by ${namesText([...new Set(silencedBy.values())])}`;
   const items = shown.map((each) =>
-    alertItem(state, existing(state.alerts, each), ackInForce(state, now, each), now),
+    alertItem(
+      state,
+      existing(state.alerts, each),
+      ackInForce(state, now, each),
+      silencedBy.get(each),
+      now,
+    ),
   );
-  const canAcknowledge = open.length + held.length > 0;
+  const canAcknowledge = open.length + held.length + silenced.length > 0;
   const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
   const hasForm = canAcknowledge || (own !== undefined && outcome !== 'posted');
   const lead = `${summaryOf(state, existing(state.alerts, first), now)}${rest > 0 ? `, and ${rest} more` : ''}`;
@@ -139,6 +150,24 @@ export function* ackPage({
     </ul>
     ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}`;
   return page(heading, body);
+}
+
+/** Returns the author of an active silence for each of the `alerts` that is silenced, by the alert's fingerprint. */
+function* silenceAuthors(
+  state: State,
+  alerts: readonly string[],
+  now: number,
+): Steps<ReadonlyMap<string, string>> {
+  const silences = yield* matchingSilences(state.silences, now);
+  const authors = new Map<string, string>();
+  for (const fingerprint of alerts) {
+    yield;
+    const { labels } = existing(state.alerts, fingerprint);
+    yield* silences.lookInto(labels);
+    const active = silences.of(labels).find(([, each]) => silenceStatus(each, now) === 'active');
+    if (active !== undefined) authors.set(fingerprint, cut(active[1].createdBy));
+  }
+  return authors;
 }
 
 function outcomeLine(outcome: Outcome): Markup | string {
@@ -201,7 +230,7 @@ export interface AnswerInDip {
   readonly durationMs: number | null;
 }
 
-/** Renders the page for a link whose alerts have all resolved. */
+/** Renders the page for a link whose alerts have all resolved or expired. */
 export function endedPage(
   { now, outcome, state, ...coverage }: PageData,
   answer: AnswerInDip | undefined,
@@ -239,13 +268,13 @@ function answeredTexts(
 }
 
 function endedTexts(
-  { hasFiredAgain, isPaused, newer, waitingAck }: Coverage,
+  { ending, hasFiredAgain, isPaused, newer, waitingAck }: Coverage,
   now: number,
 ): TitleAndText {
   if (isPaused) {
     return [
       'Escalation paused',
-      'The alerts of this message have resolved. If they return soon, their escalation resumes, unless you acknowledge now. With a duration, your acknowledgement also covers their return.',
+      `${ENDING_TEXTS[ending]} If the alerts return soon, their escalation resumes, unless you acknowledge now. With a duration, your acknowledgement also covers their return.`,
     ];
   }
   if (hasFiredAgain) {
@@ -254,10 +283,7 @@ function endedTexts(
       'An alert of this message has fired again, and this link does not cover it.',
     ];
   }
-  const ended =
-    newer > 0
-      ? 'This link covers no alert that fires now.'
-      : 'The alerts of this message have resolved.';
+  const ended = newer > 0 ? 'This link covers no alert that fires now.' : ENDING_TEXTS[ending];
   const onReturn =
     waitingAck === undefined
       ? ''
@@ -290,7 +316,13 @@ function form(state: State, author: string, hasOpen: boolean, own: Ack | undefin
   </form>`;
 }
 
-function alertItem(state: State, alert: Alert, ack: Ack | undefined, now: number): Markup {
+function alertItem(
+  state: State,
+  alert: Alert,
+  ack: Ack | undefined,
+  silencedBy: string | undefined,
+  now: number,
+): Markup {
   const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
   return html`<li>
     <p><strong>${summaryOf(state, alert, now)}</strong></p>
@@ -298,6 +330,7 @@ function alertItem(state: State, alert: Alert, ack: Ack | undefined, now: number
     ${runbookLine(state, alert)}
     <p class="dim">${cut(labels.join(', '))}</p>
     ${ack === undefined ? '' : html`<p class="good">${ackText(ack, now)}</p>`}
+    ${silencedBy === undefined ? '' : html`<p class="good">Silenced by ${silencedBy}</p>`}
   </li>`;
 }
 

@@ -1,0 +1,36 @@
+/** A week on call: what a link and a reply say about silenced and expired alerts. `week.ts` describes the team. */
+
+import { expect, test } from 'vitest';
+import { host, play } from './week.ts';
+
+test('the page says who has silenced an alert, until the silence ends', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:01': (week) =>
+      week.posts('/api/v2/silences', {
+        matchers: [{ name: 'instance', value: 'node-1', isRegex: false }],
+        startsAt: '2024-03-06T03:01:00Z',
+        endsAt: '2024-03-06T03:03:00Z',
+        createdBy: 'cem',
+        comment: 'maintenance',
+      }),
+    '03:02': (week) => week.opensLink('ana'),
+    '03:04': (week) => week.opensLink('ana'),
+  });
+  expect(ledger).toMatch(
+    /03:02:00 .* reads: 1 alert silenced by cem .*Acknowledge as ana.*Silenced by cem/,
+  );
+  expect(ledger).toMatch(/03:04:00 .* reads: 1 alert to acknowledge/);
+});
+
+test('neither the page nor a reply calls an expired alert resolved', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.firesOnce(host(1)),
+    '03:07': (week) => week.opensLink('ana'),
+    '03:08': (week) => week.repliesBySms('ana'),
+    '06:00': (week) => week.opensLink('ana'),
+    '06:01': (week) => week.repliesBySms('ana'),
+  });
+  expect(ledger).toMatch(/03:07:00 .* no longer reported by its sender. The problem may remain/);
+  expect(ledger).not.toMatch(/resolved/i);
+});
