@@ -47,6 +47,11 @@ export class OffCallLaw {
   readonly #known = new Map<string, Set<string>>();
   /** The state after the previous entry. */
   #state: State | undefined;
+  /**
+   * The log time of the previous entry. The leader may have chosen an attempt that early, because a leader that stalls
+   * appends its commands seconds after it has chosen them.
+   */
+  #previousAt = 0;
 
   constructor(
     cluster: SimulatedCluster,
@@ -68,6 +73,7 @@ export class OffCallLaw {
     if (before !== undefined && reloads.length > 0)
       this.#check(before, batch.at, transitions.slice(0, reloads[0]));
     this.#check(state, batch.at, transitions.slice(reloads.at(-1) ?? 0));
+    this.#previousAt = batch.at;
   }
 
   #check(state: State, at: number, transitions: AppliedEntry['transitions']): void {
@@ -97,9 +103,10 @@ export class OffCallLaw {
 
   #onAttempt(state: State, at: number, row: Notification, known: ReadonlySet<string>): void {
     const { firing, integration, reason, receiver: person } = row;
+    const onCallAt = this.#onCallAt.get(identityOf(configOf(state).command.config, person));
     const isOnCall =
-      at - (this.#onCallAt.get(identityOf(configOf(state).command.config, person)) ?? -Infinity) <=
-        HAND_OVER_MS || this.#onCall(state, at, HAND_OVER_MS).includes(person);
+      this.#previousAt - (onCallAt ?? -Infinity) <= HAND_OVER_MS ||
+      this.#onCall(state, at, HAND_OVER_MS).includes(person);
     if (isOnCall || !hasRule(state, 'promptHandOvers')) return;
     this.#count('attempt to a person who is off call');
     const alert = firing.find((each) => !known.has(each));
