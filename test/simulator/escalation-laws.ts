@@ -243,6 +243,11 @@ export class EscalationLaws {
     at: number,
   ): void {
     const running = this.#running.get(group);
+    // A request for the next step creates an escalation, which can pause before the leader has taken that step.
+    const isRequested =
+      escalation.isStepRequested === true ||
+      escalation.alerts.some((each) => this.#requested.has(each));
+    if (running === undefined && isRequested) return;
     if (running === undefined)
       throw new LawBroken(ONCE, `${group} pauses or resumes without a start`);
     const { pausedAt = at, ...rest } = {
