@@ -28,7 +28,7 @@ import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumeWithinMsOf } from './pauses.ts';
 import { hasAnybody, stepAfter, targetsOf, type StepTarget } from './step-targets.ts';
-import { serves } from './urgency.ts';
+import { hasRunQuietly, serves } from './urgency.ts';
 
 export interface EscalationPlan {
   /** How the escalation changes. Undefined if the group has no escalation, and none starts. */
@@ -76,8 +76,10 @@ export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
   const isPause = fate === 'pauses' && policy !== undefined;
   const stopped =
     before === undefined ? NO_PLAN : { ...NO_PLAN, change: isPause ? { ...stop, isPause } : stop };
-  const continues = fate === 'continues';
-  if (policy === undefined || open.length === 0 || !(continues || isTick)) return stopped;
+  const goesOn = fate === 'continues';
+  if (policy === undefined || open.length === 0 || !(goesOn || isTick)) return stopped;
+  // Quiet messages have woken nobody. So if an edit has made the alerts urgent, they escalate from step 1.
+  const continues = goesOn && (policy.urgency === 'low' || !hasRunQuietly(state, group));
   const planner = new Planner(each, policy, continues ? before : undefined);
   if (!continues && !hasAnybody(each, policy)) return { ...stopped, unstaffed: policy.name };
   if (continues && before?.isStepRequested === true && before.reached.length === 0)

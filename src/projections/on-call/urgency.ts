@@ -7,7 +7,8 @@ import type { Config, Integration } from '../../commands/config/config.ts';
 import { COVERED } from '../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { routingOf } from '../match/routing.ts';
-import type { Group, Notification } from '../state.ts';
+import type { Group, Notification, State } from '../state.ts';
+import { get } from '../store/table.ts';
 import { receiverOfKey } from './directory.ts';
 
 export function isCall({ settings, type }: Integration): boolean {
@@ -23,6 +24,15 @@ export function isQuiet({
   readonly reason: string;
 }): boolean {
   return onCall?.isQuiet === true || reason === COVERED;
+}
+
+/** Whether the group's escalation has last notified one of its integrations with low urgency. */
+export function hasRunQuietly(state: State, { escalation, told }: Group): boolean {
+  const { reached = [], startedAt = 0 } = escalation ?? {};
+  return reached.some(({ integration }) => {
+    const last = get(state.notifications, told[integration]?.notification ?? '');
+    return last?.onCall?.isQuiet === true && last.decidedAt >= startedAt;
+  });
 }
 
 /** Whether a policy may notify an integration. Without a policy, the urgency is high. */

@@ -117,6 +117,18 @@ describe('a policy', () => {
     },
   );
 
+  it('that a reload raises pages from step 1 at once, and only once', () => {
+    const desk = deskOf(file('urgency: low'))
+      .push(A)
+      .at('11:00')
+      .config(modelOf(file('urgency: high')));
+    expect(sent(desk.at('40:00')).slice(3)).toEqual([
+      '11:00 ana/webhook[0]',
+      '16:00 ana/webhook[2]',
+      '21:00 ben/webhook[0]',
+    ]);
+  });
+
   it('that a reload lowers cancels its pending call', () => {
     const desk = deskOf(file('urgency: high'))
       .push(A)

@@ -11,8 +11,8 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
   mutant(
     'only the first tick of a group starts an escalation',
     'escalation-plan',
-    '!(continues || isTick)',
-    '!(continues || (isTick && group.last === null))',
+    '!(goesOn || isTick)',
+    '!(goesOn || (isTick && group.last === null))',
   ),
   mutant(
     'a tick drops a step that is not delivered yet',
