@@ -9,6 +9,7 @@
  */
 
 import { labelsText } from '../../../src/commands/labels.ts';
+import { isAckNotice } from '../../../src/commands/notifications/decisions.ts';
 import { checkSources } from '../../invariants/state.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import type { State } from '../../../src/projections/state.ts';
@@ -64,6 +65,13 @@ export class AlertLaws {
         this.#answered(transition);
       else if (transition.kind === 'notification' && transition.row.status === 'owed')
         this.#owed(transition);
+      // At each attempt, the notice of an acknowledgement drops the alerts that are no longer acknowledged.
+      else if (
+        transition.kind === 'notification' &&
+        isAckNotice(transition.row.reason) &&
+        transition.row.status === 'trying'
+      )
+        this.#recordContent(transition);
     }
     if (!this.#knowsSources || state === undefined) return;
     if (!entry.transitions.some(({ kind }) => SOURCE_TRANSITIONS.has(kind))) return;
@@ -90,14 +98,19 @@ export class AlertLaws {
     }
   }
 
-  #owed({ id, row }: TransitionOf<'notification'>): void {
-    if (row.tries > 0) return;
+  #recordContent({ id, row }: TransitionOf<'notification'>): void {
     const names = (isResolved: boolean): readonly string[] =>
       row.alerts
         .filter(({ resolved }) => resolved === isResolved)
         .map(({ labels }) => nameOf(labels))
         .sort();
     this.#contents.set(id, [names(false), names(true)]);
+  }
+
+  #owed(transition: TransitionOf<'notification'>): void {
+    const { id, row } = transition;
+    if (row.tries > 0) return;
+    this.#recordContent(transition);
     for (const { fingerprint, labels, resolved } of row.alerts) {
       if (!resolved) continue;
       const successors = this.#successors.get(fingerprint);

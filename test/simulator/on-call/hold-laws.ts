@@ -27,7 +27,8 @@ export class HoldLaws {
   readonly #count: (condition: string) => void;
   /** The time of the last acknowledgement by hand, keyed by {@link incidentOf}. */
   readonly #answeredAt = new Map<string, number>();
-  readonly #acknowledged = new Set<string>();
+  /** The author of each acknowledged alert. */
+  readonly #acknowledged = new Map<string, string>();
   /** For each held alert, the latest time at which its hold may end. */
   readonly #heldUntil = new Map<string, number>();
   /** For each firing alert whose hold has ended, the number of ticks that have listed it since. */
@@ -76,13 +77,15 @@ export class HoldLaws {
     }
   }
 
-  #onAcknowledged(alert: string, labels: Labels, { isHeld, takenFrom }: Ack): void {
-    this.#acknowledged.add(alert);
+  #onAcknowledged(alert: string, labels: Labels, { author, isHeld, takenFrom }: Ack): void {
+    const hasNewAuthor = this.#acknowledged.get(alert) !== author;
+    this.#acknowledged.set(alert, author);
     this.#released.delete(alert);
     if (takenFrom !== undefined) this.#count('alert taken over');
     if (isHeld !== true) {
       if (this.#heldUntil.delete(alert)) this.#count('held alert acknowledged by hand');
-    } else if (!this.#heldUntil.has(alert)) {
+    } else if (!this.#heldUntil.has(alert) || hasNewAuthor) {
+      // If one entry ends a hold and begins the hold of another author, the alert passes straight to the new hold.
       this.#count('alert held');
       this.#heldUntil.set(
         alert,
