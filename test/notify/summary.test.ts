@@ -5,7 +5,7 @@ import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
 import { summaryOf, usesSummary } from '../../src/io/notify/summary/summary.ts';
-import { timeText } from '../../src/io/notify/summary/words.ts';
+import { timeText } from '../../src/io/lib/text/message-words.ts';
 import type { Delivery } from '../../src/io/ports/notifier.ts';
 import { SUMMARY_TEMPLATES } from '../../src/io/template/summary-texts.ts';
 import { parseTemplates } from '../../src/io/template/templates.ts';

@@ -3,13 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { notificationTexts } from '../../src/io/notify/notification-texts.ts';
+import { inBytes, inRunes } from '../../src/io/lib/text/truncate.ts';
 import {
   cutAsAlertmanager,
   cutMessage,
   cutText,
-  inBytes,
   inJsonBytes,
-  inRunes,
 } from '../../src/io/notify/text-limits.ts';
 import type { NotifiedAlert } from '../../src/projections/state.ts';
 import { patientClock } from '../support/patient-clock.ts';

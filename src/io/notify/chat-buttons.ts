@@ -5,6 +5,7 @@ import type { Cancellation } from '../ports/cancellation.ts';
 import type { Clock } from '../ports/system.ts';
 import { jsonObject } from '../lib/text/json-answer.ts';
 import { pause } from '../lib/time/within.ts';
+import { inUnits } from '../lib/text/truncate.ts';
 import {
   attemptOverHttp,
   type HttpAnswer,
@@ -12,7 +13,7 @@ import {
   type HttpMessage,
 } from './http-integration.ts';
 import type { IntegrationContext } from './integration.ts';
-import { cutText, inUnits } from './text-limits.ts';
+import { cutText } from './text-limits.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
 /** Returns the strings of an interaction with which anybody could answer the notification. */

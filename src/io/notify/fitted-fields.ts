@@ -7,7 +7,8 @@
 import { isNotice } from '../../commands/notifications/decisions.ts';
 import { alertNames } from './alert-list.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { cutText, lostNames, type TextLimit } from './text-limits.ts';
+import type { TextLimit } from '../lib/text/truncate.ts';
+import { cutText, lostNames } from './text-limits.ts';
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
 

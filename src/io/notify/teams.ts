@@ -12,7 +12,8 @@ import {
 import type { NotificationTexts } from './notification-texts.ts';
 import { shrinkIfTooLarge } from './smaller-message.ts';
 import { cutTitle } from './fitted-fields.ts';
-import { cutMessage, fits } from './text-limits.ts';
+import { fits } from '../lib/text/truncate.ts';
+import { cutMessage } from './text-limits.ts';
 
 /**
  * The request sizes to try in turn, in bytes. Teams allows 28,672 bytes for its internal form of a card, which has been

@@ -13,7 +13,8 @@ import { runToCompletion, sortInSteps, type Steps } from '../../projections/stor
 import { noticeText } from '../../projections/on-call/schedules/notice-text.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { alertLink } from '../lib/alert-link.ts';
-import { describeBreach, type DescribedBreach } from '../lib/text/breach-text.ts';
+import { describeBreach } from '../lib/text/breach-text.ts';
+import type { DescribedAlert } from '../lib/text/problem-text.ts';
 import { alertTexts, type Spend } from '../template/alert-texts.ts';
 import {
   alertOfFields,
@@ -49,9 +50,6 @@ export function* withSortedAlerts(notification: Notification): Steps<Notificatio
   );
   return { ...notification, alerts };
 }
-
-/** An alert of a notification. `breach` is present if a check raises the alert. */
-export type DescribedAlert = NotifiedAlert & { readonly breach?: DescribedBreach };
 
 /** Returns the notification with the value and the threshold in words added to each alert of a check. */
 export function* withBreaches(notification: Notification, config: Config): Steps<Notification> {

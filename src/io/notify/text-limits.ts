@@ -1,43 +1,18 @@
 /**
- * Truncates strings to a service's limit, measured in the unit that the service counts.
+ * Truncates the fields of a message to a service's limit, measured in the unit that the service counts.
  *
  * A code point is never split, and the acknowledgement link stays whole if it fits at all. The work depends on the
  * limit, not on the length of the string. Each truncation is recorded in `texts.adjustments`.
  */
 
+import { ELLIPSIS, fits, truncate, type TextLimit } from '../lib/text/truncate.ts';
 import { alertList, alertNames } from './alert-list.ts';
 import { goJson } from './go-json.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
-export interface TextLimit {
-  readonly max: number;
-  /** Measures a string. The result must be the sum of the sizes of its code points, each of which is at least 1. */
-  readonly size: (text: string) => number;
-}
-
-/** A limit in code points, which Go calls runes. */
-export function inRunes(max: number): TextLimit {
-  return { max, size: (text) => Array.from(text).length };
-}
-
-/** A limit in UTF-16 code units, the length of a string in JavaScript. */
-export function inUnits(max: number): TextLimit {
-  return { max, size: (text) => text.length };
-}
-
-/** A limit in bytes of UTF-8. */
-export function inBytes(max: number): TextLimit {
-  return { max, size: (text) => Buffer.byteLength(text) };
-}
-
 /** A limit in bytes after escaping as a JSON string, as Go does. Use it if the service limits the whole request. */
 export function inJsonBytes(max: number): TextLimit {
   return { max, size: (text) => Buffer.byteLength(goJson(text)) - '""\n'.length };
-}
-
-export function fits(text: string, { max, size }: TextLimit): boolean {
-  // The first test avoids measuring a huge string. It is safe because a code point has at most two UTF-16 units.
-  return text.length <= 2 * max && size(text) <= max;
 }
 
 type Texts = Pick<NotificationTexts, 'adjustments' | 'alerts' | 'data'>;
@@ -98,25 +73,3 @@ export function lostNames({ alerts }: Texts, text: string, cut: string): readonl
 
 /** A longer text is not searched for alert names, and is assumed to contain them all. */
 const SEARCHED_MAX = 64 * 1024;
-
-const ELLIPSIS = '…';
-
-/** Returns the start of a text that is too long, with an ellipsis. */
-export function truncate(text: string, { max, size }: TextLimit): string {
-  const capacity = max - size(ELLIPSIS);
-  if (capacity < 0) return '';
-  // Binary search for the length that fits. Measuring a few long strings is cheaper than measuring each code point.
-  let [kept, tooLong] = [0, Math.min(text.length, 2 * capacity + 2)];
-  while (tooLong - kept > 1) {
-    const middle = (kept + tooLong) >>> 1;
-    if (size(startOf(text, middle)) <= capacity) kept = middle;
-    else tooLong = middle;
-  }
-  return startOf(text, kept) + ELLIPSIS;
-}
-
-/** Returns the first `length` UTF-16 units, or one fewer if that would split a surrogate pair. */
-function startOf(text: string, length: number): string {
-  const isInPair = (text.codePointAt(length - 1) ?? 0) > 0xff_ff;
-  return text.slice(0, isInPair ? length - 1 : length);
-}

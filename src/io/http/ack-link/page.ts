@@ -22,7 +22,7 @@ import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { labelsObject, textsOf } from '../../../projections/views.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
-import { problemOf } from '../../notify/summary/problem.ts';
+import { problemOf } from '../../lib/text/problem-text.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
 import { breachOfAlert } from '../../queries/alerts/alert-details.ts';

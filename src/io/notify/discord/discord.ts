@@ -11,7 +11,8 @@ import {
 } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
-import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
+import { inRunes } from '../../lib/text/truncate.ts';
+import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { discordSchema } from './schema.ts';
 

@@ -3,8 +3,9 @@
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { inUnits, type TextLimit } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutAsAlertmanager, cutMessage, inUnits, type TextLimit } from '../text-limits.ts';
+import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 
 /** Jira's limit on the characters of a description. For a document, it applies to the JSON. */
 const LENGTH_MAX = 32_767;

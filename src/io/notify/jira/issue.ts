@@ -5,7 +5,8 @@ import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { renderedTrees } from '../template-tree.ts';
-import { cutText, inUnits } from '../text-limits.ts';
+import { inUnits } from '../../lib/text/truncate.ts';
+import { cutText } from '../text-limits.ts';
 import { documentDescription, textDescription } from './description.ts';
 import type { jiraSchema } from './schema.ts';
 

@@ -10,7 +10,8 @@ import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
-import { cutAsAlertmanager, cutMessage, cutText, inRunes } from '../text-limits.ts';
+import { inRunes } from '../../lib/text/truncate.ts';
+import { cutAsAlertmanager, cutMessage, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { mattermostSchema } from './schema.ts';
 

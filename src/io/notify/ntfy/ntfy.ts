@@ -4,6 +4,7 @@
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { fits } from '../../lib/text/truncate.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
@@ -17,7 +18,7 @@ import { readSecret, UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
-import { cutMessage, cutText, fits, inJsonBytes } from '../text-limits.ts';
+import { cutMessage, cutText, inJsonBytes } from '../text-limits.ts';
 import { ntfySchema, priorityOf, TOPIC, TOPIC_RULE } from './schema.ts';
 
 type NtfySettings = ReturnType<typeof ntfySchema.stored.parse>;

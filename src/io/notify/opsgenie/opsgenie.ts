@@ -6,6 +6,7 @@
  */
 
 import { valueLengthFor } from '../../lib/text/cut-labels.ts';
+import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, goMap, unlessEmpty } from '../go-json.ts';
@@ -19,7 +20,7 @@ import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
-import { cutMessage, cutText, inRunes, inUnits } from '../text-limits.ts';
+import { cutMessage, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { opsgenieSchema } from './schema.ts';
 

@@ -20,7 +20,8 @@ import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { renderedTrees } from '../template-tree.ts';
-import { inJsonBytes, inRunes } from '../text-limits.ts';
+import { inRunes } from '../../lib/text/truncate.ts';
+import { inJsonBytes } from '../text-limits.ts';
 import { alertsInWords } from '../readable-message.ts';
 import { pagerdutySchema } from './schema.ts';
 

@@ -4,13 +4,14 @@
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { inRunes } from '../../lib/text/truncate.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { httpIntegration, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutTitle } from '../fitted-fields.ts';
-import { cutAsAlertmanager, cutText, inRunes } from '../text-limits.ts';
+import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { classifyPushover, urlOf } from './api.ts';
 import { withPacing } from './pace.ts';
 import { readableFrom } from '../readable-message.ts';

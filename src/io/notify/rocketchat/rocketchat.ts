@@ -16,11 +16,12 @@ import {
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { cutTitle } from '../fitted-fields.ts';
-import { cutMessage, inRunes, inUnits } from '../text-limits.ts';
+import { cutMessage } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { rocketchatSchema } from './schema.ts';
 

@@ -10,7 +10,8 @@ import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey, markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutMessage, cutText, fits, inBytes, lostNames } from '../text-limits.ts';
+import { fits, inBytes } from '../../lib/text/truncate.ts';
+import { cutMessage, cutText, lostNames } from '../text-limits.ts';
 import type { SnsSettings } from './schema.ts';
 
 /** SNS's limit on the size of a message with its attributes. */

@@ -6,10 +6,10 @@ import type { NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { CONTEXT_LABELS, placeLabels, placeText, placeTexts } from './places.ts';
-import { PROBLEM_MAX, problemOf, type Problem } from './problem.ts';
+import { PROBLEM_MAX, problemOf, type Problem } from '../../lib/text/problem-text.ts';
 import type { Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
-import { listText, oneLine } from './words.ts';
+import { listText, oneLine } from '../../lib/text/message-words.ts';
 
 /** The most kinds of a list that are named, and the most alerts of each kind. Further alerts are only counted. */
 export const NAMED_MAX = 20;

@@ -9,7 +9,7 @@ import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Summarized } from './sections.ts';
-import { listText, oneLine, timeText } from './words.ts';
+import { listText, oneLine, timeText } from '../../lib/text/message-words.ts';
 
 /** With more authors than this, one sentence names the first authors together. */
 const AUTHORS_MAX = 3;

@@ -8,10 +8,10 @@ import { counted } from '../../lib/text/counted.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { NAMED_MAX, type Extent } from './phrases.ts';
-import { PROBLEM_MAX } from './problem.ts';
+import { PROBLEM_MAX } from '../../lib/text/problem-text.ts';
 import type { Summarized } from './sections.ts';
 import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
-import { sentence } from './words.ts';
+import { sentence } from '../../lib/text/message-words.ts';
 
 const TITLE: Extent = { alerts: 3, characters: 0 };
 const SUBJECT: Extent = { alerts: 3, characters: 120 };

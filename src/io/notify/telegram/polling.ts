@@ -9,6 +9,7 @@
 import { problemOf } from '../../http-client/errors.ts';
 import { Canceller } from '../../lib/cancellation.ts';
 import { pause } from '../../lib/time/within.ts';
+import { fits, inUnits, truncate } from '../../lib/text/truncate.ts';
 import type { ConnectionModules, Interactive, Press, Reply } from '../../ports/answers.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import type { Clock } from '../../ports/system.ts';
@@ -23,7 +24,6 @@ import {
 } from '../chat-buttons.ts';
 import { UnusableSetting } from '../http-settings.ts';
 import type { IntegrationContext } from '../integration.ts';
-import { fits, inUnits, truncate } from '../text-limits.ts';
 import { botMethod, receiptOf } from './bot.ts';
 import type { TelegramSettings } from './schema.ts';
 

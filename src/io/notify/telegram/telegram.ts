@@ -23,9 +23,10 @@ import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts
 import { markedText } from '../incident.ts';
 import type { Integration } from '../integration.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { fits, inRunes, inUnits } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { unlessBlank } from '../fitted-fields.ts';
-import { cutAsAlertmanager, cutMessage, fits, inRunes, inUnits } from '../text-limits.ts';
+import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 import { botMethod, receiptOf } from './bot.ts';
 import { escapeMarkup, parsedText, plainText } from './markup.ts';
 import { polling } from './polling.ts';

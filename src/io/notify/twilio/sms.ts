@@ -5,7 +5,8 @@
 
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutMessage, fits, type TextLimit } from '../text-limits.ts';
+import { fits, type TextLimit } from '../../lib/text/truncate.ts';
+import { cutMessage } from '../text-limits.ts';
 
 /** Twilio refuses a longer body. */
 const BODY_MAX = 1_600;

@@ -4,10 +4,10 @@
  */
 
 import { ACK_PATH } from '../../lib/ack-links.ts';
+import type { TextLimit } from '../../lib/text/truncate.ts';
 import { html } from '../../template/markup.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import type { TextLimit } from '../text-limits.ts';
 
 /**
  * One limit that satisfies all of Twilio's: 4,000 characters of TwiML, 3,000 bytes in a `<Say>` with a Polly voice, and

@@ -4,6 +4,7 @@
  */
 
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { goJson, goMap } from '../go-json.ts';
 import {
@@ -16,7 +17,7 @@ import {
 import { readSecret } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { cutAsAlertmanager, cutText, inRunes, inUnits } from '../text-limits.ts';
+import { cutAsAlertmanager, cutText } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { victoropsSchema } from './schema.ts';
 

@@ -5,7 +5,8 @@ import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.
 import { markedText } from '../incident.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { unlessBlank } from '../fitted-fields.ts';
-import { cutAsAlertmanager, cutMessage, inBytes } from '../text-limits.ts';
+import { inBytes } from '../../lib/text/truncate.ts';
+import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { webexSchema } from './schema.ts';
 

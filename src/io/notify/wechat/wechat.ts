@@ -18,11 +18,12 @@ import {
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import { jsonObject } from '../../lib/text/json-answer.ts';
+import { inBytes } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
 import { unlessBlank } from '../fitted-fields.ts';
-import { cutMessage, inBytes } from '../text-limits.ts';
+import { cutMessage } from '../text-limits.ts';
 import { readableFrom } from '../readable-message.ts';
 import { wechatSchema } from './schema.ts';
 

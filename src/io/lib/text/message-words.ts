@@ -1,8 +1,8 @@
-/** Formats users' texts, lists and times for the sentences of a summary. */
+/** Formats users' texts, lists and times for the sentences of a message. */
 
-import { counted } from '../../lib/text/counted.ts';
-import { MINUTE_MS } from '../../lib/time/durations.ts';
-import { inUnits, truncate } from '../text-limits.ts';
+import { counted } from './counted.ts';
+import { MINUTE_MS } from '../time/durations.ts';
+import { inUnits, truncate } from './truncate.ts';
 
 /** A name or a label value is cut to this many characters, so that it leaves space for the rest of its sentence. */
 const NAME_MAX = 100;

@@ -5,12 +5,15 @@ import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
 import { dueAtOf } from '../../../projections/heartbeats/deadlines.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import type { State } from '../../../projections/state.ts';
+import type { NotifiedAlert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
-import type { DescribedAlert } from '../template-data.ts';
-import { oneLine, timeText } from './words.ts';
+import type { DescribedBreach } from './breach-text.ts';
+import { oneLine, timeText } from './message-words.ts';
+
+/** An alert of a notification. `breach` is present if a check raises the alert. */
+export type DescribedAlert = NotifiedAlert & { readonly breach?: DescribedBreach };
 
 export interface Problem {
   /** Words such as `backup failed`, which replace the name and the place of the alert. Absent for most alerts. */
