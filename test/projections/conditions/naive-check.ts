@@ -267,6 +267,8 @@ export class NaiveCheck {
       }
       case 'across': {
         const { input, name, of } = tree;
+        // An inner function over series does not depend on the outer series, so its `held` counts even without any.
+        for (const inner of acrossWithin(of)) this.#valueOf(inner, { ...scope, member: null });
         const values = this.#seriesOf(input, { ...scope, member: null }).map((series) =>
           this.#valueOf(of, { ...scope, member: { input, series } }),
         );
@@ -277,6 +279,13 @@ export class NaiveCheck {
       }
     }
   }
+}
+
+/** Returns the outermost functions over series in a tree. */
+function acrossWithin(tree: Tree): readonly Tree[] {
+  if (tree.is === 'across') return [tree];
+  if (tree.is === 'binary') return [tree.left, tree.right].flatMap(acrossWithin);
+  return 'of' in tree ? acrossWithin(tree.of) : [];
 }
 
 /**
