@@ -6,7 +6,7 @@
 import type { Monitor } from '../../commands/config/config.ts';
 import type { Replacement } from '../life-cycle/life-cycle.ts';
 import { checksOf } from '../match/checks.ts';
-import { textSetting } from '../monitors/settings.ts';
+import { textSetting } from '../config/settings.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';

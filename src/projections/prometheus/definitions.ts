@@ -3,7 +3,7 @@
 import type { Config, Monitor } from '../../commands/config/config.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { AlertingRule, RuleGroup } from '../../commands/config/rule-groups.ts';
-import { listSetting } from '../monitors/settings.ts';
+import { listSetting } from '../config/settings.ts';
 import type { State } from '../state.ts';
 
 /** The settings of a monitor that affect the labels of its rules' alerts. */
