@@ -4,12 +4,12 @@ import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts
 import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { CONTEXT_LABELS, placeLabels, placeText, placeTexts } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { CONTEXT_LABELS, placeLabels, placeText, placeTexts } from './places.ts';
+import { listText, oneLine } from '../../lib/text/message-words.ts';
 import { PROBLEM_MAX, problemOf, type Problem } from '../../lib/text/problem-text.ts';
 import type { Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
-import { listText, oneLine } from '../../lib/text/message-words.ts';
 
 /** The most kinds of a list that are named, and the most alerts of each kind. Further alerts are only counted. */
 export const NAMED_MAX = 20;

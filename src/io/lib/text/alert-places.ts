@@ -1,7 +1,7 @@
 /** Chooses the labels that say where an alert fires, such as its host, and that tell alerts of one name apart. */
 
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { oneLine } from '../../lib/text/message-words.ts';
+import { oneLine } from './message-words.ts';
 
 /** Of each of these three lists, a place shows the first label that the alert has. */
 const WORKLOADS = 'deployment statefulset daemonset job_name persistentvolumeclaim pod'.split(' ');
