@@ -22,7 +22,7 @@ import type { NodeConfiguration } from '../../node/options.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
-import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
+import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
@@ -258,7 +258,7 @@ export class ConfigFile implements NodeConfiguration {
     if (before === undefined || before.config === null || after.config === null) return [];
     const { clock } = this.#modules;
     const [from, to] = [before.config.command.config, after.config.command.config];
-    const lost = await runInTurns(clock, lostPolicyWarnings(before, after));
+    const lost = await runInTurns(clock, quietedAlertWarnings(before, after));
     const moved =
       from.schedules === undefined
         ? []

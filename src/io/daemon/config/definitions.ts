@@ -38,7 +38,7 @@ import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import { runInTurns } from '../../lib/turns.ts';
-import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
+import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import type {
   Declined,
   Definitions,
@@ -191,7 +191,7 @@ export class DefinitionChanges implements Definitions {
     if (!proposed.ok) return proposed;
     const { state } = node.view();
     if (!wasDefined(state, command)) return null;
-    const lost = await runInTurns(clock, lostPolicyWarnings(before, state));
+    const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     return { ...done, warnings: [...lost, ...warnings], version: proposed.index, state };
   }
 

@@ -8,7 +8,7 @@ import { counted } from '../../lib/text/counted.ts';
 import { alertsText } from '../wording/names.ts';
 
 /** Returns one warning for each policy that has lost such alerts. An alert that has moved to another policy is not lost. */
-export function* lostPolicyWarnings(before: State, after: State): Steps<readonly string[]> {
+export function* quietedAlertWarnings(before: State, after: State): Steps<readonly string[]> {
   if (before.config === after.config || !canEscalate(before)) return [];
   const lostByPolicy = new Map<string, Set<string>>();
   for (const [, group] of entries(before.groups)) {
