@@ -4,6 +4,7 @@ import type { ApplyConfig } from '../commands/config/config.ts';
 import { interactiveIntegrations } from './answers/interactive.ts';
 import { needsPointTimes } from './conditions/formula.ts';
 import { hasStaleAfter, withoutStaleAfter } from './config/plain-stale-after.ts';
+import { hasSetting } from './config/settings.ts';
 import type { RuleDefinition } from './rule-definition.ts';
 import { FAILURES_SERIES } from './tables/failures.ts';
 
@@ -49,7 +50,7 @@ export const RELEASED_RULES = {
     setting: 'payload of a webhook',
     usedBy: ({ config }) =>
       config.receivers.some(({ integrations }) =>
-        integrations.some((each) => each.type === 'webhook' && sets(each, 'payload')),
+        integrations.some((each) => each.type === 'webhook' && hasSetting(each, 'payload')),
       ),
   },
 
@@ -98,7 +99,9 @@ export const RELEASED_RULES = {
     since: 8,
     setting: 'http_config or skip_open_step of a monitor',
     usedBy: ({ config }) =>
-      config.monitors.some((each) => sets(each, 'http_config') || sets(each, 'skip_open_step')),
+      config.monitors.some(
+        (each) => hasSetting(each, 'http_config') || hasSetting(each, 'skip_open_step'),
+      ),
   },
   /** A silence also counts the notifications that it has withheld. */
   withheldNotifications: { since: 8 },
@@ -205,7 +208,7 @@ export const RELEASED_RULES = {
     setting: 'hosted_graphite, or series_prefix of a monitor',
     usedBy: ({ config }) =>
       config.hostedGraphite !== undefined ||
-      config.monitors.some((each) => sets(each, 'series_prefix')),
+      config.monitors.some((each) => hasSetting(each, 'series_prefix')),
   },
   /** A cluster can be a shard that owns only some series. A reload releases the series that move to another shard. */
   shards: { since: 8, setting: 'shard', usedBy: ({ config }) => config.shard !== undefined },
@@ -439,9 +442,4 @@ export const RELEASED_RULES = {
 
 function hasLongList({ routes }: ApplyConfig['config']['route']): boolean {
   return routes.length > 4_096 || routes.some(hasLongList);
-}
-
-/** Whether the settings of an integration or a monitor have this key. */
-export function sets({ settings }: { readonly settings: string }, key: string): boolean {
-  return key in (JSON.parse(settings) as object);
 }

@@ -9,7 +9,8 @@ import {
   isForKnownPeopleOnly,
   isInteractive,
 } from './answers/interactive.ts';
-import { RELEASED_RULES, sets } from './released-rules.ts';
+import { hasSetting } from './config/settings.ts';
+import { RELEASED_RULES } from './released-rules.ts';
 import type { RuleDefinition } from './rule-definition.ts';
 import type { State } from './state.ts';
 
@@ -57,7 +58,8 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.receivers.some(({ integrations }) =>
         integrations.some(
-          (each) => each.type === 'pushover' && (isInteractive(each) || sets(each, 'api_url')),
+          (each) =>
+            each.type === 'pushover' && (isInteractive(each) || hasSetting(each, 'api_url')),
         ),
       ),
   },

@@ -15,6 +15,7 @@ import { REDUCERS_MAX, THIS_BUILD } from '../../src/projections/reducers.ts';
 import type { State } from '../../src/projections/state.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { batches } from '../commands/arbitraries.ts';
+import { config, receiver } from '../support/scenario-config.ts';
 import { crashImage, openStore, removeTemporaryFolders } from './store.ts';
 import { thorough } from '../support/thorough.ts';
 
@@ -99,3 +100,24 @@ describe.each([
     );
   });
 });
+
+it.each(['twilio', 'pushover', 'slack', '__proto__'])(
+  'folds an edit of a person whose %s integration has settings that are no JSON object',
+  (type) => {
+    for (const settings of ['', 'null', '7', '{"interactive":true']) {
+      const projection = new Projection({ ...INITIAL_STATE, reducers: { version: REDUCERS_MAX } });
+      for (const [i, name] of ['ana', 'anna'].entries()) {
+        const integrations = [{ type, position: 0, sendResolved: false, settings }];
+        const model = config({
+          receivers: [receiver('team'), { name, isPerson: true, integrations }],
+          escalations: [{ name: 'ops', steps: [{ notify: [name], waitMs: 60_000 }] }],
+        });
+        const commands = [
+          { kind: 'config', origin: '', source: '', externalUrl: null, config: model },
+        ] as const;
+        projection.apply(i + 1, { at: NOW, commands: accepted({ at: NOW, commands }) });
+        expect(projection.state.config?.command.config).toEqual(model);
+      }
+    }
+  },
+);

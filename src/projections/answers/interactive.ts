@@ -4,6 +4,7 @@
  */
 
 import { integrationKey, type Config, type Integration } from '../../commands/config/config.ts';
+import { settingsOf } from '../config/settings.ts';
 import { labelHash } from '../notifications/label-hash.ts';
 import { destinationOf } from '../reload/destinations.ts';
 import type { Message } from '../tables/on-call/answers.ts';
@@ -54,10 +55,9 @@ export function isForKnownPeopleOnly(integration: Integration): boolean {
   return isSwitchedOn(integration, 'known_people_only');
 }
 
-function isSwitchedOn({ settings }: Integration, key: string): boolean {
+function isSwitchedOn(integration: Integration, key: string): boolean {
   // Most files have no such key, so search the string before parsing it.
-  if (!settings.includes(`"${key}":true`)) return false;
-  return (JSON.parse(settings) as Readonly<Record<string, unknown>>)[key] === true;
+  return integration.settings.includes(`"${key}":true`) && settingsOf(integration)[key] === true;
 }
 
 /** Returns the interactive integrations by key, in the order of the configuration. */

@@ -1,26 +1,34 @@
 /**
- * Reads the settings of a monitor that the fold needs. The log stores them as a JSON string that the fold cannot
- * refuse, so a malformed setting is treated as absent.
+ * Reads the settings of a monitor or an integration. The log stores them as a JSON string that the fold cannot refuse,
+ * so a malformed setting is treated as absent.
  */
 
-import type { Monitor } from '../../commands/config/config.ts';
+interface HasSettings {
+  readonly settings: string;
+}
 
-function settingOf({ settings }: Pick<Monitor, 'settings'>, key: string): unknown {
+/** Returns the settings by key. The result is empty if they are not a JSON object. */
+export function settingsOf({ settings }: HasSettings): Readonly<Record<string, unknown>> {
   try {
-    return (JSON.parse(settings) as Readonly<Record<string, unknown>> | null)?.[key];
+    const parsed: unknown = JSON.parse(settings);
+    return typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : {};
   } catch {
-    return undefined;
+    return {};
   }
 }
 
+export function hasSetting(item: HasSettings, key: string): boolean {
+  return key in settingsOf(item);
+}
+
 /** Returns a string setting, or the empty string if it is absent. */
-export function textSetting(monitor: Pick<Monitor, 'settings'>, key: string): string {
-  const value = settingOf(monitor, key);
+export function textSetting(item: HasSettings, key: string): string {
+  const value = settingsOf(item)[key];
   return typeof value === 'string' ? value : '';
 }
 
 /** Returns a setting that is a list of strings, or an empty list if it is absent. */
-export function listSetting(monitor: Pick<Monitor, 'settings'>, key: string): readonly string[] {
-  const value = settingOf(monitor, key);
+export function listSetting(item: HasSettings, key: string): readonly string[] {
+  const value = settingsOf(item)[key];
   return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
 }

@@ -7,6 +7,7 @@
  */
 
 import type { Config } from '../../commands/config/config.ts';
+import { settingsOf } from '../config/settings.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import type { Failure, Notification } from '../state.ts';
 
@@ -159,10 +160,9 @@ export class SharedQueues {
 
   #find(integration: string): SharedQueue | null {
     const found = this.config && recipientOf(this.config, integration)?.integration;
-    const keys = found && LIMITED_BY[found.type];
-    if (found === undefined || keys === undefined) return null;
-    const settings = JSON.parse(found.settings) as Readonly<Record<string, unknown>>;
-    const values = keys.map((key) => settings[key]);
+    if (found === undefined || !Object.hasOwn(LIMITED_BY, found.type)) return null;
+    const settings = settingsOf(found);
+    const values = (LIMITED_BY[found.type] ?? []).map((key) => settings[key]);
     if (values.every((each) => each === undefined)) return null;
     // Strip trailing slashes, because a URL names the same server with and without one.
     const limit = JSON.stringify([found.type, ...values]).replaceAll('/"', '"');

@@ -6,13 +6,14 @@
 import type { Config, Integration } from '../../commands/config/config.ts';
 import { COVERED } from '../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
+import { textSetting } from '../config/settings.ts';
 import { routingOf } from '../match/routing.ts';
 import type { Group, Notification, State } from '../state.ts';
 import { get } from '../store/table.ts';
 import { receiverOfKey } from './directory.ts';
 
-export function isCall({ settings, type }: Integration): boolean {
-  return type === 'twilio' && (JSON.parse(settings) as { readonly type?: string }).type === 'call';
+export function isCall(integration: Integration): boolean {
+  return integration.type === 'twilio' && textSetting(integration, 'type') === 'call';
 }
 
 /** Whether a notification announces held alerts, or comes from a policy of low urgency. It then pages nobody. */

@@ -7,6 +7,7 @@
  */
 
 import type { Integration } from '../../commands/config/config.ts';
+import { settingsOf } from '../config/settings.ts';
 import { phoneNumber } from './phone-number.ts';
 
 /** For each integration type, the settings that make up the destination. Each setting includes its `_file` variant. */
@@ -44,9 +45,9 @@ export function destinationKeysOfType(type: string): readonly string[] {
  * not listed above, all settings count.
  */
 export function destinationOf({ settings, type }: Pick<Integration, 'settings' | 'type'>): string {
-  const keys = DESTINATION_KEYS[type];
-  if (keys === undefined) return `${type} ${settings}`;
-  const values = JSON.parse(settings) as Readonly<Record<string, unknown>>;
+  const keys = destinationKeysOfType(type);
+  if (keys.length === 0) return `${type} ${settings}`;
+  const values = settingsOf({ settings });
   const parts = keys.flatMap((key) => [plainForm(type, key, values[key]), values[`${key}_file`]]);
   return `${type} ${JSON.stringify(parts)}`;
 }
