@@ -66,8 +66,10 @@ it.each([
     const b = await setB.start();
     for (const daemon of [...a, ...b]) await daemon.logged('listed peer refused');
     await allReady(b);
-    const shown = await tocsin('status', '--url', b[0]?.url('') ?? '');
-    expect(shown.stderr).toContain(`b-0 and the peer at ${setB.last.name.address} do not join`);
+    // A node forgets its refusals when it joins, and lists the foreign peer again after its next survey.
+    await expect
+      .poll(async () => (await tocsin('status', '--url', b[0]?.url('') ?? '')).stderr)
+      .toContain(`b-0 and the peer at ${setB.last.name.address} do not join`);
 
     for (const { last } of [setA, setB]) last.name.target = last.port;
     await allReady([...a, ...b]);
