@@ -1,7 +1,18 @@
-/** A week on call: what a link and a reply say about silenced and expired alerts. `week.ts` describes the team. */
+/** A week on call: what a link and a reply say about their alerts. `week.ts` describes the team. */
 
 import { expect, test } from 'vitest';
-import { host, play } from './week.ts';
+import { host, hosts, play } from './week.ts';
+
+test('the page names the alert and its host, in the first line and in each item', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(...hosts(1, 3)),
+    '03:02': (week) => week.opensLink('ana'),
+  });
+  const page = ledger.slice(ledger.indexOf('03:02:00'));
+  expect(page).toMatch(/to acknowledge HostDown on node-\d: No answer to ping, and 2 more/);
+  for (const n of [1, 2, 3])
+    expect(page).toContain(`HostDown on node-${n}: No answer to ping Firing for 2m`);
+});
 
 test('the page says who has silenced an alert, until the silence ends', async () => {
   const { ledger } = await play({

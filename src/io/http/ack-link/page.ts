@@ -20,9 +20,11 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Ack } from '../../../projections/tables/on-call/acks.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { labelsObject, textsOf } from '../../../projections/views.ts';
+import { placeLabels, placeText } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
+import { oneLine } from '../../lib/text/message-words.ts';
 import { problemOf } from '../../lib/text/problem-text.ts';
+import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
 import { breachOfAlert } from '../../queries/alerts/alert-details.ts';
@@ -112,7 +114,8 @@ export function* ackPage({
     else if (ack.author === author) own ??= ack;
   }
   const shown = [...open, ...held, ...silenced, ...taken].slice(0, ALERTS_SHOWN);
-  const [first = ''] = shown;
+  const shownAlerts = shown.map((each) => existing(state.alerts, each));
+  const summaries = shownAlerts.map((each) => summaryOf(state, each, shownAlerts, now));
   const rest = alerts.length - 1;
   const names = namesText([...others]);
   let heading =
@@ -123,19 +126,17 @@ export function* ackPage({
     heading = `${counted(held.length, 'alert')} held by ${namesText([...holders])}`;
   else if (silenced.length > 0)
     heading = `${counted(silencedBy.size, 'alert')} silenced by ${namesText([...new Set(silencedBy.values())])}`;
-  const items = shown.map((each) =>
-    alertItem(
-      state,
-      existing(state.alerts, each),
-      ackInForce(state, now, each),
-      silencedBy.get(each),
-      now,
-    ),
+  const items = shown.map((each, i) =>
+    alertItem(state, existing(state.alerts, each), now, {
+      summary: summaries[i] ?? '',
+      ack: ackInForce(state, now, each),
+      silencedBy: silencedBy.get(each),
+    }),
   );
   const canAcknowledge = open.length + held.length + silenced.length > 0;
   const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
   const hasForm = canAcknowledge || (own !== undefined && outcome !== 'posted');
-  const lead = `${summaryOf(state, existing(state.alerts, first), now)}${rest > 0 ? `, and ${rest} more` : ''}`;
+  const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
     <p>${lead}</p>
@@ -316,16 +317,21 @@ function form(state: State, author: string, hasOpen: boolean, own: Ack | undefin
   </form>`;
 }
 
+interface ItemData {
+  readonly summary: string;
+  readonly ack: Ack | undefined;
+  readonly silencedBy: string | undefined;
+}
+
 function alertItem(
   state: State,
   alert: Alert,
-  ack: Ack | undefined,
-  silencedBy: string | undefined,
   now: number,
+  { ack, silencedBy, summary }: ItemData,
 ): Markup {
   const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
   return html`<li>
-    <p><strong>${summaryOf(state, alert, now)}</strong></p>
+    <p><strong>${summary}</strong></p>
     <p>${ageText(alert, now)}</p>
     ${runbookLine(state, alert)}
     <p class="dim">${cut(labels.join(', '))}</p>
@@ -364,16 +370,24 @@ function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): 
   return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;
 }
 
-function summaryOf(state: State, alert: Alert, now: number): string {
-  const described = { ...notifiedAlert('', alert, false, null), ...textsOf(state, alert) };
+/** Says what is wrong, and where. The place tells the alert apart from the other alerts in `shown`. */
+function summaryOf(state: State, alert: Alert, shown: readonly Alert[], now: number): string {
+  const breach = breachOfAlert(state, alert);
+  const described = {
+    ...notifiedAlert('', alert, false, null),
+    ...textsOf(state, alert),
+    ...(breach && { breach }),
+  };
   const { headline, text } = problemOf(described, state, now);
   // The page names the author of a page by hand on another line.
-  if (headline !== undefined && alert.page === undefined)
-    return cut(text === '' ? headline : `${headline}: ${text}`);
-  const { description, summary } = alertTexts(described);
-  const name = labelValue(alert.labels, 'alertname') || 'Alert';
-  const breach = breachOfAlert(state, alert);
-  return cut(summary || description || (breach === null ? name : `${name}: ${breach.text}`));
+  if (alert.page !== undefined) return cut(text);
+  const name = labelValue(alert.labels, 'alertname');
+  const namesakes = shown
+    .map(({ labels }) => labels)
+    .filter((each) => labelValue(each, 'alertname') === name);
+  const place = placeText(alert.labels, placeLabels(namesakes));
+  const title = headline ?? `${oneLine(name) || 'Alert'}${place && ` on ${place}`}`;
+  return cut(text === '' ? title : `${title}: ${text}`);
 }
 
 function cut(text: string): string {
