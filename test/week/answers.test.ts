@@ -181,8 +181,8 @@ test('Ben takes over in the morning: he becomes the owner, and Ana is told', asy
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     07:00:00 > ben presses Take over in Slack, and reads: Taken over by ben from ana.
-    07:00:00 ana ntfy 2   [TAKEN OVER:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ben has taken over from you.
-    07:00:00 ana SMS      TAKEN OVER HostDown on node-1: No answer to ping. ben has taken over from you.
+    07:00:00 ana ntfy 2   [TAKEN OVER:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ben has taken over from you. Later pages still go to whoever is on call.
+    07:00:00 ana SMS      TAKEN OVER HostDown on node-1: No answer to ping. ben has taken over from you. Later pages still go to whoever is on call.
     07:00:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
     "
   `);

@@ -161,7 +161,8 @@ function downgradeLine({ downgraded, fall, phrases }: Story, extent: Extent): st
 export function ownerLines({ notification, owners, requester }: Story): readonly string[] {
   const { decidedAt, onCall, reason } = notification;
   if (owners === '') return requester === '' ? [] : [`${requester} has escalated this to you.`];
-  if (reason === 'taken over') return [`${owners} has taken over from you.`];
+  if (reason === 'taken over')
+    return [`${owners} has taken over from you. Later pages still go to whoever is on call.`];
   if (reason === 'acknowledged') return [`Acknowledged by ${owners}.`];
   // These words are also true of a held alert, which its owner may not have seen yet.
   const hasIt = `${owners} ${owners.includes(', ') ? 'have' : 'has'} it.`;
