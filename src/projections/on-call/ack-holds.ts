@@ -8,7 +8,7 @@
  */
 
 import type { Flush } from '../../commands/notifications/decisions.ts';
-import { groupOf, routingOf } from '../match/routing.ts';
+import { groupOf } from '../match/routing.ts';
 import type { Alert, Group } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
@@ -16,7 +16,7 @@ import type { AckHold } from '../tables/groups.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { directoryOf, escalatingRoutesOf, policyOfGroup } from './directory.ts';
+import { directoryOf, escalatingRoutesOf, hasPerson, policyOfGroup } from './directory.ts';
 import { lastStepOf } from './escalations.ts';
 import { withPart } from './group-parts.ts';
 import {
@@ -209,11 +209,9 @@ export function followHoldAuthors(
 ): void {
   const group = tx.get('groups', key);
   if (group?.ackHolds === undefined) return;
-  const isPerson = ({ config }: Pick<Transaction, 'config'>, name: string): boolean =>
-    config !== null && routingOf(config.command.config).receivers.get(name)?.isPerson === true;
   const holds = group.ackHolds.flatMap((hold) => {
     const author = renames.get(hold.author) ?? hold.author;
-    return isPerson(tx.base, hold.author) && !isPerson(tx, author) ? [] : { ...hold, author };
+    return hasPerson(tx.base, hold.author) && !hasPerson(tx, author) ? [] : { ...hold, author };
   });
   tx.put('groups', key, withPart(group, 'ackHolds', holds));
 }

@@ -122,3 +122,8 @@ export function escalatingRoutesOf(
   const routing = routingOf(configOf(state).command.config);
   return routesOfAlert(routing, alert).filter(({ route }) => route.escalation !== undefined);
 }
+
+/** Whether the applied configuration has a person of this name. */
+export function hasPerson({ config }: Pick<State, 'config'>, name: string): boolean {
+  return config !== null && routingOf(config.command.config).receivers.get(name)?.isPerson === true;
+}

@@ -249,7 +249,7 @@ export class ConfigFile implements NodeConfiguration {
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Logs and returns the warnings about firing alerts that lost their policy, and about running shifts that moved. */
+  /** Logs and returns the warnings about firing alerts that no longer wake anybody, and about running shifts that moved. */
   async #warnOfOnCallChanges(
     before: State | undefined,
     after: State,

@@ -1,46 +1,94 @@
-/** Warns of firing alerts that had an escalation policy before an edit, and have no policy after the edit. */
+/**
+ * Warns of firing alerts that wake nobody after an edit: they have lost their escalation policy, their urgency has
+ * fallen, or the person who has acknowledged them has left the configuration.
+ */
 
-import { canEscalate, policyOfGroup } from '../../../projections/on-call/directory.ts';
+import { canEscalate, hasPerson, policyOfGroup } from '../../../projections/on-call/directory.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { alertsText } from '../wording/names.ts';
 
-/** Returns one warning for each policy that has lost such alerts. An alert that has moved to another policy is not lost. */
+/** The fingerprints of alerts, by the name of a policy or a person. */
+type AlertsByName = Map<string, Set<string>>;
+
+/** Returns one warning for each policy and each person that such alerts had before the edit. */
 export function* quietedAlertWarnings(before: State, after: State): Steps<readonly string[]> {
   if (before.config === after.config || !canEscalate(before)) return [];
-  const lostByPolicy = new Map<string, Set<string>>();
+  const { lowered, withoutPolicy } = yield* alertsThatLostPolicy(before, after);
+  const warnings: string[] = [];
+  function* warn(
+    byName: AlertsByName,
+    problem: (name: string, alerts: string) => string,
+    hint: string,
+  ): Steps<void> {
+    for (const [name, alerts] of byName) {
+      yield;
+      const text = problem(JSON.stringify(name), counted(alerts.size, 'firing alert'));
+      warnings.push(`${text}: ${alertsText([...alerts], after)} (hint: ${hint})`);
+    }
+  }
+  yield* warn(
+    withoutPolicy,
+    (policy, alerts) =>
+      `after this change, no policy escalates ${alerts} that had the policy ${policy}`,
+    'if you did not intend this, check the keys "matchers" and "escalation" of the routes',
+  );
+  yield* warn(
+    lowered,
+    (policy, alerts) =>
+      `after this change, only quiet messages are sent for ${alerts} that had the policy ${policy}`,
+    'if you did not intend this, check the routes, and the key "urgency" of their policies',
+  );
+  yield* warn(
+    yield* alertsOfRemovedAuthors(before, after),
+    (person, alerts) => `this change removes the person ${person}, who has acknowledged ${alerts}`,
+    'an acknowledged alert pages nobody; take it over with `tocsin alert ack --take`, or page again with `tocsin alert unack`',
+  );
+  return warnings;
+}
+
+/** Finds the firing alerts that had a policy, and now have no policy, or only policies of a lower urgency. */
+function* alertsThatLostPolicy(
+  before: State,
+  after: State,
+): Steps<Readonly<Record<'lowered' | 'withoutPolicy', AlertsByName>>> {
+  const [lowered, withoutPolicy]: [AlertsByName, AlertsByName] = [new Map(), new Map()];
   for (const [, group] of entries(before.groups)) {
     yield;
-    const policy = policyOfGroup(before, group)?.name;
+    const policy = policyOfGroup(before, group);
     if (policy === undefined) continue;
     for (const fingerprint of group.alerts) {
       yield;
       if (get(before.alerts, fingerprint)?.resolved !== false) continue;
       // An edit of a check's labels replaces the alert with successors, which may take other routes.
       for (const current of get(after.alerts, fingerprint)?.replacedBy ?? [fingerprint]) {
-        if (!firesWithoutPolicy(after, current)) continue;
-        lostByPolicy.set(policy, (lostByPolicy.get(policy) ?? new Set<string>()).add(current));
+        const alert = get(after.alerts, current);
+        if (alert === undefined || alert.resolved) continue;
+        const policies = alert.groups.flatMap((key) => {
+          const row = get(after.groups, key);
+          return (row && policyOfGroup(after, row)) ?? [];
+        });
+        if (policies.length === 0) add(withoutPolicy, policy.name, current);
+        else if (policy.urgency !== 'low' && policies.every(({ urgency }) => urgency === 'low'))
+          add(lowered, policy.name, current);
       }
     }
   }
-  const warnings: string[] = [];
-  for (const [policy, alerts] of lostByPolicy) {
-    yield;
-    warnings.push(
-      `after this change, no policy escalates ${counted(alerts.size, 'firing alert')} that had the policy ${JSON.stringify(policy)}: ` +
-        `${alertsText([...alerts], after)} (hint: if you did not intend this, check the keys "matchers" and "escalation" of the routes)`,
-    );
-  }
-  return warnings;
+  return { lowered, withoutPolicy };
 }
 
-function firesWithoutPolicy(state: State, fingerprint: string): boolean {
-  const alert = get(state.alerts, fingerprint);
-  if (alert === undefined || alert.resolved) return false;
-  return alert.groups.every((key) => {
-    const group = get(state.groups, key);
-    return group === undefined || policyOfGroup(state, group) === undefined;
-  });
+/** The acknowledgements of a renamed person already have the new name, so a rename is no removal. */
+function* alertsOfRemovedAuthors(before: State, after: State): Steps<AlertsByName> {
+  const byAuthor: AlertsByName = new Map();
+  for (const [fingerprint, { author }] of entries(after.acks)) {
+    yield;
+    if (hasPerson(before, author) && !hasPerson(after, author)) add(byAuthor, author, fingerprint);
+  }
+  return byAuthor;
+}
+
+function add(byName: AlertsByName, name: string, fingerprint: string): void {
+  byName.set(name, (byName.get(name) ?? new Set<string>()).add(fingerprint));
 }
