@@ -51,7 +51,10 @@ it.skipIf(CHROMIUM === '' || !hasSmtpServer)(
     const listed = await tocsin('alert', 'ls', '--acked', ...url);
     expect(listed.stdout).toMatch(/DiskFull +active +ana .*on it/);
     const second = await tocsin('alert', 'ack', 'DiskFull', '-a', 'ben', ...url);
-    expect(second).toMatchObject({ code: 0, stderr: '1 alert already acknowledged by "ana"\n' });
+    expect(second).toMatchObject({
+      code: 0,
+      stderr: '1 alert already acknowledged by "ana"; add --take to take over\n',
+    });
     expect(await tocsin('alert', 'unack', 'DiskFull', ...url)).toEqual({ ...second, stderr: '' });
 
     const [{ id = '' } = {}] = (await daemon.get('/tocsin/v1/notifications')) as { id?: string }[];
