@@ -5,12 +5,12 @@ import { host, hosts, play } from './week.ts';
 
 test('the page names the alert and its host, in the first line and in each item', async () => {
   const { ledger } = await play({
-    '03:00': (week) => week.fires(...hosts(1, 3)),
+    '03:00': (week) => week.fires(...hosts(1, 6)),
     '03:02': (week) => week.opensLink('ana'),
   });
   const page = ledger.slice(ledger.indexOf('03:02:00'));
-  expect(page).toMatch(/to acknowledge HostDown on node-\d: No answer to ping, and 2 more/);
-  for (const n of [1, 2, 3])
+  expect(page).toMatch(/to acknowledge HostDown on node-1: No answer to ping, and 5 more/);
+  for (const n of [1, 2, 3, 4, 5, 6])
     expect(page).toContain(`HostDown on node-${n}: No answer to ping Firing for 2m`);
 });
 

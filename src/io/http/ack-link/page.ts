@@ -8,12 +8,13 @@
 
 import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { labelValue } from '../../../commands/labels.ts';
+import { labelValue, type Labels } from '../../../commands/labels.ts';
+import { byAlertLabels } from '../../../projections/alerts/alert-order.ts';
 import { notifiedAlert } from '../../../projections/notifications/contents.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
+import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { existing } from '../../../projections/store/table.ts';
 import { matchingSilences } from '../../../projections/suppressors/silence.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
@@ -101,7 +102,9 @@ export function* ackPage({
   const [open, held, silenced, taken]: [string[], string[], string[], string[]] = [[], [], [], []];
   const [holders, others] = [new Set<string>(), new Set<string>()];
   let own: Ack | undefined;
-  for (const fingerprint of alerts) {
+  const labelsOf = (fingerprint: string): Labels => existing(state.alerts, fingerprint).labels;
+  const sorted = yield* sortInSteps(alerts, (a, b) => byAlertLabels(labelsOf(a), labelsOf(b)));
+  for (const fingerprint of sorted) {
     yield;
     const ack = ackInForce(state, now, fingerprint);
     if (ack === undefined) {
