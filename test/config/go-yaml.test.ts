@@ -147,7 +147,10 @@ test.each(TOOLS)('what $program reads has the same value here', { timeout: 120_0
   const sources = [...FORMS, ...fc.sample(someForm, thorough(6_000, 0))].map(tool.sourceOf);
   const theirs = valuesByTool(tool, sources);
   const differing = sources.flatMap((source, i) => {
-    const ours = textAt(parseYaml(source, { ignoresLater: () => true }).root, tool.path);
+    const { faults, root } = parseYaml(source, { ignoresLater: () => true });
+    // Both tools refuse a list or a map as a key too, but may first complain about the value.
+    if (faults[0]?.message === 'a key must be plain text' && i >= FORMS.length) return [];
+    const ours = textAt(root, tool.path);
     return theirs[i] === '' || theirs[i] === ours
       ? []
       : [JSON.stringify([source, theirs[i], ours])];
