@@ -33,6 +33,7 @@ import { addEscalationVerdicts } from './on-call/escalation-verdicts.ts';
 import { canEscalate } from './on-call/directory.ts';
 import { usesOnCall } from './on-call/group-parts.ts';
 import { addHoldVerdicts } from './on-call/hold-verdicts.ts';
+import { hasMissedResolution } from './on-call/missed-resolutions.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
 import { OnCallNow } from './on-call/schedules/on-call-now.ts';
 import { isAlertStale } from './prometheus/stale.ts';
@@ -277,6 +278,7 @@ function reasonFor(state: State, now: number, each: ReasonInput): Reason {
   }
   if (told === undefined) return 'first notification';
   if (hasNew(triggering, certainlyNotified(told, doubt))) return 'new alerts added';
+  if (hasMissedResolution(state, group, name, triggering)) return 'new alerts added';
   if (integration.sendResolved && hasNewResolution(resolved, told, doubt))
     return 'some alerts resolved';
   if (repeatsAt(state, node, told.at) > now) return 'nothing new, repeat interval not elapsed';

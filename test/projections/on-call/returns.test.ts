@@ -80,6 +80,38 @@ it('a return is retried past the next flush if the SMS fails', () => {
   ]);
 });
 
+describe.for<readonly [string, Answer]>([
+  ['is down', 503],
+  ['refuses', 400],
+])("while the route's receiver %s", ([, answer]) => {
+  const withFallback = team({
+    route: { ...onCall().route, escalation: undefined },
+    receivers: [
+      { ...receiver('team'), fallback: { receiver: 'mail', afterMs: 2 * MINUTE } },
+      receiver('mail'),
+    ],
+    escalations: undefined,
+    schedules: undefined,
+  });
+
+  it('an alert that returns before its resolution was delivered reaches the fallback', () => {
+    const desk = new Desk({ config: withFallback }).push(A).at('1:00');
+    desk.answers('team', ...Array<Answer>(999).fill(answer));
+    end(desk.at('2:00'), A).at('7:00').push(A).at('20:00');
+    expect(toPeople(desk)).toEqual([expect.stringMatching(/ mail \| fallback \| firing A$/)]);
+  });
+
+  it('the receiver gets the return once, when it works again', () => {
+    const desk = new Desk({ config: withFallback }).push(A).at('1:00');
+    desk.answers('team', ...Array<Answer>(999).fill(answer));
+    end(desk.at('2:00'), A).at('7:00').push(A).at('20:00');
+    const before = desk.notified().length;
+    expect(desk.answers('team').at('50:00').notified().slice(before)).toEqual([
+      expect.stringMatching(/ team \| new alerts added \| firing A$/),
+    ]);
+  });
+});
+
 describe('nobody is paged again', () => {
   const pagesOf = (desk: Desk) => toPeople(desk.at('9:00')).length;
 
