@@ -251,6 +251,28 @@ test('Prometheus stops pushing: no message calls the alert resolved', async () =
   expect(ledger).not.toMatch(/resolved/i);
 });
 
+test('the series of a firing check is forgotten: no message calls the alert resolved', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) =>
+        week.posts('/tocsin/v1/observations', [{ series: 'db-1.disk', value: 97 }]),
+      '03:12': (week) => week.forgetsSeries(),
+      '03:20': null,
+    },
+    { sections: `${CHECK.sections}\nseries_expiry: 10m` },
+  );
+  expect(ledger).toMatch(/ana ntfy 3 +\[EXPIRED\] DiskFull on db-1.disk .* The problem may remain/);
+  expect(ledger).not.toMatch(/resolved/i);
+});
+
+test('a job that has run before is late: the details say when it last ran', async () => {
+  const { ledger } = await play(
+    { '02:05': (week) => week.posts('/ping/sync', ''), '02:18': null },
+    { sections: 'heartbeats: [{name: sync, interval: 10m, grace: 1m}]' },
+  );
+  expect(ledger).toMatch(/ana ntfy 5 .* sync is late: .* last run: 02:05 UTC \(12 minutes ago\)/);
+});
+
 test.each([
   ['heals', 2, `${EXPIRED}. | No longer firing: node-2.`],
   ['fires', 2, `${EXPIRED}. | Still open: node-2.`],

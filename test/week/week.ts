@@ -16,6 +16,7 @@ import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, Notifier } from '../../src/io/ports/notifier.ts';
 import { movedShiftWarnings } from '../../src/io/queries/on-call/moved-shifts.ts';
+import { rowsOf } from '../../src/projections/store/pages.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
 import type { SlackMessage } from '../chat/slack-mock.ts';
 import { openDesk, type Desk } from '../http/harness.ts';
@@ -197,6 +198,14 @@ export class Week {
     const { status, text } = await this.#desk.post(path, body);
     if (status >= 300) throw new Error(`POST ${path}: ${text}`);
     this.#note(`POST ${path} ${JSON.stringify(body)}`);
+  }
+
+  /** Does what the leader does after `series_expiry` without a reading. */
+  forgetsSeries(): void {
+    const { clock, node } = this.#desk;
+    const ids = Int32Array.from(rowsOf(node.view().state.series), ([id]) => id);
+    expect(node.fold([{ kind: 'forgetSeries', ids, knownUntil: clock.now() }]).ok).toBe(true);
+    this.#note('the series are forgotten');
   }
 
   slackGoesDown(): void {

@@ -148,6 +148,7 @@ export function withdrawAlert(
       ? alert.origin
       : { ...alert.origin, value: lastValue };
   const endsAt = clientTimeOf(tx.at, alert);
+  const hasExpired = cause === 'expired' || cause === 'series forgotten';
   const ended = {
     ...alert,
     origin,
@@ -155,6 +156,7 @@ export function withdrawAlert(
     endsByTimeout: false,
     resolved: true,
     updatedAt: tx.at,
+    ...(hasExpired && hasRule(tx, 'expiryMarks') && { hasExpired }),
   };
   if (successors !== undefined && successors.undecidedUntil === undefined) {
     for (const each of successors.replacedBy) linkSuccessor(tx, key, alert, each);

@@ -28,7 +28,7 @@ export interface Alert extends ByClientClock {
   /** True when `endsAt` was filled in from `resolve_timeout`. */
   readonly endsByTimeout: boolean;
   readonly resolved: boolean;
-  /** Present on a pushed alert that is resolved only because its sender stopped pushing it. */
+  /** Present on an alert that is resolved only because its pushes, its readings or the results of its rule stopped. */
   readonly hasExpired?: true;
   readonly updatedAt: number;
   /**

@@ -71,7 +71,7 @@ function jobProblem(
   const row = stored?.down?.reason === reason ? stored : undefined;
   const since = row && (reason === 'late' ? dueAtOf(heartbeat, row) : row.started?.at);
   const time = timeText(since || alert.startsAt - graceMs, now);
-  return reason === 'late'
-    ? problem('is late', `it was due at ${time}`)
-    : problem('has not finished', `it started at ${time}`);
+  if (reason !== 'late') return problem('has not finished', `it started at ${time}`);
+  const lastRun = row?.lastPingAt ? { 'last run': timeText(row.lastPingAt, now) } : {};
+  return problem('is late', `it was due at ${time}`, lastRun);
 }
