@@ -26,6 +26,12 @@ export const alertDetailsSchema = z.object({
     .string()
     .nullable()
     .describe('The value and the threshold in a sentence. Null unless a check raises the alert.'),
+  job: z
+    .string()
+    .optional()
+    .describe(
+      'What is wrong with the job, in a few words. Absent unless a heartbeat raises the alert.',
+    ),
   failing: z
     .array(failingIntegrationSchema)
     .readonly()

@@ -47,6 +47,15 @@ async function detailsOf(desk: Desk, alertname: string): Promise<AlertDetails | 
   return (answer.json() as readonly AlertDetails[])[0];
 }
 
+it('says why the job of a heartbeat has failed', async () => {
+  const desk = await openDesk(
+    {},
+    configOf(`${PLAIN}\nheartbeats: [{name: backup, interval: 1d, grace: 1h}]`),
+  );
+  await desk.post('/ping/backup/fail', 'disk full');
+  expect(await detailsOf(desk, 'backup')).toMatchObject({ job: 'backup failed: disk full' });
+});
+
 it('has the newest value of a check, and no value for a pushed alert', async () => {
   const desk = await openDesk({}, configOf(PLAIN));
   for (const value of [95, 97.31234])

@@ -141,6 +141,7 @@ function columnsOf(
         annotations['summary'] ??
         annotations['description'] ??
         details.get(fingerprint)?.breach ??
+        details.get(fingerprint)?.job ??
         '',
     },
   ];

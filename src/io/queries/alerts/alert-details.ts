@@ -2,6 +2,7 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
+import { notifiedAlert } from '../../../projections/notifications/contents.ts';
 import { isUnansweredCall } from '../../../projections/notifications/deliveries.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { configOf } from '../../../projections/match/routing.ts';
@@ -18,10 +19,11 @@ import { entries, get } from '../../../projections/store/table.ts';
 import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
 import type { Escalation } from '../../../projections/tables/groups.ts';
-import { isFiring } from '../../../projections/views.ts';
+import { isFiring, textsOf } from '../../../projections/views.ts';
 import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
 import { describeBreach } from '../../lib/text/breach-text.ts';
 import { failureReason } from '../../lib/text/failure-text.ts';
+import { problemOf, type Problem } from '../../lib/text/problem-text.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { ackInForce } from '../on-call/acks.ts';
 
@@ -160,6 +162,7 @@ class DetailsFinder {
       fingerprint,
       value: breach?.value ?? ofRule,
       breach: breach?.text ?? null,
+      ...(alert.origin?.kind === 'heartbeat' && { job: jobProblemOf(state, alert, now) }),
       failing: [...failing.values()].sort((a, b) => compareStrings(a.failingSince, b.failingSince)),
       escalation: escalations.sort((a, b) => compareStrings(a.nextAt, b.nextAt))[0] ?? null,
       unstaffed,
@@ -203,6 +206,20 @@ class DetailsFinder {
 export function breachOfAlert(state: State, alert: Alert): ReturnType<typeof describeBreach> {
   const config = state.config?.command.config;
   return config ? describeBreach(config, { ...alert, value: valueOf(state, alert) }) : null;
+}
+
+/** Says what is wrong according to an alert, in the words of its messages. */
+export function problemOfAlert(state: State, alert: Alert, now: number): Problem {
+  const breach = breachOfAlert(state, alert);
+  const described = { ...notifiedAlert('', alert, false, null), ...textsOf(state, alert) };
+  return problemOf(breach === null ? described : { ...described, breach }, state, now);
+}
+
+/** Leaves out since when a job is late, because a list would go on showing the distance from the time of its request. */
+function jobProblemOf(state: State, alert: Alert, now: number): string {
+  const { headline = '', text } = problemOfAlert(state, alert, now);
+  const hasOutput = labelValue(alert.annotations, 'reason') === 'failed' && text !== '';
+  return hasOutput ? `${headline}: ${text}` : headline;
 }
 
 function* rejectionsOf({ notifications }: State): Steps<Rejections> {

@@ -204,7 +204,7 @@ function attemptsCell(notification: ReportedNotification): Cell {
 const RESULTS: Readonly<Record<ReportedNotification['result'], string>> = {
   delivered: '',
   waiting: 'not delivered by the end of the range',
-  refused: 'refused',
+  refused: 'refused, or reached nobody',
   'given up': 'given up',
   unconfirmed: 'tried, and unconfirmed',
 };

@@ -63,7 +63,8 @@ function AlertRowContent(props: AlertRowProps) {
     annotations['summary'] ||
     annotations['message'] ||
     details?.breach ||
-    annotations['description'];
+    annotations['description'] ||
+    details?.job;
   const classes = [
     `edge-${tone}`,
     ...(isWithheld(row) ? ['withheld'] : []),
@@ -111,6 +112,7 @@ function AlertRowContent(props: AlertRowProps) {
               {`${ack.author} ${ack.held ? 'holds' : 'has'} it`}
             </Mark>{' '}
             <AckTerms {...ack} />
+            {summary !== undefined && ` · ${summary}`}
           </p>
         )}
         {pending?.state === 'pending' && (

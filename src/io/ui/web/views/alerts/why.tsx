@@ -249,7 +249,9 @@ const REASON_WORDS: Readonly<Record<string, string>> = {
 function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   const { count, first, isUncertain, last, lastResult, namesReceiver = false, tries } = run;
   const { integration, nextTryAt, status } = last;
-  const [icon, tone, words] = OUTCOMES[status];
+  const [icon, tone, outcome] = OUTCOMES[status];
+  // The service had accepted an unanswered call or a lost SMS, so nobody has refused it.
+  const words = lastResult.startsWith('rejected: not delivered') ? 'reached nobody' : outcome;
   return (
     <Step icon={icon} tone={tone} at={first.decidedAt} index={first.index}>
       <strong>{REASON_WORDS[first.reason] ?? capital(first.reason)}</strong>
