@@ -35,9 +35,11 @@ export const RULES = {
   },
   /** A person can take over the acknowledgement of another author. */
   ackTakeOvers: { since: 10, fields: ['take'] },
+  /** `ack_timeout` does not end the acknowledgement of a page by hand. */
+  pagesStayAcknowledged: { since: 10 },
   /** An escalation records who has pressed Escalate in its current round, to spare them their delayed integrations. */
   stepRequesters: { since: 10 },
-  /** A pushed alert records that it has expired, so that a message does not report a recovery. */
+  /** An alert records that it has expired for lack of data, so that a message does not report a recovery. */
   expiryMarks: { since: 10 },
   /** If an edit moves a running shift, the people who gain or lose the shift get a shift notice. */
   movedShiftNotices: { since: 10, fields: ['movedShifts'] },

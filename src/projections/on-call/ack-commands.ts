@@ -15,6 +15,7 @@ import {
   canAcknowledgeInDip,
   endAck,
   handBackInDip,
+  hasAckTimeout,
   isOccurrenceBefore,
   putAck,
   subjectOf,
@@ -52,6 +53,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     if (isNew) tx.acknowledgedAlerts.add(fingerprint);
     const ack = {
       ...terms,
+      ...(command.durationMs === null && !hasAckTimeout(tx, alert) && { expiresAt: 0 }),
       at: isNew ? tx.at : before.at,
       ...(before?.lastSteps && { lastSteps: before.lastSteps }),
       ...(isOfOther && takes && { takenFrom: before.author }),

@@ -34,6 +34,14 @@ export function canAcknowledgeInDip(
   return isExpectedToReturn(alert, now) && (alert.firedIndex ?? 0) < index;
 }
 
+/**
+ * Whether `ack_timeout` ends an acknowledgement of the alert. A page by hand is exempt, because no source reports that
+ * its problem goes on: it keeps firing only because nobody has closed it.
+ */
+export function hasAckTimeout(state: Pick<State, 'reducers'>, alert: Alert): boolean {
+  return alert.page === undefined || !hasRule(state, 'pagesStayAcknowledged');
+}
+
 /** Records that a person has unacknowledged or escalated an alert during its dip, and ends its suspended acknowledgement. */
 export function handBackInDip(
   tx: Transaction,

@@ -50,6 +50,15 @@ describe('a page by hand', () => {
     ]);
   });
 
+  it('stays acknowledged after ack_timeout, but not after a duration that its author gave', () => {
+    const paged = () => page(deskOf(onCall({ ackTimeoutMs: 60 * MINUTE })), 'ben').at('1:00');
+    expect(sent(ack(paged(), labelsOf('ben'), 'ben').at('5:00:00'))).toHaveLength(1);
+    expect(sent(ack(paged(), labelsOf('ben'), 'ben', 30 * MINUTE).at('35:00'))).toEqual([
+      '0:00 ben | escalation step | firing',
+      '31:00 ben | escalation step | firing',
+    ]);
+  });
+
   it('has a link although the configuration has no policy', () => {
     expect(lacksLinkKey(deskOf(onlyPeople({ ben: '{}' })).state)).toBe(true);
     expect(lacksLinkKey(deskOf(onlyPeople({})).state)).toBe(false);

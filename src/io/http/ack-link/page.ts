@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { byAlertLabels } from '../../../projections/alerts/alert-order.ts';
-import { notifiedAlert } from '../../../projections/notifications/contents.ts';
+import { hasAckTimeout } from '../../../projections/on-call/acks.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -24,11 +24,10 @@ import { labelsObject, textsOf } from '../../../projections/views.ts';
 import { placeLabels, placeText } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { oneLine } from '../../lib/text/message-words.ts';
-import { problemOf } from '../../lib/text/problem-text.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
-import { breachOfAlert } from '../../queries/alerts/alert-details.ts';
+import { problemOfAlert } from '../../queries/alerts/alert-details.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
@@ -144,7 +143,7 @@ export function* ackPage({
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
     <p>${lead}</p>
     ${hasReplaced ? html`<p class="dim">An edit has replaced alerts of this message. This page has their successors.</p>` : ''}
-    ${hasForm ? form(state, author, canAcknowledge, own) : ''}
+    ${hasForm ? form(timeoutOf(state, shownAlerts), author, canAcknowledge, own) : ''}
     ${canTakeOver ? takeOverForm(index, author, names) : ''}
     ${otherActions(index, escalateLabel(next, author))}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
@@ -245,7 +244,7 @@ export function endedPage(
     ${outcomeLine(outcome)}
     <p>${text}</p>
     ${newerWarning(coverage)}
-    ${coverage.isPaused ? form(state, coverage.author, true, undefined) : ''}`;
+    ${coverage.isPaused ? form(state.config?.command.config.ackTimeoutMs, coverage.author, true, undefined) : ''}`;
   return page(title, body);
 }
 
@@ -295,9 +294,19 @@ function endedTexts(
   return ['Nothing to acknowledge', ended + onReturn];
 }
 
+/** Returns how long an acknowledgement of the alerts lasts by default, or undefined if it lasts until they resolve. */
+function timeoutOf(state: State, alerts: readonly Alert[]): number | undefined {
+  const hasTimeout = alerts.some((each) => hasAckTimeout(state, each));
+  return hasTimeout ? state.config?.command.config.ackTimeoutMs : undefined;
+}
+
 /** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
-function form(state: State, author: string, hasOpen: boolean, own: Ack | undefined): Markup {
-  const timeoutMs = state.config?.command.config.ackTimeoutMs;
+function form(
+  timeoutMs: number | undefined,
+  author: string,
+  hasOpen: boolean,
+  own: Ack | undefined,
+): Markup {
   // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
   // duration survives a dip.
   const usual = `until it resolves${timeoutMs === undefined ? '' : `, at most ${durationText(timeoutMs)}`}`;
@@ -375,13 +384,7 @@ function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): 
 
 /** Says what is wrong, and where. The place tells the alert apart from the other alerts in `shown`. */
 function summaryOf(state: State, alert: Alert, shown: readonly Alert[], now: number): string {
-  const breach = breachOfAlert(state, alert);
-  const described = {
-    ...notifiedAlert('', alert, false, null),
-    ...textsOf(state, alert),
-    ...(breach && { breach }),
-  };
-  const { headline, text } = problemOf(described, state, now);
+  const { headline, text } = problemOfAlert(state, alert, now);
   // The page names the author of a page by hand on another line.
   if (alert.page !== undefined) return cut(text);
   const name = labelValue(alert.labels, 'alertname');
