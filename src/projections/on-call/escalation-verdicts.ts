@@ -24,6 +24,7 @@ import {
 } from './announced.ts';
 import { receiverOfKey, recipientOf, type Recipient } from './directory.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
+import { keepsResolvedAlerts } from './missed-resolutions.ts';
 
 export interface VerdictInput {
   readonly state: State;
@@ -144,13 +145,4 @@ function hasNewAlert(
     if ((ack?.at ?? Infinity) < startsAt) return sendResolved && !known.has(each);
     return !known.has(each) || startsAt > returnsAfter;
   });
-}
-
-/** Whether resolved alerts cannot leave the group, because a notification is held, not delivered yet, or refused. */
-function keepsResolvedAlerts(state: State, { held, last, owed }: Group): boolean {
-  const isRefused = ({ integration, notify }: Verdict): boolean =>
-    notify && (get(state.failures, integration)?.count ?? 0) > 0;
-  return (
-    held !== undefined || Object.keys(owed).length > 0 || last?.verdicts.some(isRefused) === true
-  );
 }

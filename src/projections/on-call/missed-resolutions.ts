@@ -9,13 +9,17 @@ import { get } from '../store/table.ts';
 import { logTimeOf } from '../time/client-time.ts';
 import { usesOnCall } from './group-parts.ts';
 
-/** Whether the integration has a notification of the group that is not delivered yet, or has refused the last one. */
-export function isUndelivered(state: State, { last, owed }: Group, key: string): boolean {
-  if (owed[key] !== undefined) return true;
-  const wasNotified = last?.verdicts.some(
-    ({ integration, notify }) => notify && integration === key,
+/** Returns the integrations whose last notification of the group is not delivered yet, or was refused. */
+function undeliveredKeys(state: State, { last, owed }: Group): readonly string[] {
+  const refused = (last?.verdicts ?? []).filter(
+    ({ integration, notify }) => notify && (get(state.failures, integration)?.count ?? 0) > 0,
   );
-  return wasNotified === true && (get(state.failures, key)?.count ?? 0) > 0;
+  return [...Object.keys(owed), ...refused.map(({ integration }) => integration)];
+}
+
+/** Whether resolved alerts cannot leave the group, because a notification is held, not delivered yet, or refused. */
+export function keepsResolvedAlerts(state: State, group: Group): boolean {
+  return group.held !== undefined || undeliveredKeys(state, group).length > 0;
 }
 
 /**
@@ -29,8 +33,8 @@ export function hasMissedResolution(
   alerts: readonly string[],
 ): boolean {
   const toldAt = group.told[key]?.at;
-  if (toldAt === undefined || !isUndelivered(state, group, key)) return false;
-  if (!usesOnCall(configOf(state).command.config, group)) return false;
+  if (toldAt === undefined || !usesOnCall(configOf(state).command.config, group)) return false;
+  if (!undeliveredKeys(state, group).includes(key)) return false;
   return alerts.some((fingerprint) => {
     const alert = get(state.alerts, fingerprint);
     return alert !== undefined && logTimeOf(alert.startsAt, alert) > toldAt;
