@@ -139,12 +139,12 @@ function expectOthersUntouched(entry: Entry, { changes }: Define): void {
     const concerns = [...group.alerts, ...(group.departed ?? []), ...escalated].some((each) =>
       isChanged(each, idle),
     );
-    // A group that only waits to send a resolution forgets a receiver that is deleted.
+    // A group that outlasts its route forgets its receiver when that receiver is deleted.
     const isReceiverDeleted = changes.some(
       ({ definition, kind, name }) =>
         kind === 'receivers' && name === group.receiver && definition === null,
     );
-    if (isReceiverDeleted && group.alerts.length === 0) continue;
+    if (isReceiverDeleted) continue;
     // A deferred alert may take the capacity that the change has freed.
     if (concerns || (now?.alerts.length ?? 0) > group.alerts.length) continue;
     expect(now).toEqual(group);
