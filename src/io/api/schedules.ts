@@ -43,6 +43,16 @@ export type PostedOverride = z.infer<typeof postedOverrideSchema>;
 
 export const overrideIdSchema = z.object({ id: z.string() });
 
+export const addedOverrideSchema = overrideIdSchema.extend({
+  warnings: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('Present if the override puts its person on call in two steps of one policy.'),
+});
+
+export type AddedOverride = z.infer<typeof addedOverrideSchema>;
+
 const overrideSchema = z.object({
   id: z.string(),
   person: z.string(),
@@ -149,7 +159,7 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
       'Puts a person on call for a time. It takes precedence over all rotations and older overrides.',
     parameters: [NAME],
     body: json(postedOverrideSchema),
-    answer: json(overrideIdSchema),
+    answer: json(addedOverrideSchema),
   },
   {
     method: 'DELETE',

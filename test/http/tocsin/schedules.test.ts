@@ -266,6 +266,20 @@ async function oncall(...args: readonly string[]) {
 }
 
 describe('tocsin oncall', () => {
+  it('warns of an override that makes a person their own backup', async () => {
+    const steps = ['primary', 'later'].map((name) => ({ notify: [name], waitMs: HOUR }));
+    const escalations = [{ name: 'ops', steps }];
+    const { url } = await openDesk({}, { receivers: PEOPLE, schedules: SCHEDULES, escalations });
+    const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
+    expect(await run('override primary cy -d 2h')).toEqual({
+      exit: 0,
+      stdout: 'fresh-1\n',
+      stderr: expect.stringMatching(/^warning: "cy" is also on call in "later" .* policy "ops" /),
+    });
+    for (const line of ['primary cy -d 30m', 'primary ben -d 2h', 'berlin cy -d 2h'])
+      expect(await run(`override ${line}`)).toMatchObject({ exit: 0, stderr: '' });
+  });
+
   it('overrides, lists and cancels on a node, with times in the zone of the schedule', async () => {
     const { url } = await open();
     const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');

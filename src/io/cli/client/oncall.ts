@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
 import { runToCompletion } from '../../../projections/store/steps.ts';
 import {
+  addedOverrideSchema,
   onCallNowSchema,
   onCallSchema,
   overrideIdSchema,
@@ -88,7 +89,7 @@ export function oncallCommand(io: CommandIo): Command {
       if ((flags.end ?? flags.duration) === undefined) {
         self.error('error: give --end TIME or --duration DURATION');
       }
-      return print(override(name, person, flags));
+      return print(override(name, person, flags, io));
     });
   sub('cancel', 'cancel an override')
     .argument('<schedule>', 'name of the schedule')
@@ -263,7 +264,12 @@ async function rostersIn(file: string): Promise<NodeResponse<readonly Roster[]>>
   };
 }
 
-async function override(name: string, person: string, flags: OverrideFlags): Promise<Lines> {
+async function override(
+  name: string,
+  person: string,
+  flags: OverrideFlags,
+  io: CommandIo,
+): Promise<Lines> {
   const clock = await clockOf(name, flags);
   if (!clock.ok) return clock;
   const { now, zone } = clock.value;
@@ -272,7 +278,11 @@ async function override(name: string, person: string, flags: OverrideFlags): Pro
   const to = end?.(zone, from) ?? from + duration;
   const body: PostedOverride = { person, startsAt: iso(from), endsAt: iso(to), author, comment };
   const path = pathOf(name, 'overrides');
-  return idOf(askNode({ method: 'POST', path, body }, overrideIdSchema, flags));
+  const added = await askNode({ method: 'POST', path, body }, addedOverrideSchema, flags);
+  if (!added.ok) return added;
+  const { id, warnings = [] } = added.value;
+  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  return { ok: true, value: [id] };
 }
 
 /**

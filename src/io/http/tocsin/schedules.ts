@@ -18,6 +18,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
+import { ownBackupWarnings } from '../../queries/on-call/own-backups.ts';
 import {
   onCallNow,
   scheduleDetails,
@@ -181,7 +182,12 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   ]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   // The fold drops the command if a concurrent request has reached the limit first.
-  return hasOverride(modules, schedule, id) ? c.json({ id }) : tooMany(c);
+  if (!hasOverride(modules, schedule, id)) return tooMany(c);
+  const rosterOf = (name: string): Roster | undefined => rostersOf(modules, name)[0];
+  const warnings = await c
+    .get('work')
+    .steps(ownBackupWarnings(rosterOf, { ...posted.value, schedule }));
+  return c.json({ id, ...(warnings.length > 0 && { warnings }) });
 }
 
 /** Cancels an override. This works even if its schedule is no longer in the configuration. */

@@ -2,6 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import type {
+  AddedOverride,
   ListedOverride,
   ListedShift,
   PostedOverride,
@@ -40,11 +41,13 @@ function showError(error: unknown): void {
 }
 
 async function post(schedule: ScheduleDetails, override: PostedOverride): Promise<void> {
-  const answer = await send<{ id: string }>('POST', `${pathOf(schedule)}/overrides`, override);
+  const answer = await send<AddedOverride>('POST', `${pathOf(schedule)}/overrides`, override);
   const { endsAt, person, startsAt } = override;
+  const [warning] = answer?.warnings ?? [];
   showMessage(
-    `${person} is on call from ${momentText(startsAt ?? Date.now())} until ${momentText(endsAt)}.`,
+    `${person} is on call from ${momentText(startsAt ?? Date.now())} until ${momentText(endsAt)}${warning === undefined ? '' : `, but ${warning}`}.`,
     {
+      isProblem: warning !== undefined,
       undo: () => cancel(schedule, answer?.id ?? ''),
     },
   );
