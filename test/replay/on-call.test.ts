@@ -525,6 +525,11 @@ describe('tocsin test', () => {
   expect:
     pages: [{to: ana, at: 30s}, {to: ana, at: 4h30s}]
     none: [{to: 'ana/twilio[0]'}, {to: 'ana/twilio[1]'}, {to: ben}]
+- name: an alert without a severity pages, and Watchdog does not
+  ${start}
+  alerts: [{at: 0s, labels: {alertname: Watchdog, severity: none}}, {at: 1m, labels: {alertname: Odd}}]
+  end: 3m
+  expect: {pages: [{to: 'ana/twilio[0]', at: 1m30s, firing: [Odd]}]}
 - name: a held host pages when the hold ends
   ${start}
   alerts: [{at: 0s, ${first}}, {at: 3m, ${second}}]
