@@ -37,7 +37,7 @@ describe('the sentence about a breach', () => {
     ['HighCpu', 90.000012, false, 'Value 90.00001 is above the threshold 90'],
     ['HighCpu', 85, false, 'Last value 85 (fires above 90, recovers at 80)'],
     ['HighCpu', 97, true, 'Value 97 was above the threshold 90'],
-    ['HighCpu', 42, true, 'Last value 42 (fired above 90)'],
+    ['HighCpu', 42, true, 'Last value 42 (fires above 90)'],
     ['Cold', 4, false, 'Value 4 is outside the range 10 to 30'],
     ['Silent', 0, false, 'No reading for 10m'],
     ['Slow', 0, true, 'Had no reading for 10m'],

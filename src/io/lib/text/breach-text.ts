@@ -58,7 +58,8 @@ export function describeBreach(config: Config, alert: CheckAlert): DescribedBrea
     return { instance, value: null, text };
   }
   const firesWithoutData = !isPlain(check) && check.noData === 'fire';
-  const fires = `${resolved ? 'fired' : 'fires'} ${sideText(threshold, '')}`;
+  // The present tense stays true if an edit has changed the threshold since the alert fired.
+  const fires = `fires ${sideText(threshold, '')}`;
   // An alert that fires for lack of data stores 0 if its instance never had a value.
   if (firesWithoutData && value === 0)
     return { instance, value: null, text: `Value is 0 or unknown (${fires}, or without data)` };
