@@ -39,7 +39,7 @@ export const RULES = {
   pagesStayAcknowledged: { since: 10 },
   /** An escalation records who has pressed Escalate in its current round, to spare them their delayed integrations. */
   stepRequesters: { since: 10 },
-  /** An alert records that it has expired for lack of data, so that a message does not report a recovery. */
+  /** An alert records that it has expired, or that an edit has ended it, so that no message reports a recovery. */
   expiryMarks: { since: 10 },
   /** If an edit moves a running shift, the people who gain or lose the shift get a shift notice. */
   movedShiftNotices: { since: 10, fields: ['movedShifts'] },

@@ -265,6 +265,24 @@ test('the series of a firing check is forgotten: no message calls the alert reso
   expect(ledger).not.toMatch(/resolved/i);
 });
 
+test('the check of a firing alert is removed: no message calls the alert resolved', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) =>
+        week.posts('/tocsin/v1/observations', [{ series: 'db-1.disk', value: 97 }]),
+      '03:02': (week) => week.changesSections(''),
+      '03:03': (week) => week.opensLink('ana'),
+      '03:04': (week) => week.repliesBySms('ana'),
+      '03:10': null,
+    },
+    CHECK,
+  );
+  expect(ledger).toMatch(
+    /ana ntfy 3 +\[ENDED\] DiskFull on db-1.disk \(critical\) was ended by a change of the configuration. The problem may remain/,
+  );
+  expect(ledger).not.toMatch(/resolved/i);
+});
+
 test('a job that has run before is late: the details say when it last ran', async () => {
   const { ledger } = await play(
     { '02:05': (week) => week.posts('/ping/sync', ''), '02:18': null },

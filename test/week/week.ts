@@ -222,6 +222,11 @@ export class Week {
     for (const warning of this.#load({ ...this.#setup, people })) this.#note(`warning: ${warning}`);
   }
 
+  changesSections(sections: string): void {
+    this.#note('the file is reloaded with other checks');
+    this.#load({ ...this.#setup, sections });
+  }
+
   /** Applies the team's file, and returns the warnings about the shifts that it moves. */
   #load(setup: Setup): readonly string[] {
     const { clock, node } = this.#desk;

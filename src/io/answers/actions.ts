@@ -113,7 +113,10 @@ function* acknowledge({ actor, author, channel, coverage, link, terms }: Situati
       const onReturn = covered.isReturnHeld
         ? HELD_RETURN
         : 'If it fires again, people are paged again.';
-      const ended = covered.ending === 'expired' ? ENDING_TEXTS.expired : 'This has just resolved.';
+      const ended =
+        covered.ending === 'expired' || covered.ending === 'edited'
+          ? ENDING_TEXTS[covered.ending]
+          : 'This has just resolved.';
       if (authors.length === 0) return `${ended} ${onReturn}${warning}`;
       if (others.length === 0) return `Acknowledged by ${namesText([author])}.${warning}`;
       const hint = hasRule(after, 'ackTakeOvers') ? ` ${TAKE_OVER_HINTS[channel]}` : '';

@@ -45,14 +45,14 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   /** One author for each alert that is acknowledged by hand, for each held alert, and for each silenced alert. */
   const [acknowledged, held, silenced]: [string[], string[], string[]] = [[], [], []];
   let heldUntil = Infinity;
-  let expired = 0;
+  const ended = { resolved: 0, expired: 0, edited: 0 };
   let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
   for (const fingerprint of message.firing) {
     yield;
     const alert = get(state.alerts, fingerprint);
     if (alert === undefined || isOver(alert)) {
       over.add(fingerprint);
-      if (alert?.hasExpired === true) expired++;
+      ended[alert?.unrecovered ?? 'resolved']++;
       mayReturn ||= alert !== undefined && (alert.groups.length > 0 || now < dipEndOf(alert));
       continue;
     }
@@ -79,8 +79,13 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     part(authors.length, `${all} by ${namesText(authors)}`, `${some} by ${namesText(authors)}`);
   const again = 'again, which this message does not cover';
   const status = [
-    ...part(over.size - expired, 'Resolved', 'resolved'),
-    ...part(expired, 'No longer reported by the sender', 'no longer reported by the sender'),
+    ...part(ended.resolved, 'Resolved', 'resolved'),
+    ...part(ended.expired, 'No longer reported by the sender', 'no longer reported by the sender'),
+    ...part(
+      ended.edited,
+      'Ended by a change of the configuration',
+      'ended by a change of the configuration',
+    ),
     ...part(firingAgain, `Firing ${again}`, `firing ${again}`),
     ...by(acknowledged, 'Acknowledged', 'acknowledged'),
     ...by(held, 'Held', 'held').map((text) => `${text} until ${minuteText(heldUntil + offsetMs)}`),

@@ -26,5 +26,7 @@ export const HELD_RETURN =
 export const ENDING_TEXTS = {
   resolved: 'The alerts of this message have resolved.',
   expired: 'An alert of this message is no longer reported by its sender. The problem may remain.',
+  edited:
+    'A change of the configuration has ended an alert of this message. The problem may remain.',
   unknown: 'The alerts of this message are no longer firing.',
 } as const;

@@ -308,7 +308,7 @@ export function alertDue(tx: Transaction, key: string): void {
       cause === 'expired' &&
       hasRule(tx, 'expiryMarks') &&
       !isNearEnd(tx, expiresAt, alert.updatedAt);
-    resolveAlert(tx, key, isMarked ? { ...ended, hasExpired: true } : ended, cause);
+    resolveAlert(tx, key, isMarked ? { ...ended, unrecovered: 'expired' } : ended, cause);
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
     // Gaps in which no node listened have extended the alert. Store the later `endsAt`, and reset `updatedAt` so that
     // the same gaps are not added twice.

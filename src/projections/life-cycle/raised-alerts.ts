@@ -124,6 +124,13 @@ export interface Withdrawal {
   };
 }
 
+/** The causes that end an alert although its problem may remain. */
+const UNRECOVERED: Readonly<Partial<Record<ResolvedCause, Alert['unrecovered']>>> = {
+  expired: 'expired',
+  'series forgotten': 'expired',
+  'check changed': 'edited',
+};
+
 /**
  * Records that `source` no longer fires the alert with fingerprint `key`. The alert resolves unless another source
  * still fires it.
@@ -148,7 +155,7 @@ export function withdrawAlert(
       ? alert.origin
       : { ...alert.origin, value: lastValue };
   const endsAt = clientTimeOf(tx.at, alert);
-  const hasExpired = cause === 'expired' || cause === 'series forgotten';
+  const unrecovered = hasRule(tx, 'expiryMarks') ? UNRECOVERED[cause] : undefined;
   const ended = {
     ...alert,
     origin,
@@ -156,7 +163,7 @@ export function withdrawAlert(
     endsByTimeout: false,
     resolved: true,
     updatedAt: tx.at,
-    ...(hasExpired && hasRule(tx, 'expiryMarks') && { hasExpired }),
+    ...(unrecovered && { unrecovered }),
   };
   if (successors !== undefined && successors.undecidedUntil === undefined) {
     for (const each of successors.replacedBy) linkSuccessor(tx, key, alert, each);

@@ -28,8 +28,11 @@ export interface Alert extends ByClientClock {
   /** True when `endsAt` was filled in from `resolve_timeout`. */
   readonly endsByTimeout: boolean;
   readonly resolved: boolean;
-  /** Present on an alert that is resolved only because its pushes, its readings or the results of its rule stopped. */
-  readonly hasExpired?: true;
+  /**
+   * Present on an alert that is resolved without a recovery. It has `expired` if its pushes, its readings or the results
+   * of its rule stopped. It was `edited` if a change of the configuration ended it.
+   */
+  readonly unrecovered?: 'expired' | 'edited';
   readonly updatedAt: number;
   /**
    * The time of the alert's timer in `foldTimers`, or 0 if it has none. The timer may be earlier than necessary; the

@@ -8,13 +8,19 @@ import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { Desk } from '../../support/scenario.ts';
 import { A, ack } from './desk.ts';
 
-function file({ policy = 'urgent', urgency = 'high', colleague = 'ben' } = {}): Config {
+function file({
+  policy = 'urgent',
+  urgency = 'high',
+  colleague = 'ben',
+  series = '*.disk',
+} = {}): Config {
   const person = (name: string, url: string) =>
     `{name: ${name}, webhook_configs: [{url: 'http://127.0.0.1:1/${url}'}]}`;
   const source = `
 global: {resolve_timeout: 1d}
 route: {receiver: team, group_wait: 0s, escalation: ${policy}}
 receivers: [{name: team}]
+checks: [{name: DiskFull, series: '${series}', above: 90}]
 people: [${person('ana', 'a')}, ${colleague === '' ? '' : person(colleague, 'b')}]
 escalations:
   - {name: urgent, urgency: ${urgency}, steps: [{notify: [ana], wait: 10m}]}
@@ -43,6 +49,13 @@ it.each([{ policy: 'daytime' }, { urgency: 'low' }])(
 
 it('an alert that had low urgency before the edit causes no warning', () => {
   expect(warningsOf(firing(file({ policy: 'daytime' })), file({ urgency: 'low' }))).toEqual([]);
+});
+
+it('an edit that ends a firing alert, such as a typo in its pattern, says so', () => {
+  const desk = new Desk({ config: file() }).reading('db.disk', 95).at('1:00');
+  expect(warningsOf(desk, file({ series: '*.dsik' }))).toEqual([
+    expect.stringMatching(/ends 1 firing alert that had the policy "urgent", .*: DiskFull/),
+  ]);
 });
 
 it('an edit that removes the author of an acknowledgement says so', () => {

@@ -32,8 +32,10 @@ export interface Sections {
   readonly acknowledged: readonly NotifiedAlert[];
   /** The resolved alerts, except for each alert that goes on firing with another severity. */
   readonly resolved: readonly NotifiedAlert[];
-  /** The alerts that ended only because their sender stopped pushing them. */
+  /** The alerts that ended only because their data stopped. */
   readonly expired: readonly NotifiedAlert[];
+  /** The alerts that a change of the configuration has ended. */
+  readonly edited: readonly NotifiedAlert[];
 }
 
 /** Only this many resolved alerts are looked up with lower severities in other groups, because each costs many hashes. */
@@ -56,28 +58,31 @@ export function* sectionsOf(
     { news: [], known: [] },
     { news: [], known: [] },
   ];
-  const [covered, resolved]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];
-  const expired: NotifiedAlert[] = [];
+  const covered: NotifiedAlert[] = [];
+  const ended: Record<Ending, NotifiedAlert[]> = { resolved: [], expired: [], edited: [] };
   for (const alert of alerts) {
     yield;
     const { fingerprint } = alert;
     if (downgraded.has(alert) || continued.has(fingerprint)) continue;
-    if (alert.resolved) (hasExpired(delivery, fingerprint) ? expired : resolved).push(alert);
+    if (alert.resolved) ended[endingOf(delivery, fingerprint)].push(alert);
     else if (held.has(fingerprint) && authors.has(fingerprint)) covered.push(alert);
     else (authors.has(fingerprint) ? owned : open)[isNew(alert) ? 'news' : 'known'].push(alert);
   }
   const { known, news } = open.news.length + open.known.length > 0 ? open : owned;
-  const isAboutResolved = reason === 'some alerts resolved' && resolved.length + expired.length > 0;
+  const isAboutResolved =
+    reason === 'some alerts resolved' && Object.values(ended).some(({ length }) => length > 0);
   const causes = news.length + downgrades.length > 0 ? news : known;
   const leading = covered.length > 0 || isAboutResolved ? covered : causes;
   const unlessLeading = (list: NotifiedAlert[]): NotifiedAlert[] => (list === leading ? [] : list);
   const rest = (lists: ByNews): readonly NotifiedAlert[] =>
     unlessLeading(lists.news).concat(unlessLeading(lists.known));
-  return { leading, downgrades, open: rest(open), acknowledged: rest(owned), resolved, expired };
+  return { leading, downgrades, open: rest(open), acknowledged: rest(owned), ...ended };
 }
 
-function hasExpired({ state }: Summarized, fingerprint: string): boolean {
-  return state !== undefined && get(state().alerts, fingerprint)?.hasExpired === true;
+type Ending = 'resolved' | 'expired' | 'edited';
+
+function endingOf({ state }: Summarized, fingerprint: string): Ending {
+  return (state && get(state().alerts, fingerprint)?.unrecovered) ?? 'resolved';
 }
 
 /** Firing alerts, split into the alerts that are new to the integration and the alerts that it has already got. */
@@ -155,7 +160,8 @@ function* severityChanges(
     yield;
     // A notification to an integration without `send_resolved` has only the fingerprints of its resolved alerts.
     const labels = (resolved.get(key) ?? (state && get(state().alerts, key)))?.labels;
-    if (labels === undefined || severityOf(labels) === '' || hasExpired(delivery, key)) continue;
+    if (labels === undefined || severityOf(labels) === '' || endingOf(delivery, key) !== 'resolved')
+      continue;
     const identity = fingerprintAt(labels, '');
     const [sibling, lower] = [firing.get(identity), lowerSeverities(labels, config)];
     const alert = sibling ?? resolved.get(key);

@@ -18,7 +18,7 @@ export interface Story {
   readonly notification: Notification;
   readonly phrases: Phrases;
   /** What the message is about. `update` means that some alerts have ended while other alerts still fire. */
-  readonly topic: 'firing' | 'downgraded' | 'update' | 'resolved' | 'expired';
+  readonly topic: 'firing' | 'downgraded' | 'update' | 'resolved' | 'expired' | 'ended';
   readonly leading: Listing;
   /** The names of the people who have acknowledged the alerts of the topic. Empty if nobody has. */
   readonly owners: string;
@@ -29,6 +29,7 @@ export interface Story {
   readonly acknowledged: readonly (readonly [authors: string, alerts: Listing])[];
   readonly resolved: Listing;
   readonly expired: Listing;
+  readonly edited: Listing;
   /** Who asked for the escalation step that sends the message. Empty if nobody did. */
   readonly requester: string;
   /** The firing alerts, in the order in which the message names them. */
@@ -51,13 +52,14 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     kind.context = kind.context.filter((name) => name !== 'severity');
   const acknowledged = yield* listingsByAuthor(sections.acknowledged, authors);
   const phrases = new Phrases(delivery);
-  const expired = yield* listingOf(sections.expired);
-  const lists = { leading, downgraded, open, resolved, expired };
+  const [expired, edited] = [yield* listingOf(sections.expired), yield* listingOf(sections.edited)];
+  const lists = { leading, downgraded, open, resolved, expired, edited };
   yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
   const firing = sections.leading
     .concat(fallen, sections.open, sections.acknowledged)
     .filter((alert) => !alert.resolved);
-  const end = firing.length > 0 ? 'update' : expired.count > 0 ? 'expired' : 'resolved';
+  const ending = expired.count > 0 ? 'expired' : edited.count > 0 ? 'ended' : 'resolved';
+  const end = firing.length > 0 ? 'update' : ending;
   const owners = yield* groupByAuthor(leading.count > 0 ? sections.leading : fallen, authors);
   return {
     ...lists,
@@ -124,14 +126,32 @@ export function headline(story: Story, extent: Extent): string {
   if (topic === 'firing') return phrases.line(leading, extent);
   if (topic === 'resolved') return phrases.line(resolved, extent);
   if (topic === 'downgraded') return downgradeLine(story, extent);
-  if (story.expired.count > 0) return expiredLine(story, extent.alerts);
+  const [unrecovered] = unrecoveredLines(story, extent.alerts);
+  if (unrecovered !== undefined) return unrecovered;
   const others = counted(firing.length, 'other alert remains', 'other alerts remain');
   return `${resolvedLine(story, extent)}; ${others}`;
 }
 
-function expiredLine({ expired, phrases }: Story, max: number): string {
-  const [verb, whose] = expired.kinds.length === 1 ? ['is', 'its'] : ['are', 'their'];
-  return `${phrases.names(expired, max)} ${verb} no longer reported by ${whose} sender. The problem may remain.`;
+/** Returns a sentence about the expired alerts and a sentence about the alerts that an edit has ended, if there are any. */
+function unrecoveredLines({ edited, expired, phrases }: Story, max: number): readonly string[] {
+  const line = (alerts: Listing, one: string, several: string): readonly string[] => {
+    const words = alerts.kinds.length === 1 ? one : several;
+    return alerts.count === 0
+      ? []
+      : [`${phrases.names(alerts, max)} ${words}. The problem may remain.`];
+  };
+  return [
+    ...line(
+      expired,
+      'is no longer reported by its sender',
+      'are no longer reported by their sender',
+    ),
+    ...line(
+      edited,
+      'was ended by a change of the configuration',
+      'were ended by a change of the configuration',
+    ),
+  ];
 }
 
 function resolvedLine({ phrases, resolved }: Story, { alerts }: Extent): string {
@@ -173,7 +193,7 @@ export function ownerLines({ notification, owners, requester }: Story): readonly
 
 /** Returns the sentences about the alerts that the headline does not name. Each names at most `max` alerts. */
 export function otherLines(story: Story, max: number): readonly string[] {
-  const { acknowledged, downgraded, expired, open, phrases, resolved, topic } = story;
+  const { acknowledged, downgraded, open, phrases, resolved, topic } = story;
   const about = (words: string, alerts: Listing): readonly string[] =>
     alerts.count === 0 ? [] : [`${words} ${phrases.places(alerts, max)}.`];
   const ownerWords = (authors: string): string => {
@@ -181,12 +201,14 @@ export function otherLines(story: Story, max: number): readonly string[] {
     return authors === story.owners ? `${authors} also has` : `${authors} has acknowledged`;
   };
   const isAboutFiring = topic === 'firing' || topic === 'downgraded';
+  const unrecovered = unrecoveredLines(story, max);
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
   return [
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
     ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),
-    ...(isAboutFiring && expired.count > 0 ? [expiredLine(story, max)] : []),
-    ...(isAboutFiring || expired.count > 0 ? about('No longer firing:', resolved) : []),
+    // Unless the message is about firing alerts, its headline is the first of these sentences.
+    ...unrecovered.slice(isAboutFiring ? 0 : 1),
+    ...(isAboutFiring || unrecovered.length > 0 ? about('No longer firing:', resolved) : []),
   ];
 }

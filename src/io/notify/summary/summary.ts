@@ -68,7 +68,7 @@ export function* summaryOf(delivery: Summarized): Steps<Summary> {
     details: () => (first === undefined ? [] : phrases.details(first)),
     sms: () => smsText(story, word, delivery),
     speech: () => speechText(story),
-    alerts: topic === 'resolved' || topic === 'expired' ? notification.alerts : firing,
+    alerts: ['resolved', 'expired', 'ended'].includes(topic) ? notification.alerts : firing,
   };
 }
 

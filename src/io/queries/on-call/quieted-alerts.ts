@@ -1,6 +1,6 @@
 /**
- * Warns of firing alerts that wake nobody after an edit: they have lost their escalation policy, their urgency has
- * fallen, or the person who has acknowledged them has left the configuration.
+ * Warns of firing alerts that wake nobody after an edit: the edit has ended them, they have lost their escalation
+ * policy, their urgency has fallen, or the person who has acknowledged them has left the configuration.
  */
 
 import { canEscalate, hasPerson, policyOfGroup } from '../../../projections/on-call/directory.ts';
@@ -16,7 +16,7 @@ type AlertsByName = Map<string, Set<string>>;
 /** Returns one warning for each policy and each person that such alerts had before the edit. */
 export function* quietedAlertWarnings(before: State, after: State): Steps<readonly string[]> {
   if (before.config === after.config || !canEscalate(before)) return [];
-  const { lowered, withoutPolicy } = yield* alertsThatLostPolicy(before, after);
+  const { ended, lowered, withoutPolicy } = yield* alertsThatLostPolicy(before, after);
   const warnings: string[] = [];
   function* warn(
     byName: AlertsByName,
@@ -29,6 +29,12 @@ export function* quietedAlertWarnings(before: State, after: State): Steps<readon
       warnings.push(`${text}: ${alertsText([...alerts], after)} (hint: ${hint})`);
     }
   }
+  yield* warn(
+    ended,
+    (policy, alerts) =>
+      `this change ends ${alerts} that had the policy ${policy}, without a recovery`,
+    'if you did not intend this, compare the changed check or heartbeat with its former version',
+  );
   yield* warn(
     withoutPolicy,
     (policy, alerts) =>
@@ -49,12 +55,14 @@ export function* quietedAlertWarnings(before: State, after: State): Steps<readon
   return warnings;
 }
 
-/** Finds the firing alerts that had a policy, and now have no policy, or only policies of a lower urgency. */
+/** Finds the firing alerts that had a policy, and are now ended, have no policy, or have only policies of a lower urgency. */
 function* alertsThatLostPolicy(
   before: State,
   after: State,
-): Steps<Readonly<Record<'lowered' | 'withoutPolicy', AlertsByName>>> {
-  const [lowered, withoutPolicy]: [AlertsByName, AlertsByName] = [new Map(), new Map()];
+): Steps<Readonly<Record<'ended' | 'lowered' | 'withoutPolicy', AlertsByName>>> {
+  const ended: AlertsByName = new Map();
+  const lowered: AlertsByName = new Map();
+  const withoutPolicy: AlertsByName = new Map();
   for (const [, group] of entries(before.groups)) {
     yield;
     const policy = policyOfGroup(before, group);
@@ -65,6 +73,7 @@ function* alertsThatLostPolicy(
       // An edit of a check's labels replaces the alert with successors, which may take other routes.
       for (const current of get(after.alerts, fingerprint)?.replacedBy ?? [fingerprint]) {
         const alert = get(after.alerts, current);
+        if (alert?.unrecovered === 'edited') add(ended, policy.name, current);
         if (alert === undefined || alert.resolved) continue;
         const policies = alert.groups.flatMap((key) => {
           const row = get(after.groups, key);
@@ -76,7 +85,7 @@ function* alertsThatLostPolicy(
       }
     }
   }
-  return { lowered, withoutPolicy };
+  return { ended, lowered, withoutPolicy };
 }
 
 /** The acknowledgements of a renamed person already have the new name, so a rename is no removal. */
