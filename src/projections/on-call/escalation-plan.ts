@@ -252,7 +252,11 @@ class Planner {
     const inPolicy = new Set(this.#policy.steps.flatMap(({ notify }) => notify));
     for (const [key, reach] of this.#reached) {
       const name = receiverOfKey(key);
-      if (reach.isOffCall === true) continue;
+      if (reach.isOffCall === true) {
+        // A pause makes an undelivered step due again, also if its person has gone off call during the attempt.
+        if (reach.dueAt !== 0) this.#reached.set(key, { ...reach, dueAt: 0 });
+        continue;
+      }
       if (inPolicy.has(reach.schedule ?? name) && this.#stillHolds(reach)) continue;
       namedInRound ??= new Set(
         this.#stepsSoFar().flatMap((_, i) => this.#namedBy(i + 1).map(([each]) => each.name)),

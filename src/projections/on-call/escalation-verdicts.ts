@@ -54,7 +54,9 @@ export function* addEscalationVerdicts(
     yield;
     const recipient = recipientOf(config, key);
     const reach = active.get(key);
-    let reason = plan.reasons.get(key) ?? (reach === undefined ? null : owedStep(each, key));
+    const [planned, owed] = [plan.reasons.get(key), reach && owedStep(each, key)];
+    // An undelivered step stays a step when its alert returns. Otherwise a digest could hold it back.
+    let reason = (planned === 'new alerts added' ? (owed ?? planned) : (planned ?? owed)) ?? null;
     if (recipient === undefined || (reason === null && recipient.receiver.name === group.receiver))
       continue;
     if (verdicts.get(key)?.notify === true) reason = verdicts.get(key)?.reason ?? reason;
