@@ -17,6 +17,7 @@ import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts'
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';
 import { decideDigests } from './on-call/digest-decisions.ts';
+import { canEscalate } from './on-call/directory.ts';
 import { OnCallNow } from './on-call/schedules/on-call-now.ts';
 import { dueReviews } from './on-call/schedules/review-decisions.ts';
 import { hasPending } from './time/gaps.ts';
@@ -33,6 +34,11 @@ import { hasRule } from './rules.ts';
  * earlier, and the next call fetches the rest again.
  */
 const GROUPS_MAX = 256;
+/**
+ * The same limit if the configuration has escalations. A busy leader commits only a few entries of decisions a second,
+ * so with the lower limit, thousands of steps that fall due together would be taken seconds late.
+ */
+const ESCALATING_GROUPS_MAX = 1_024;
 /**
  * The default limit of concurrent attempts for one integration. With a higher limit, more attempts share a log entry:
  * under heavy load, 256 costs a fifth less than 64. Alertmanager has no such limit.
@@ -89,10 +95,9 @@ export function* nextCommandsInSteps(
   const deadline = nextTimer(state.foldTimers);
   const needsClock = deadline <= now || owesSignOfLife(state, now, appliedAt);
   const dueBy = needsClock ? Math.min(appliedAt, deadline - 1) : now;
+  const groupsMax = canEscalate(state) ? ESCALATING_GROUPS_MAX : GROUPS_MAX;
   const decisions =
-    dueBy < holdUntil
-      ? []
-      : yield* dueDecisions(state, now, { ...options, dueBy, groupsMax: GROUPS_MAX });
+    dueBy < holdUntil ? [] : yield* dueDecisions(state, now, { ...options, dueBy, groupsMax });
   const schedules = yield* dueSchedules(state, now, options.nextCronTime);
   const reviews = yield* dueReviews(state, now, options.localTimeIn);
   const due = yield* dueAttempts(state, dueBy, options);
