@@ -27,6 +27,8 @@ export interface Story {
   readonly fall: string;
   readonly open: Listing;
   readonly acknowledged: readonly (readonly [authors: string, alerts: Listing])[];
+  /** When the first of the held alerts among `acknowledged` pages. Infinity if none of them is held. */
+  readonly heldUntil: number;
   readonly resolved: Listing;
   readonly expired: Listing;
   readonly edited: Listing;
@@ -69,9 +71,20 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     owners: owners.has('') ? '' : namesText([...owners.keys()]),
     fall: fallText(sections.downgrades),
     acknowledged,
+    heldUntil: yield* firstEndOfHolds(delivery, sections.acknowledged),
     firing,
     requester: requesterOf(delivery),
   };
+}
+
+function* firstEndOfHolds({ state }: Summarized, alerts: readonly NotifiedAlert[]): Steps<number> {
+  let first = Infinity;
+  for (const { fingerprint } of alerts) {
+    yield;
+    const ack = state && get(state().acks, fingerprint);
+    if (ack?.isHeld === true) first = Math.min(first, ack.expiresAt);
+  }
+  return first;
 }
 
 function requesterOf({ notification: { group, onCall, reason }, state }: Summarized): string {
@@ -193,13 +206,22 @@ export function ownerLines({ notification, owners, requester }: Story): readonly
 
 /** Returns the sentences about the alerts that the headline does not name. Each names at most `max` alerts. */
 export function otherLines(story: Story, max: number): readonly string[] {
-  const { acknowledged, downgraded, open, phrases, resolved, topic } = story;
+  const { acknowledged, downgraded, heldUntil, open, phrases, resolved, topic } = story;
+  const hasHeld = heldUntil !== Infinity;
   const about = (words: string, alerts: Listing): readonly string[] =>
     alerts.count === 0 ? [] : [`${words} ${phrases.places(alerts, max)}.`];
   const ownerWords = (authors: string): string => {
-    if (authors.includes(', ')) return `Acknowledged by ${authors}:`;
-    return authors === story.owners ? `${authors} also has` : `${authors} has acknowledged`;
+    if (authors.includes(', ')) return hasHeld ? `${authors} have` : `Acknowledged by ${authors}:`;
+    if (authors === story.owners) return `${authors} also has`;
+    return hasHeld ? `${authors} has` : `${authors} has acknowledged`;
   };
+  // If the headline has owners, an earlier sentence has already said who has the incident, and until when.
+  const endOfHold =
+    hasHeld && story.owners === ''
+      ? [
+          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt)}, unless somebody acknowledges them.`,
+        ]
+      : [];
   const isAboutFiring = topic === 'firing' || topic === 'downgraded';
   const unrecovered = unrecoveredLines(story, max);
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
@@ -207,6 +229,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
     ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),
+    ...endOfHold,
     // Unless the message is about firing alerts, its headline is the first of these sentences.
     ...unrecovered.slice(isAboutFiring ? 0 : 1),
     ...(isAboutFiring || unrecovered.length > 0 ? about('No longer firing:', resolved) : []),
