@@ -200,6 +200,45 @@ test('fifty more hosts fail while Ana sleeps: she is paged at the end of the hol
   `);
 });
 
+test('the acknowledged host heals: the message says that the held host still pages', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:03': (week) => week.fires(host(2)),
+      '03:07': (week) => week.heals(host(1)),
+      '03:12': null,
+    },
+    HOLD,
+  );
+  expect(ledger).toMatch(
+    /03:10:30 ana ntfy 3 .* ana has node-2. \| Held alerts page at 04:02 UTC \(in 52 minutes\), unless somebody acknowledges them./,
+  );
+  expect(ledger).not.toContain('has acknowledged node-2');
+});
+
+test('a host fails during a hold, after the change of shifts: the new primary is told too', async () => {
+  const { ledger, woken } = await play(
+    {
+      '08:45': (week) => week.fires(host(1)),
+      '08:47': (week) => week.repliesBySms('ana'),
+      '08:52': (week) => week.fires(host(2)),
+      '09:02': (week) => week.fires(host(3)),
+      '09:07': (week) => week.fires(host(4)),
+      '09:12': null,
+    },
+    { ...HOLD, people: ['ben', 'ana'] },
+  );
+  expect(woken).toEqual(['08:45 ana']);
+  expect(ledger.match(/^\S+ \w+(?= ntfy 3 +\[COVERED)/gm)?.toSorted()).toEqual([
+    '08:55:30 ana',
+    '09:05:30 ana',
+    '09:05:30 ben',
+    '09:10:30 ana',
+    '09:10:30 ben',
+  ]);
+});
+
 test('an acknowledged warning becomes critical: Ana is paged', async () => {
   const { ledger, woken } = await play(
     {

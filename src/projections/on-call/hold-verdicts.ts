@@ -63,7 +63,8 @@ function isPage(verdict: Verdict | undefined): boolean {
 
 /**
  * Returns the keys of the author's quiet integrations, if a step names the author now. Otherwise returns the quiet
- * integrations of the first step that has any. The route's receiver is left out, because it is notified as always.
+ * integrations of the first step that has any. A person who has come on call in step 1 since the hold began is told
+ * too, because that person is paged when the hold ends. The route's receiver is left out: it is notified as always.
  */
 function integrationsToTell(
   input: HoldInput,
@@ -79,5 +80,15 @@ function integrationsToTell(
   );
   const own = bySteps.flat().filter(({ name }) => name === author);
   const told = [own, ...bySteps].find((each) => each.length > 0) ?? [];
-  return told.filter(({ name }) => name !== input.group.receiver).map(({ key }) => key);
+  const { ackHolds = [], receiver } = input.group;
+  const since = Math.min(
+    ...ackHolds.filter((each) => each.author === author).map((each) => each.since),
+  );
+  const former = since === Infinity ? input : { ...input, onCall: input.onCall.at(since) };
+  const formerNames = new Set(targetsOf(former, policy, 1).map(([{ name }]) => name));
+  const newcomers = (bySteps[0] ?? []).filter(({ name }) => !formerNames.has(name));
+  const keys = [...told, ...newcomers]
+    .filter(({ name }) => name !== receiver)
+    .map(({ key }) => key);
+  return [...new Set(keys)];
 }

@@ -43,6 +43,11 @@ export class OnCallNow {
     this.#localTimeIn = cached(localTimeIn);
   }
 
+  /** Returns who was on call at an earlier log time, according to the current schedules and overrides. */
+  at(time: number): OnCallNow {
+    return new OnCallNow(this.#state, time, this.#localTimeIn);
+  }
+
   /**
    * Returns the people who are on call in schedule `name`. The list is empty if nobody is, or if there is no such
    * schedule.
