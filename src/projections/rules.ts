@@ -9,6 +9,7 @@ import {
   isForKnownPeopleOnly,
   isInteractive,
 } from './answers/interactive.ts';
+import { hasPartialCaptures } from './conditions/input-patterns.ts';
 import { hasSetting } from './config/settings.ts';
 import { RELEASED_RULES } from './released-rules.ts';
 import type { RuleDefinition } from './rule-definition.ts';
@@ -45,6 +46,13 @@ export const RULES = {
   movedShiftNotices: { since: 10, fields: ['movedShifts'] },
   /** A call that rang unanswered shows that its integration works, so the call clears the row in `failures`. */
   unansweredCalls: { since: 10 },
+
+  /** A capture can have text beside it in its path element. An older member cannot compile such a check. */
+  partialCaptures: {
+    since: 10,
+    setting: 'a capture inside a path element or tag value, such as df-<mount>',
+    usedBy: ({ config }) => config.expressionChecks?.some(hasPartialCaptures) === true,
+  },
 
   /** An integration can refuse the answers of strangers. An older member would take these answers. */
   knownPeopleOnly: {

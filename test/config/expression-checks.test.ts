@@ -43,7 +43,18 @@ describe('the reader', () => {
       ['when: sum(a / b)', 'series: {a: "*.a", b: "*.b"}'],
       '4:11 sum has two inputs with wildcards',
     ],
-    [['series: {a: x.web<n>}', 'above: 1'], '4:19 web<n> is not a capture'],
+    [['series: {a: x.web<1>}', 'above: 1'], '4:19 web<1> is not a capture'],
+    [['series: {a: x.<a>>}', 'above: 1'], '4:19 <a>> is not a capture'],
+    [
+      ['series: {a: x.<a>-<b>}', 'above: 1'],
+      '4:19 <a>-<b> has several captures, so it is unclear where <a> ends',
+    ],
+    [['series: {a: x.<a>-*}', 'above: 1'], '4:19 <a>-* has both a capture and a wildcard'],
+    [
+      ['series: {a: "x;t=u;v={a,b}<c>"}', 'above: 1'],
+      '4:26 {a,b}<c> has both a capture and a wildcard',
+    ],
+    [['series: {a: <a>.df-<a>}', 'above: 1'], '4:24 captures <a> twice'],
     [['series: {a: <x>.a, b: <y>.b}', 'when: a > b'], '4:17 lacks <y>'],
     [
       ['series: {a: <alertname>}', 'above: 1'],

@@ -417,5 +417,10 @@ describe('the plot of a preview', () => {
       ...HOSTS.slice(0, 5).map((host) => [`host=${host}`, 0.01]),
     ]);
     expect(rest).toEqual(await previewOf(desk, ratio));
+
+    const inside = { bad: 'web.h<n>.bad', all: 'web.h<n>.all' };
+    const numbered = put(expressionCheck({ series: inside, value: 'bad / all', above: 0.1 }));
+    const preview = await previewOf(desk, numbered, { plot: true });
+    expect(preview.plot).toMatchObject({ instances: 50, fired: ['n=40'] });
   });
 });

@@ -69,6 +69,7 @@ describe('a draft', () => {
   it('is named after its series and its condition', () => {
     expect(suggestedName({ series: 'servers.*.disk_free', below: 1 })).toBe('ServersDiskFreeLow');
     expect(suggestedName({ series: 'cpu;host=*', missing: '1m' })).toBe('CpuMissing');
+    expect(suggestedName({ series: { a: 'mq.<dc>.<queue>_depth' }, above: 1 })).toBe('MqDepthHigh');
   });
 
   it('is offered a summary with its instance, its value and its threshold', () => {
@@ -101,11 +102,15 @@ describe('completions', () => {
     'cpu;dc=eu;host=a',
     'cpu;dc=eu;host=b',
     'odd[1]',
+    'c.df-root.used',
+    'q.mail_depth',
   ];
   it.each([
     ['LOAD serv', ['servers.*.load', 'servers.a.load', 'servers.b.load']],
     ['servers.*.di', ['servers.*.disk', 'servers.b.disk']],
     ['cpu;host=', ['cpu;dc=eu;host=*', 'cpu;dc=eu;host=a', 'cpu;dc=eu;host=b']],
+    ['c.df-<mount>', ['c.df-<mount>.used', 'c.df-root.used']],
+    ['q.<queue>_d', ['q.<queue>_depth', 'q.mail_depth']],
     ['odd', ['odd[[]1]']],
   ])('of %s', (typed, texts) => {
     expect(completionsOf(typed, names).map(({ text }) => text)).toEqual(texts);

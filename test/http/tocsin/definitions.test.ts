@@ -278,6 +278,8 @@ describe('series and instances', () => {
       watchedBy: [['Plain', 'Window']],
       nearest: [],
     });
+    expect(await read(desk, '/series?match=oth<x>r')).toMatchObject({ series: ['other'] });
+    expect(await read(desk, '/series?match=other<x>')).toMatchObject({ count: 0 });
     expect(await read(desk, '/series?match=ohter')).toMatchObject({ count: 0, nearest: ['other'] });
     for (const bad of [
       '/series?match=a.{b',

@@ -12,8 +12,8 @@ import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 
-/** Matches a capture such as `<host>` that is a whole part of a path, or a whole tag value. */
-const CAPTURE = /(?<=^|[.=])<[A-Za-z_]\w*>(?=$|[.;])/g;
+/** Matches a capture such as `<host>`, or a character class, in which angle brackets are ordinary characters. */
+const CAPTURE_OR_CLASS = /<[A-Za-z_]\w*>|\[[^[\]]*\]/g;
 
 /**
  * Returns the field `exclude` for the model. The list is sorted, and is absent if it is empty, so that equivalent lists
@@ -46,7 +46,8 @@ function inputPatterns({ series }: GivenCheck): readonly string[] {
 
 /** In a check with named inputs, a capture in `exclude` matches every value, so it is replaced with `*`. */
 function withoutCaptures({ series }: GivenCheck, pattern: string): string {
-  return typeof series === 'string' ? pattern : pattern.replace(CAPTURE, '*');
+  if (typeof series === 'string') return pattern;
+  return pattern.replace(CAPTURE_OR_CLASS, (found) => (found.startsWith('<') ? '*' : found));
 }
 
 function globsOf(patterns: readonly string[]): readonly Glob[] {

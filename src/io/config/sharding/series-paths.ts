@@ -20,11 +20,11 @@ export function pathOf(pattern: string): string {
 }
 
 /**
- * Splits the path of a check's pattern into parts. A part with a capture, a character range or an unusual character
- * becomes `*`.
+ * Splits the path of a check's pattern into parts. A capture becomes `*`, and so does a whole part that has a
+ * character range or an unusual character.
  */
 function widenedParts(pattern: string): readonly string[] {
-  const parts = pathOf(pattern).split('.');
+  const parts = pathOf(pattern).replaceAll(/<\w+>/g, '*').split('.');
   return parts.filter((part) => part !== '').map((part) => (SIMPLE_PART.test(part) ? part : '*'));
 }
 

@@ -165,8 +165,9 @@ async function getSeries(c: Context<HttpEnv>, { node }: HttpModules): Promise<Re
   if (pattern.length > LIMITS.seriesName) {
     return problem(c, 400, `match has over ${LIMITS.seriesName} characters`);
   }
-  // Replace each capture with as many stars as it has characters, so that an error reports the right position.
-  const starred = pattern.replaceAll(/<\w+>/g, ({ length }) => '*'.repeat(length));
+  // Replace each capture with wildcards that match one character or more. Keep its length, so that an error reports
+  // the right position.
+  const starred = pattern.replaceAll(/<\w+>/g, ({ length }) => '?'.padEnd(length, '*'));
   const parsed = pattern === '' ? null : parseGlob(starred);
   if (parsed?.ok === false) {
     const { message, position } = parsed;

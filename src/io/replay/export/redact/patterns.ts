@@ -10,7 +10,11 @@ import { labelPairs } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
-import { capturedIn, namedPattern } from '../../../../projections/conditions/input-patterns.ts';
+import {
+  capturedIn,
+  captureIn,
+  namedPattern,
+} from '../../../../projections/conditions/input-patterns.ts';
 import { globMatches, parseGlob } from '../../../../projections/match/glob.ts';
 import { matches } from '../../../../projections/match/matching.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
@@ -19,7 +23,6 @@ import { NotExported } from '../not-exported.ts';
 /** A pattern that has only wildcards and operators reveals nothing, and is kept. */
 const PLAIN_EXPRESSION = /^[.*+?|()]*$/;
 const PLAIN_GLOB = /^[*?]+$/;
-const CAPTURE = /^<\w+>$/;
 const WILDCARD = /[*?[\]{}]/;
 
 /**
@@ -56,8 +59,9 @@ export class Patterns {
     if (input.captures.length === 0) return;
     for (const series of this.#series) {
       if (!globMatches(input.glob, series)) continue;
-      for (const [i, text] of capturedIn(input, series).entries()) {
-        this.#names.learnCapture(input.captures[i]?.name ?? '', text, series);
+      const texts = capturedIn(input, series);
+      for (const [i, capture] of input.captures.entries()) {
+        this.#names.learnCapture(capture, texts[i] ?? '', series);
       }
     }
   }
@@ -88,7 +92,8 @@ export class Patterns {
     const [path = '', ...tags] = pattern.split(';');
     const partOf = (part: string, kind: string, partIn: PartIn): string => {
       if (of === 'check') return this.#part(part, kind, partIn);
-      if (CAPTURE.test(part)) return part;
+      const capture = captureIn(part);
+      if (capture !== null) return this.#names.around(capture, `<${capture.name}>`);
       const text = this.#part(part, kind, partIn);
       // Keep a wildcard even if only one value matched, because functions such as `sum` aggregate the input that has a
       // wildcard.

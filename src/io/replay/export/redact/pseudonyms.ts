@@ -10,10 +10,15 @@ import { createHash } from 'node:crypto';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import { marksOf, senderOf, withMark, withSender } from '../../../../commands/input/senders.ts';
+import {
+  isPartial,
+  type CaptureInPart,
+} from '../../../../projections/conditions/input-patterns.ts';
 import { SCHEDULE_GAP } from '../../../../projections/on-call/schedules/gap-alert.ts';
 import { PAGE_RECEIVER } from '../../../../projections/match/page-routes.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
+import { NotExported } from '../not-exported.ts';
 
 const FAILURES = `${FAILURES_SERIES};integration=`;
 
@@ -33,6 +38,8 @@ export class Pseudonyms {
   readonly #names = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   readonly #fingerprints = new Map<string, string>();
+  /** By the text of a part of a series name, the partial capture that divides the part, and the captured value. */
+  readonly #divided = new Map<string, CaptureInPart & { readonly value: string }>();
   /** The names of the labels whose values are kept (`--keep`). */
   readonly #keptLabels: ReadonlySet<string>;
 
@@ -42,8 +49,12 @@ export class Pseudonyms {
 
   /** Returns the pseudonym of a string. If the string is new, `kind` becomes the prefix of its pseudonym. */
   of(kind: string, text: string): string {
-    if (KEPT.has(text)) return text;
-    const known = this.#names.get(text);
+    const known = KEPT.has(text) ? text : this.#names.get(text);
+    const divided = this.#divided.get(text);
+    if (divided !== undefined) {
+      if (known !== undefined) throw dividedTwice(divided);
+      return this.around(divided, this.of(divided.name, divided.value));
+    }
     if (known !== undefined) return known;
     const prefix =
       kind
@@ -57,6 +68,15 @@ export class Pseudonyms {
     return name;
   }
 
+  /**
+   * Puts the redacted text of a partial capture around `middle`. The underscores keep `text-1` from matching the start
+   * of `text-10`.
+   */
+  around({ after, before }: CaptureInPart, middle: string): string {
+    const start = before === '' ? '' : `${this.of('text', before)}_`;
+    return after === '' ? start + middle : `${start}${middle}_${this.of('text', after)}`;
+  }
+
   /** Redacts the value of a label. The value of the label `series` is redacted as a series name. */
   value(label: string, text: string): string {
     if (this.#keptLabels.has(label)) return text;
@@ -64,12 +84,18 @@ export class Pseudonyms {
   }
 
   /**
-   * A capture turns `text`, a part of the name `series`, into the value of `label`. This method makes sure that `text`
+   * A capture turns `text`, a piece of the name `series`, into the value of a label. This method makes sure that `text`
    * is redacted alike in both places. Call it before any pseudonym is assigned.
    */
-  learnCapture(label: string, text: string, series: string): void {
-    if (this.#keptLabels.has(label)) this.#names.set(text, text);
+  learnCapture(capture: CaptureInPart, text: string, series: string): void {
+    if (this.#keptLabels.has(capture.name)) this.#names.set(text, text);
     else if (series === FAILURES + text) this.#names.set(text, this.integration(text));
+    if (!isPartial(capture)) return;
+    const { after, before } = capture;
+    const part = before + text + after;
+    const known = this.#divided.get(part) ?? { ...capture, value: text };
+    if (known.before !== before || known.after !== after) throw dividedTwice(capture);
+    this.#divided.set(part, known);
   }
 
   /**
@@ -168,4 +194,10 @@ export class Pseudonyms {
     const [, outside = '', name = ''] = /^(outside )?([^]*)$/.exec(subject) ?? [];
     return kind + outside + this.of('interval', name);
   }
+}
+
+function dividedTwice({ after, before, name }: CaptureInPart): NotExported {
+  return new NotExported(
+    `${before}<${name}>${after} and another capture take different pieces of one path element, and no pseudonym fits both: export without --redact`,
+  );
 }

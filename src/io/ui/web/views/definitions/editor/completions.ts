@@ -65,8 +65,19 @@ function wildcardVariants(name: string): readonly string[] {
 function completePattern(typed: string, name: string): readonly string[] {
   const [given, parts] = [typed.split('.'), name.split('.')];
   if (/[;\s]/.test(typed + name) || given.length > parts.length) return [];
-  const fits = given.every((part, i) => WILD.test(part) || parts[i]?.startsWith(part));
-  return fits
-    ? [parts.map((part, i) => (WILD.test(given[i] ?? '') ? given[i] : part)).join('.')]
-    : [];
+  const completed = parts.map((part, i) => completePart(given[i] ?? '', part));
+  return completed.includes(null) ? [] : [completed.join('.')];
+}
+
+/**
+ * Completes one typed part from the same part of a name, or returns null if the two do not fit. The text after a capture
+ * is completed too: `<queue>_d` and `mail_depth` give `<queue>_depth`.
+ */
+function completePart(typed: string, part: string): string | null {
+  if (!WILD.test(typed)) return part.startsWith(typed) ? part : null;
+  const [, before = '', capture, after = ''] = /^([^*?[{<]*)(<\w+>)([^*?[{<]*)$/.exec(typed) ?? [];
+  if (capture === undefined) return typed;
+  const captureEnd = part.lastIndexOf(after);
+  const fits = part.startsWith(before) && captureEnd > before.length;
+  return fits ? before + capture + part.slice(captureEnd) : null;
 }

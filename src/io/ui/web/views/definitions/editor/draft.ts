@@ -150,7 +150,10 @@ const ENDINGS = { above: 'High', below: 'Low', outside: 'OutOfRange', missing: '
 /** Suggests a name for a check. For example, `servers.*.load` with `above` gives `ServersLoadHigh`. */
 export function suggestedName(check: Definition): string {
   const [path = ''] = (inputsOf(check)[0]?.[1] ?? '').split(';');
-  const parts = path.split('.').filter((part) => part !== '' && !/[*?[{<]/.test(part));
+  const parts = path
+    .replaceAll(/<\w+>/g, '')
+    .split('.')
+    .filter((part) => part !== '' && !/[*?[{<]/.test(part));
   const words = parts.slice(-3).flatMap((part) => part.match(/[\p{L}\p{N}]+/gu) ?? []);
   if (words.length === 0)
     return path === '' ? '' : `Series${ENDINGS[conditionOf(check) ?? 'above']}`;
