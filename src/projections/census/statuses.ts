@@ -6,7 +6,7 @@
  */
 
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
-import type { Evaluation, SeriesOfInput } from '../conditions/evaluation.ts';
+import type { Evaluation, SeriesOfInput } from '../legacy/evaluation.ts';
 import { isOpenResult, resultOfLevel } from '../conditions/levels.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import type { CompiledCheck } from '../match/checks.ts';

@@ -8,11 +8,7 @@
 
 import { expressionChecksOf, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { instanceKey } from '../conditions/instance-rows.ts';
-import {
-  evaluationOf,
-  type SharedResults,
-  seriesOfInputs,
-} from '../conditions/named-evaluation.ts';
+import { evaluationOf, type SharedResults, seriesOfInputs } from '../legacy/named-evaluation.ts';
 import { evaluationOfSeries } from '../conditions/tracks.ts';
 import { rowsOfState } from '../conditions/views.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';

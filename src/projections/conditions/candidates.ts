@@ -18,7 +18,7 @@ import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
-import type { Evaluation } from './evaluation.ts';
+import type { Evaluation } from '../legacy/evaluation.ts';
 import type { FormulaResult } from './formula-result.ts';
 import { incompleteForMs, meaningOf } from './kept-history.ts';
 import {
@@ -32,7 +32,7 @@ import {
   type Subject,
 } from './levels.ts';
 import { subjectOf } from './instance-rows.ts';
-import { evaluationOf, rowsIn } from './named-evaluation.ts';
+import { evaluationOf, rowsIn } from '../legacy/named-evaluation.ts';
 import { continuedLevel, type Orphan } from './orphans.ts';
 import { evaluationOfSeries, startTrack, subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';

@@ -11,10 +11,10 @@ import { runToCompletion } from '../store/steps.ts';
 import { rowsVisited, visitNodes } from '../store/visited.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { expressionChecksOf, type Configured, type Feed } from './compiled-checks.ts';
-import { Evaluation } from './evaluation.ts';
+import { Evaluation } from '../legacy/evaluation.ts';
 import type { Input } from './formula.ts';
 import { emptyPoints } from '../windows/layout.ts';
-import { pointWithoutTime, withPoint } from '../windows/points.ts';
+import { pointWithoutTime, withPoint } from '../legacy/points.ts';
 import type { Samples } from '../windows/samples.ts';
 
 /**

@@ -17,7 +17,7 @@ import {
   type Operator,
 } from './expression.ts';
 import { namedPattern, singlePattern, type InputPattern } from './input-patterns.ts';
-import type { Retention } from '../windows/points.ts';
+import type { Retention } from '../legacy/points.ts';
 import type { Window } from '../windows/samples.ts';
 
 /**

@@ -11,7 +11,7 @@ import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Term } from './formula.ts';
 import { needsFullWindow, type Window } from '../windows/samples.ts';
 import { EMPTY_STEP_WINDOW } from '../windows/layout.ts';
-import { canFill } from '../windows/conversion.ts';
+import { canFill } from '../legacy/conversion.ts';
 
 /** What a check computes, in a form in which two checks can be compared. */
 export interface Meaning {

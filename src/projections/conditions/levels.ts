@@ -25,7 +25,7 @@ import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import type { Evaluation } from './evaluation.ts';
+import type { Evaluation } from '../legacy/evaluation.ts';
 import { DOUBTS, type FormulaResult } from './formula-result.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { applyOperator, rangeOfIncomplete, rangeOfOperator, type Range } from './operators.ts';

@@ -21,8 +21,8 @@ import {
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
 import { isComposite, withCause } from './composites.ts';
-import { withCountedSteps } from './counted-steps.ts';
-import type { Evaluation } from './evaluation.ts';
+import { withCountedSteps } from '../legacy/counted-steps.ts';
+import type { Evaluation } from '../legacy/evaluation.ts';
 import { heldWithout } from './held-times.ts';
 import { instanceKey, subjectOf } from './instance-rows.ts';
 import { instanceTimer, logTimeOfDeadline, needsTimer, withTimer } from './instance-timers.ts';
@@ -33,8 +33,8 @@ import {
   seriesOfInputs,
   type ConditionRows,
   type SharedResults,
-} from './named-evaluation.ts';
-import { quietUntil } from './quiet-series.ts';
+} from '../legacy/named-evaluation.ts';
+import { quietUntil } from '../legacy/quiet-series.ts';
 
 const EVALUATION_INTERVAL_MS = 1_000;
 /** A list of this many chunks holds about a thousand series. */

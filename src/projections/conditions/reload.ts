@@ -61,7 +61,7 @@ import {
   takesDifferences,
   type Samples,
 } from '../windows/samples.ts';
-import { samplesFor } from '../windows/conversion.ts';
+import { samplesFor } from '../legacy/conversion.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;

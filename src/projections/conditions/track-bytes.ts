@@ -19,7 +19,7 @@ import {
   type Feed,
 } from './compiled-checks.ts';
 import type { Input } from './formula.ts';
-import { samplesLengthMax } from '../windows/points.ts';
+import { samplesLengthMax } from '../legacy/points.ts';
 import { emptyPoints } from '../windows/layout.ts';
 
 /** The most bytes that one window over an expression uses. */

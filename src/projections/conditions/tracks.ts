@@ -17,7 +17,7 @@ import type { RemovalCause } from '../transitions.ts';
 import { emptySamples, withReading } from '../legacy/buckets.ts';
 import { withPointTimes } from '../legacy/buckets-to-points.ts';
 import { emptyPoints, endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
-import { withPoint, type Point } from '../windows/points.ts';
+import { withPoint, type Point } from '../legacy/points.ts';
 import type { Samples } from '../windows/samples.ts';
 import { hasRule } from '../rules.ts';
 import {
@@ -27,7 +27,7 @@ import {
   type ExpressionChecks,
   type Feed,
 } from './compiled-checks.ts';
-import { Evaluation, type Step } from './evaluation.ts';
+import { Evaluation, type Step } from '../legacy/evaluation.ts';
 import type { Input } from './formula.ts';
 import {
   clearTimerOf,
@@ -46,7 +46,7 @@ import {
 } from './levels.ts';
 import { joinInstance, leaveInstance } from './instance-rows.ts';
 import { markInstance } from './named-instances.ts';
-import { quietUntil } from './quiet-series.ts';
+import { quietUntil } from '../legacy/quiet-series.ts';
 
 export function subjectOfSeries(
   tx: Transaction,

@@ -11,8 +11,8 @@ import {
   expressionChecksOf,
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
-import type { Evaluation, SeriesOfInput } from './evaluation.ts';
-import { evaluationOf, seriesOfInputs, type ConditionRows } from './named-evaluation.ts';
+import type { Evaluation, SeriesOfInput } from '../legacy/evaluation.ts';
+import { evaluationOf, seriesOfInputs, type ConditionRows } from '../legacy/named-evaluation.ts';
 import { evaluationOfSeries } from './tracks.ts';
 
 export interface InstanceView {

@@ -2,9 +2,9 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Stragglers } from '../../../src/projections/conditions/stragglers.ts';
+import { Stragglers } from '../../../src/projections/legacy/stragglers.ts';
 import { emptyPoints } from '../../../src/projections/windows/layout.ts';
-import { pointWithoutTime, withPoint } from '../../../src/projections/windows/points.ts';
+import { pointWithoutTime, withPoint } from '../../../src/projections/legacy/points.ts';
 import type { Samples } from '../../../src/projections/windows/samples.ts';
 import { config, expressionCheck, route } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';

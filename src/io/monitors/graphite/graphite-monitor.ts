@@ -17,7 +17,7 @@ import type { Monitor } from '../../../commands/config/config.ts';
 import { expressionChecksOf, type Feed } from '../../../projections/conditions/compiled-checks.ts';
 import { asOnePart } from '../../../projections/match/one-part.ts';
 import { hasRule } from '../../../projections/rules.ts';
-import { lagMsMax } from '../../../projections/windows/points.ts';
+import { lagMsMax } from '../../../projections/legacy/points.ts';
 import type { State } from '../../../projections/state.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';

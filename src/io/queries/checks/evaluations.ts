@@ -26,13 +26,13 @@ import {
   type SharedResults,
   seriesOfInputs,
   type ConditionRows,
-} from '../../../projections/conditions/named-evaluation.ts';
+} from '../../../projections/legacy/named-evaluation.ts';
 import {
   evaluationAt,
   rowsOfState,
   type InstanceView,
 } from '../../../projections/conditions/views.ts';
-import type { Evaluation } from '../../../projections/conditions/evaluation.ts';
+import type { Evaluation } from '../../../projections/legacy/evaluation.ts';
 import {
   NEVER,
   READ_AT,

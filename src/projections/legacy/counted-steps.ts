@@ -10,9 +10,9 @@ import type { Steps } from '../store/steps.ts';
 import type { NamedInstance } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { endOfPointsUntil, pointsAt } from '../windows/layout.ts';
-import type { CompiledExpressionCheck } from './compiled-checks.ts';
-import { subjectOf } from './instance-rows.ts';
-import { evaluateInstance } from './levels.ts';
+import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import { subjectOf } from '../conditions/instance-rows.ts';
+import { evaluateInstance } from '../conditions/levels.ts';
 import { evaluationOf, rowsIn, stepTimesOf, type SharedResults } from './named-evaluation.ts';
 import { lacksStep } from './steps.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
-import { withinUntil } from '../legacy/buckets.ts';
+import { withinUntil } from './buckets.ts';
 import { hasPointTimes } from '../windows/layout.ts';
 import {
   NEVER,
@@ -17,8 +17,8 @@ import {
   type Samples,
   type Window,
 } from '../windows/samples.ts';
-import { emptyAfterMs, valueOfPoints } from '../windows/values.ts';
-import type { Formula } from './formula.ts';
+import { emptyAfterMs, valueOfPoints } from './values.ts';
+import type { Formula } from '../conditions/formula.ts';
 
 /** The range of values in which no level is in breach. */
 export interface QuietRange extends Bounds {

@@ -23,7 +23,7 @@ import {
   SINCE,
   STEP,
   SUMMARIES,
-} from './layout.ts';
+} from '../windows/layout.ts';
 import {
   NEVER,
   READ_AT,
@@ -32,14 +32,14 @@ import {
   takesDifferences,
   type Samples,
   type Window,
-} from './samples.ts';
+} from '../windows/samples.ts';
 import {
   addSummary,
   dropSummariesBefore,
   hasFallAround,
   shiftSummaries,
   summariesLengthMax,
-} from './summaries.ts';
+} from '../windows/summaries.ts';
 
 export interface Point {
   /** The point time, in epoch milliseconds on the sender's clock. */

@@ -8,9 +8,9 @@
 import { endOfWait, RETURN_MS, type Resumptions } from '../time/gaps.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Instance } from '../tables/conditions.ts';
-import { valueOfBuckets } from '../legacy/buckets.ts';
+import { valueOfBuckets } from './buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
-import { overtakenWaitMs, withPoint } from '../windows/points.ts';
+import { overtakenWaitMs, withPoint } from './points.ts';
 import {
   accumulate,
   NEVER,
@@ -21,24 +21,18 @@ import {
   type Samples,
   type Window,
 } from '../windows/samples.ts';
-import {
-  emptyAfterMs,
-  hasSkippedPoint,
-  isIncomplete,
-  medianOf,
-  valueOfPoints,
-} from '../windows/values.ts';
-import { TIME_FUNCTIONS_MAX } from './expression.ts';
-import type { Aggregate, Formula, Term } from './formula.ts';
-import { DOUBTS, leftOpen, type FormulaResult } from './formula-result.ts';
-import { addPairs } from './held-times.ts';
+import { emptyAfterMs, hasSkippedPoint, isIncomplete, medianOf, valueOfPoints } from './values.ts';
+import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
+import type { Aggregate, Formula, Term } from '../conditions/formula.ts';
+import { DOUBTS, leftOpen, type FormulaResult } from '../conditions/formula-result.ts';
+import { addPairs } from '../conditions/held-times.ts';
 import {
   applyOperator,
   rangeBetween,
   rangeOfIncomplete,
   rangeOfOperator,
   type Range,
-} from './operators.ts';
+} from '../conditions/operators.ts';
 import type { Positions } from './steps.ts';
 
 /** Returns the series of an input, in the order of their ids. */

@@ -17,7 +17,7 @@ import {
   SINCE,
   STEP,
   SUMMARIES,
-} from './layout.ts';
+} from '../windows/layout.ts';
 import {
   accumulate,
   needsFullWindow,
@@ -25,8 +25,8 @@ import {
   takesDifferences,
   type Samples,
   type Window,
-} from './samples.ts';
-import { AMOUNT, FIRST, LAST, summariesOf, summaryLength, WEIGHT } from './summaries.ts';
+} from '../windows/samples.ts';
+import { AMOUNT, FIRST, LAST, summariesOf, summaryLength, WEIGHT } from '../windows/summaries.ts';
 
 /**
  * Returns how long after the last arrival a window becomes empty: a grace period plus the window's duration.

@@ -20,9 +20,9 @@ import {
   POLL_MS,
   STEP,
 } from '../windows/layout.ts';
-import { momentMs, stepWaitMs } from '../windows/points.ts';
+import { momentMs, stepWaitMs } from './points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
-import type { InputPattern } from './input-patterns.ts';
+import type { InputPattern } from '../conditions/input-patterns.ts';
 import { SAME_STEP_FACTOR, SECOND_MS, Stragglers } from './stragglers.ts';
 
 /** The number of series to read between two yields. They take about a millisecond. */

@@ -12,7 +12,7 @@
  * These rules relate only series on the same *grid*: series with a similar step, whose timestamps differ by whole steps.
  */
 
-import { edgeBeforeHoles, endsHole } from '../windows/holes.ts';
+import { edgeBeforeHoles, endsHole } from './holes.ts';
 import {
   BEFORE_BURST,
   endOfPointsUntil,
@@ -22,9 +22,9 @@ import {
   POLL_MS,
   STEP,
 } from '../windows/layout.ts';
-import { lagMsMax, momentMs } from '../windows/points.ts';
+import { lagMsMax, momentMs } from './points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
-import type { InputPattern } from './input-patterns.ts';
+import type { InputPattern } from '../conditions/input-patterns.ts';
 
 /** A series is not awaited if its step is longer than the step of the waiting series by more than this factor. */
 export const SAME_STEP_FACTOR = 1.5;

@@ -14,10 +14,10 @@ import { visitRow } from '../store/visited.ts';
 import type { NamedInstance, Track } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { READ_AT, type Samples } from '../windows/samples.ts';
-import type { CompiledExpressionCheck } from './compiled-checks.ts';
+import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { Evaluation, type AggregateResult, type SeriesOfInput, type Step } from './evaluation.ts';
-import type { Aggregate, Formula } from './formula.ts';
-import { instanceKey, rowOfInput } from './instance-rows.ts';
+import type { Aggregate, Formula } from '../conditions/formula.ts';
+import { instanceKey, rowOfInput } from '../conditions/instance-rows.ts';
 import { Positions, StepTimes } from './steps.ts';
 
 /** Read access to the tables of either a state or a transaction. */

@@ -5,8 +5,8 @@
  * traffic. Each late point that falls into a hole reduces the lost time by one step.
  */
 
-import { endOfSection, HOLES, spliceSection, STEP } from './layout.ts';
-import type { Samples } from './samples.ts';
+import { endOfSection, HOLES, spliceSection, STEP } from '../windows/layout.ts';
+import type { Samples } from '../windows/samples.ts';
 
 /**
  * A hole is stored as three numbers: the time of the point before it, the time of the point after it, and the lost

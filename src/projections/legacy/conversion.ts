@@ -5,7 +5,7 @@
  * which it is complete.
  */
 
-import { withPointTimes } from '../legacy/buckets-to-points.ts';
+import { withPointTimes } from './buckets-to-points.ts';
 import {
   emptyPoints,
   endOfSection,
@@ -15,9 +15,16 @@ import {
   SINCE,
   spliceSection,
   STEP,
-} from './layout.ts';
-import { NEVER, READ_AT, READ_AT_LOG_TIME, READING, type Samples, type Window } from './samples.ts';
-import { addSummary, summariesOf } from './summaries.ts';
+} from '../windows/layout.ts';
+import {
+  NEVER,
+  READ_AT,
+  READ_AT_LOG_TIME,
+  READING,
+  type Samples,
+  type Window,
+} from '../windows/samples.ts';
+import { addSummary, summariesOf } from '../windows/summaries.ts';
 
 /** The samples of a series, together with the windows for which they were kept. */
 export interface WindowedSamples {
