@@ -24,14 +24,11 @@ import {
   sharedRowsOf,
 } from '../../src/projections/conditions/instance-rows.ts';
 import { waitsForSharedRow } from '../../src/projections/conditions/named-instances.ts';
-import { instancesOf, rowsOfState } from '../../src/projections/conditions/views.ts';
+import { instancesOf } from '../../src/projections/conditions/views.ts';
+import { rowsOfState } from '../../src/projections/conditions/instance-series.ts';
 import { offsetOfWindow } from '../../src/projections/legacy/buckets.ts';
-import {
-  endOfSection,
-  hasPointTimes,
-  HOLES,
-  pointsAt,
-} from '../../src/projections/windows/layout.ts';
+import { endOfSection, hasPointTimes, pointsAt } from '../../src/projections/windows/layout.ts';
+import { HOLES } from '../../src/projections/legacy/header.ts';
 import type { Samples } from '../../src/projections/windows/samples.ts';
 
 export function* faultsOfConditions(state: State): Generator<string> {

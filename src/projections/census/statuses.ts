@@ -6,8 +6,8 @@
  */
 
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
-import type { Evaluation, SeriesOfInput } from '../legacy/evaluation.ts';
-import { isOpenResult, resultOfLevel } from '../conditions/levels.ts';
+import type { Evaluation, SeriesOfInput } from '../conditions/evaluation.ts';
+import { resultOfLevel } from '../conditions/levels.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import type { CompiledCheck } from '../match/checks.ts';
 import { NOT_READ, readTimeOf, staleAgeOf } from '../series/read-times.ts';
@@ -140,7 +140,7 @@ export function levelStatuses(evaluated: Evaluated): readonly InstanceStatus[] {
     const alert = instance.alerts.find((each) => each.level === level);
     let result = resultOfLevel(check, level, found.value, found.when, alert);
     // A total that looks like a breach only because some of its series are missing counts as having no value.
-    if (result === 1 && isOpenResult(check, level, found, alert)) result = NaN;
+    if (result === 1 && evaluation.isOpen(check, level, alert)) result = NaN;
     // If the value is in breach but there is no alert, the fold has not evaluated that value yet.
     return statusOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
   });

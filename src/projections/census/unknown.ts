@@ -7,10 +7,9 @@
  */
 
 import { expressionChecksOf, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import { engineOf } from '../conditions/engines.ts';
 import { instanceKey } from '../conditions/instance-rows.ts';
-import { evaluationOf, type SharedResults, seriesOfInputs } from '../legacy/named-evaluation.ts';
-import { evaluationOfSeries } from '../conditions/tracks.ts';
-import { rowsOfState } from '../conditions/views.ts';
+import { rowsOfState, seriesOfInputs, type SharedResults } from '../conditions/instance-series.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import { checksOf, watchingOf, type Checks, type Watching } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
@@ -81,7 +80,7 @@ export class InstanceStatuses {
   ): InstanceStatus {
     if (typeof instance === 'string') throw new Error(`series ${id} belongs to ${instance}`);
     visitRows(compiled.formula.cost);
-    const evaluation = evaluationOfSeries(
+    const evaluation = engineOf(this.#state).evaluationOfSeries(
       compiled,
       id,
       samples,
@@ -96,7 +95,13 @@ export class InstanceStatuses {
 
   *ofNamed(compiled: CompiledExpressionCheck, instance: NamedInstance): Steps<InstanceStatus> {
     const rows = rowsOfState(this.#state);
-    const evaluation = yield* evaluationOf(rows, compiled, instance, this.#now, this.#shared);
+    const evaluation = yield* engineOf(this.#state).evaluationOfNamed(
+      rows,
+      compiled,
+      instance,
+      this.#now,
+      this.#shared,
+    );
     const seriesOf = seriesOfInputs(rows, compiled, instance);
     const isEvaluated = yield* isNamedEvaluated(this.#state, compiled, instance, seriesOf);
     return mostUrgent(levelStatuses({ compiled, instance, evaluation, isEvaluated }));

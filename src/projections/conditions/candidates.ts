@@ -18,23 +18,24 @@ import type { Instance, NamedInstance, Track } from '../tables/conditions.ts';
 import { breachOf } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
-import type { Evaluation } from '../legacy/evaluation.ts';
+import { engineOf } from './engines.ts';
+import type { Evaluation } from './evaluation.ts';
 import type { FormulaResult } from './formula-result.ts';
 import { incompleteForMs, meaningOf } from './kept-history.ts';
 import {
   alertOfLevel,
   fireLevel,
   firesAtOf,
-  isOpenResult,
   labelsOf,
   resultOfLevel,
+  subjectOfSeries,
   withLevel,
   type Subject,
 } from './levels.ts';
 import { subjectOf } from './instance-rows.ts';
-import { evaluationOf, rowsIn } from '../legacy/named-evaluation.ts';
+import { rowsIn } from './instance-series.ts';
 import { continuedLevel, type Orphan } from './orphans.ts';
-import { evaluationOfSeries, startTrack, subjectOfSeries } from './tracks.ts';
+import { startTrack } from './tracks.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
 
 export type Result = 'breach' | 'no breach' | 'unknown';
@@ -140,7 +141,7 @@ export function seriesCandidate(
     },
     *evaluate(instance, now) {
       yield;
-      return evaluationOfSeries(compiled, id, own().samples, instance, now, tx.facts);
+      return engineOf(tx).evaluationOfSeries(compiled, id, own().samples, instance, now, tx.facts);
     },
   });
 }
@@ -160,7 +161,7 @@ export function namedCandidate(
     read,
     write: (instance) => tx.put('instances', key, { ...read(), ...instance }),
     evaluate: (instance, now) =>
-      evaluationOf(rowsIn(tx), compiled, { ...read(), ...instance }, now),
+      engineOf(tx).evaluationOfNamed(rowsIn(tx), compiled, { ...read(), ...instance }, now),
   });
 }
 
@@ -180,6 +181,7 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
   const { compiled } = subject;
   const { check, formula } = compiled;
   /** Cached, because many orphans may ask for the result of one instance that covers many series. */
+  let evaluation: Evaluation | undefined;
   let evaluated: FormulaResult | undefined;
   const withSilence = (instance: Instance, { missingFrom }: Orphan): Instance =>
     missingFrom === null ? instance : { ...instance, missingFrom };
@@ -190,17 +192,16 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
     *results(orphan) {
       if (evaluated === undefined) {
         const now = listeningTime(tx.facts, tx.at);
-        const evaluation = yield* access.evaluate(withSilence(access.read(), orphan), now);
+        evaluation = yield* access.evaluate(withSilence(access.read(), orphan), now);
         evaluated = evaluation.resultOf(formula);
       }
-      const found = evaluated;
-      const { doubts, value, when } = found;
+      const { doubts, value, when } = evaluated;
       const isIncomplete =
         doubts !== 0 || incompleteForMs(orphan.shape.meaning, meaningOf(compiled)) > 0;
       const lingers = outlastsRecovery(check, orphan);
       return check.levels.map((_, level): Result => {
         const result = resultOfLevel(check, level, value, when, orphan.alert);
-        if (isOpenResult(check, level, found, orphan.alert)) return 'unknown';
+        if (evaluation?.isOpen(check, level, orphan.alert) === true) return 'unknown';
         if (result === 1) return 'breach';
         return result === 0 && !isIncomplete && !lingers ? 'no breach' : 'unknown';
       });

@@ -14,7 +14,7 @@ import type { AppliedConfig, Facts, State } from '../state.ts';
 import { positionsIn } from '../store/list-changes.ts';
 import { runToCompletion, type Steps } from '../store/steps.ts';
 import { compileFormula, type Formula } from './formula.ts';
-import { quietRangeOf, type QuietRange } from '../legacy/quiet-series.ts';
+import { quietRangeOf, type QuietRange } from './quiet-range.ts';
 
 export interface CompiledExpressionCheck {
   /** The id stays the same across reloads. */

@@ -19,7 +19,7 @@ import { seriesName } from '../series/series-ids.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
-import type { Evaluation, SeriesOfInput } from '../legacy/evaluation.ts';
+import type { Evaluation, SeriesOfInput } from './evaluation.ts';
 import type { Formula, Term } from './formula.ts';
 
 /**

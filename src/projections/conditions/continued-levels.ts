@@ -12,11 +12,11 @@ import {
   hasFired,
   labelsOf,
   movedAlert,
+  subjectOfSeries,
   withLevel,
   type Subject,
 } from './levels.ts';
 import { subjectOf } from './instance-rows.ts';
-import { subjectOfSeries } from './tracks.ts';
 import { NEVER, READ_AT } from '../windows/samples.ts';
 
 /**

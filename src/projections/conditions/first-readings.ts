@@ -11,10 +11,11 @@ import { runToCompletion } from '../store/steps.ts';
 import { rowsVisited, visitNodes } from '../store/visited.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { expressionChecksOf, type Configured, type Feed } from './compiled-checks.ts';
-import { Evaluation } from '../legacy/evaluation.ts';
+import { LegacyEvaluation } from '../legacy/evaluation.ts';
 import type { Input } from './formula.ts';
 import { emptyPoints } from '../windows/layout.ts';
-import { pointWithoutTime, withPoint } from '../legacy/points.ts';
+import { withPoint } from '../legacy/points.ts';
+import { pointWithoutTime } from '../windows/point.ts';
 import type { Samples } from '../windows/samples.ts';
 
 /**
@@ -55,7 +56,7 @@ function breachesAlone([{ check, formula }, input]: Feed, reading: number): bool
   const own = withPoint(emptyPoints(retention.windows), retention, pointWithoutTime(1, 0, reading));
   const samples: (Samples | undefined)[] = [];
   samples[input] = own;
-  const evaluation = new Evaluation(check.staleAfterMs, NEW_INSTANCE, 0, samples);
+  const evaluation = new LegacyEvaluation(check.staleAfterMs, NEW_INSTANCE, 0, samples);
   if (formula.aggregates.length > 0) {
     runToCompletion(evaluation.aggregate(formula, (of) => (of === input ? [[0, own]] : [])));
   }

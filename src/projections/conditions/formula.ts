@@ -17,7 +17,7 @@ import {
   type Operator,
 } from './expression.ts';
 import { namedPattern, singlePattern, type InputPattern } from './input-patterns.ts';
-import type { Retention } from '../legacy/points.ts';
+import type { Retention } from '../windows/point.ts';
 import type { Window } from '../windows/samples.ts';
 
 /**
@@ -116,6 +116,10 @@ export function compileFormula(source: FormulaSource): CompiledFormula {
     if (!(error instanceof Mistake)) throw error;
     return { ok: false, part: compiler.part, mistake: error };
   }
+}
+
+export function isNumber(term: Term): boolean {
+  return term.kind === 'number' || (term.kind === 'negate' && term.of.kind === 'number');
 }
 
 export function needsPointTimes(source: FormulaSource): boolean {

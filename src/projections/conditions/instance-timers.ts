@@ -46,3 +46,18 @@ export function withTimer<Row extends Instance>(
 export function clearTimerOf(tx: Transaction, key: string, { wakeAt }: Instance): void {
   if (wakeAt !== 0) tx.clearTimer('foldTimers', key, wakeAt);
 }
+
+/** Returns the instance of a single pattern with a timer that fires no later than the listening time `deadline`. */
+export function withDeadline(
+  tx: Transaction,
+  checkId: number,
+  id: number,
+  instance: Instance,
+  deadline: number,
+): Instance {
+  if (deadline === Infinity) return instance;
+  const dueAt = logTimeOfDeadline(tx, deadline);
+  return needsTimer(instance, dueAt)
+    ? withTimer(tx, trackTimer(checkId, id), instance, dueAt)
+    : instance;
+}

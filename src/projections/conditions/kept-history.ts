@@ -1,6 +1,6 @@
 /**
  * Decides what an edited expression check keeps from before the edit: the start time of each `held`, and its windows
- * over expressions. The windows over series are kept by `windows/conversion.ts`.
+ * over expressions. The windows over series are kept by `conversion.ts`.
  *
  * Expressions are compared by their meaning, so their spelling and the names of their inputs do not matter.
  */

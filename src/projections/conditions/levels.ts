@@ -19,16 +19,17 @@ import {
 import { inBreach } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { gapsSince, listeningTime } from '../time/gaps.ts';
+import { seriesName } from '../series/series-ids.ts';
 import { expectsHandOvers, hasRecover } from '../series/undecided.ts';
 import type { Facts } from '../state.ts';
 import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
-import type { Evaluation } from '../legacy/evaluation.ts';
+import type { Evaluation } from './evaluation.ts';
 import { DOUBTS, type FormulaResult } from './formula-result.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
-import { applyOperator, rangeOfIncomplete, rangeOfOperator, type Range } from './operators.ts';
+import { applyOperator } from './operators.ts';
 
 /**
  * Why an instance is evaluated.
@@ -47,6 +48,14 @@ export interface Subject {
    * need it.
    */
   readonly values: () => readonly string[];
+}
+
+export function subjectOfSeries(
+  tx: Transaction,
+  compiled: CompiledExpressionCheck,
+  id: number,
+): Subject {
+  return { compiled, values: () => [seriesName(tx, id)] };
 }
 
 export const QUIET: Omit<LevelAlert, 'level'> = {
@@ -90,8 +99,8 @@ export function evaluateInstance<Row extends Instance>(
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
-    if (hasValue && isOpenResult(check, level, found, before)) result = NaN;
-    if (!hasValue && (hadValue || evaluation.hasCome(instance.startedAt + check.staleAfterMs))) {
+    if (hasValue && evaluation.isOpen(check, level, before)) result = NaN;
+    if (!hasValue && evaluation.isWithoutData(hadValue)) {
       result = resultWithoutData(check, level);
       if (!Number.isNaN(result) && evaluation.awaitsSenders()) result = NaN;
     }
@@ -189,7 +198,7 @@ function evaluatePresumed(
   const { doubts, value, when } = found;
   const result = resultOfLevel(check, before.level, value, when, before);
   let alert = before;
-  if (!Number.isNaN(result) && isOpenResult(check, before.level, found, before)) return [alert];
+  if (!Number.isNaN(result) && evaluation.isOpen(check, before.level, before)) return [alert];
   if (Number.isNaN(result)) {
     if (check.noData === 'resolve') alert = withResult(check, alert, false, 'no data', now);
   } else if (
@@ -254,36 +263,11 @@ export function resultOfLevel(
   return applyOperator('&&', Number(inBreach(threshold, value, wasInBreach(among, before))), when);
 }
 
-function wasInBreach(among: ExpressionCheck['among'], alert: LevelAlert | undefined): boolean {
-  return alert !== undefined && (among === null ? alert.isInBreach : alert.recent % 2 === 1);
-}
-
-/**
- * Whether data that is still to come could change the result of a level. Such a result neither fires nor resolves an
- * alert.
- */
-export function isOpenResult(
-  { among, levels }: ExpressionCheck,
-  level: number,
-  found: FormulaResult,
-  before: LevelAlert | undefined,
+export function wasInBreach(
+  among: ExpressionCheck['among'],
+  alert: LevelAlert | undefined,
 ): boolean {
-  const { isIncomplete, rangeOfValue, rangeOfWhen, value, when } = found;
-  if (!isIncomplete && rangeOfValue === null && rangeOfWhen === null) return false;
-  const threshold = levels[level]?.threshold ?? null;
-  if (threshold === null) return rangeOfOperator('&&', 1, null, when, rangeOfWhen) !== null;
-  const was = wasInBreach(among, before);
-  const side = (operator: '<' | '>', bound: number): readonly [number, Range] => [
-    applyOperator(operator, value, bound),
-    rangeOfOperator(operator, value, rangeOfValue, bound, null) ??
-      (isIncomplete ? rangeOfIncomplete(operator, value, bound, true) : null),
-  ];
-  const { high, kind, low, recoverHigh, recoverLow } = threshold;
-  const below = kind === 'above' ? ([0, null] as const) : side('<', was ? recoverLow : low);
-  const above = kind === 'below' ? ([0, null] as const) : side('>', was ? recoverHigh : high);
-  const breach = applyOperator('||', below[0], above[0]);
-  const rangeOfBreach = rangeOfOperator('||', ...below, ...above);
-  return rangeOfOperator('&&', breach, rangeOfBreach, when, rangeOfWhen) !== null;
+  return alert !== undefined && (among === null ? alert.isInBreach : alert.recent % 2 === 1);
 }
 
 function resultWithoutData({ levels, noData }: ExpressionCheck, level: number): number {

@@ -14,7 +14,7 @@ import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Breach } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
-import { silentSince } from '../legacy/evaluation.ts';
+import { silentSince } from './evaluation.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
 import { incompleteForMs, meaningOf, PLAIN_MEANING, type Meaning } from './kept-history.ts';
 import { alertOfLevel, lowestBits, QUIET, type Subject } from './levels.ts';

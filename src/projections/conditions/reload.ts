@@ -42,7 +42,7 @@ import {
 import { endAlertsOfExcludedInputs } from './excluded-inputs.ts';
 import { clearTimerOf, instanceTimer, trackTimer } from './instance-timers.ts';
 import { keptInstance, meaningOf, type EarlierInstance } from './kept-history.ts';
-import { fireLevel, labelsOf, type Subject } from './levels.ts';
+import { fireLevel, labelsOf, subjectOfSeries, type Subject } from './levels.ts';
 import { ensureInstance, instanceKey, sharedRowsOf, subjectOf } from './instance-rows.ts';
 import {
   continuedLevel,
@@ -52,7 +52,7 @@ import {
   type Orphan,
 } from './orphans.ts';
 import { Succession, type AllChecks } from './succession.ts';
-import { startTrack, subjectOfSeries } from './tracks.ts';
+import { startTrack } from './tracks.ts';
 import { emptySamples } from '../legacy/buckets.ts';
 import {
   NEVER,

@@ -4,16 +4,16 @@ import { listeningTime } from '../time/gaps.ts';
 import type { State } from '../state.ts';
 import { rowAt, rowsOf } from '../store/pages.ts';
 import type { Steps } from '../store/steps.ts';
-import { entries, get } from '../store/table.ts';
+import { entries } from '../store/table.ts';
 import type { Instance, NamedInstance } from '../tables/conditions.ts';
 import {
   checkWithId,
   expressionChecksOf,
   type CompiledExpressionCheck,
 } from './compiled-checks.ts';
-import type { Evaluation, SeriesOfInput } from '../legacy/evaluation.ts';
-import { evaluationOf, seriesOfInputs, type ConditionRows } from '../legacy/named-evaluation.ts';
-import { evaluationOfSeries } from './tracks.ts';
+import { engineOf } from './engines.ts';
+import type { Evaluation, SeriesOfInput } from './evaluation.ts';
+import { seriesOfInputs, rowsOfState } from './instance-series.ts';
 
 export interface InstanceView {
   readonly compiled: CompiledExpressionCheck;
@@ -21,15 +21,6 @@ export interface InstanceView {
   /** The name of the instance's series, or the values of its captures. */
   readonly values: readonly string[];
   readonly seriesOf: SeriesOfInput;
-}
-
-export function rowsOfState(state: State): ConditionRows {
-  return {
-    facts: state.facts,
-    reducers: state.reducers,
-    tracksOf: (id) => rowAt(state.tracks, id),
-    instanceAt: (key) => get(state.instances, key),
-  };
 }
 
 /**
@@ -68,7 +59,7 @@ export function* evaluationAt(state: State, view: InstanceView, at: number): Ste
   const { compiled, instance } = view;
   const now = listeningTime(state.facts, at);
   if ('captures' in instance)
-    return yield* evaluationOf(rowsOfState(state), compiled, instance, now);
+    return yield* engineOf(state).evaluationOfNamed(rowsOfState(state), compiled, instance, now);
   const [[id, samples] = [0, []]] = view.seriesOf(0);
-  return evaluationOfSeries(compiled, id, samples, instance, now, state.facts);
+  return engineOf(state).evaluationOfSeries(compiled, id, samples, instance, now, state.facts);
 }

@@ -1,6 +1,7 @@
 /** Converts the samples of a series after an upgrade from reducer version 8, which replaces buckets with points. */
 
-import { CLOCK, CLOCKS, emptyPoints, hasPointTimes, sectionOf, SINCE } from '../windows/layout.ts';
+import { emptyPoints, hasPointTimes, sectionOf, SINCE } from '../windows/layout.ts';
+import { CLOCK, CLOCKS } from './header.ts';
 import {
   NEVER,
   READ_AT,

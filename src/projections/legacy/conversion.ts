@@ -9,13 +9,12 @@ import { withPointTimes } from './buckets-to-points.ts';
 import {
   emptyPoints,
   endOfSection,
-  HOLES,
   pointsAt,
   sectionOf,
   SINCE,
   spliceSection,
-  STEP,
 } from '../windows/layout.ts';
+import { HOLES, STEP } from './header.ts';
 import {
   NEVER,
   READ_AT,

@@ -13,7 +13,8 @@ import { endOfPointsUntil, pointsAt } from '../windows/layout.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { subjectOf } from '../conditions/instance-rows.ts';
 import { evaluateInstance } from '../conditions/levels.ts';
-import { evaluationOf, rowsIn, stepTimesOf, type SharedResults } from './named-evaluation.ts';
+import { evaluationOf, stepTimesOf } from './named-evaluation.ts';
+import { rowsIn, type SharedResults } from '../conditions/instance-series.ts';
 import { lacksStep } from './steps.ts';
 
 /** The most steps that one evaluation catches up on. Older steps are skipped. A series keeps fewer points than this. */

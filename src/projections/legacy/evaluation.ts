@@ -1,42 +1,44 @@
 /**
- * Evaluates a formula once for one instance. NaN stands for "no value", and is never stored.
+ * Evaluates a formula once for one instance, under reducer versions 8 and 9.
  *
- * An evaluation does not change the state, so queries can use it too. It always evaluates both sides of an operator,
+ * It always evaluates both sides of an operator,
  * because each `held` must see every result, and each term must report when its value will change.
  */
 
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { endOfWait, RETURN_MS, type Resumptions } from '../time/gaps.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
-import type { Instance } from '../tables/conditions.ts';
+import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import { valueOfBuckets } from './buckets.ts';
 import { EMPTY_STEP_WINDOW, endOfPointsUntil, hasPointTimes, pointsAt } from '../windows/layout.ts';
 import { overtakenWaitMs, withPoint } from './points.ts';
 import {
   accumulate,
+  medianOf,
   NEVER,
   READ_AT,
   READING,
   resultOf,
-  type Horizon,
   type Samples,
   type Window,
 } from '../windows/samples.ts';
-import { emptyAfterMs, hasSkippedPoint, isIncomplete, medianOf, valueOfPoints } from './values.ts';
+import { emptyAfterMs, hasSkippedPoint, isIncomplete, valueOfPoints } from './values.ts';
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
-import type { Aggregate, Formula, Term } from '../conditions/formula.ts';
-import { DOUBTS, leftOpen, type FormulaResult } from '../conditions/formula-result.ts';
+import { silentSince, type Evaluation, type SeriesOfInput } from '../conditions/evaluation.ts';
+import { isNumber, type Aggregate, type Formula, type Term } from '../conditions/formula.ts';
+import { DOUBTS } from '../conditions/formula-result.ts';
 import { addPairs } from '../conditions/held-times.ts';
+import { applyOperator, decidesAlone } from '../conditions/operators.ts';
 import {
-  applyOperator,
+  isOpenResult,
+  leftOpen,
+  type RangedResult,
   rangeBetween,
   rangeOfIncomplete,
   rangeOfOperator,
   type Range,
-} from '../conditions/operators.ts';
+} from './ranges.ts';
 import type { Positions } from './steps.ts';
-
-/** Returns the series of an input, in the order of their ids. */
-export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
 
 /** The result of a function over series. */
 export interface AggregateResult {
@@ -60,9 +62,8 @@ const SERIES_PER_YIELD = 2_048;
 
 const NOTHING_HELD: readonly number[] = [];
 
-export class Evaluation implements Horizon {
+export class LegacyEvaluation implements Evaluation {
   changesAt = Infinity;
-  /** Whether any `missing` evaluated to true. */
   hasMissed = false;
   /** The samples of each input, or undefined for an input without a series. */
   readonly samples: (Samples | undefined)[];
@@ -77,6 +78,7 @@ export class Evaluation implements Horizon {
   readonly #instance: Instance;
   readonly #now: number;
   readonly #gaps: Resumptions;
+  #result: RangedResult | null = null;
   #results: AggregateResult[] | null = null;
   #held: number[] | null = null;
   /** The key and start time of each `held` whose duration has elapsed, but whose expression has no value now. */
@@ -86,7 +88,7 @@ export class Evaluation implements Horizon {
   #series = -1;
   /** The doubts about the terms evaluated so far. */
   #doubts = 0;
-  /** `#range` and `#isIncomplete` describe the term that was evaluated last (see `operators.ts`). */
+  /** `#range` and `#isIncomplete` describe the term that was evaluated last (see `ranges.ts`). */
   #range: Range = null;
   #isIncomplete = false;
   /** One bit for each window over an expression, set once this evaluation has computed the expression. */
@@ -112,10 +114,6 @@ export class Evaluation implements Horizon {
     this.stepWindows = instance.stepWindows;
   }
 
-  /**
-   * Returns the instance's new list `held`, or the same list if nothing changed. With `keepsLasted`, a `held` whose
-   * duration has elapsed keeps its start time while its expression has no value.
-   */
   heldAfter(keepsLasted: boolean): readonly number[] {
     const before = this.#instance.held;
     const held = this.#held ?? NOTHING_HELD;
@@ -124,21 +122,16 @@ export class Evaluation implements Horizon {
     return isSame ? before : after;
   }
 
-  /**
-   * Returns a copy for evaluating further terms without changing the `held` times or the deadline of this evaluation.
-   */
-  fork(): Evaluation {
-    const copy = new Evaluation(this.#staleAfterMs, this.#instance, this.#now, [...this.samples]);
+  fork(): LegacyEvaluation {
+    const copy = new LegacyEvaluation(this.#staleAfterMs, this.#instance, this.#now, [
+      ...this.samples,
+    ]);
     copy.positions = this.positions;
     copy.#results = this.#results;
     copy.#heldBefore = this.#heldBefore;
     return copy;
   }
 
-  /**
-   * Makes `input` refer to one of its series, as inside a function over series. Pass -1 as `id` outside such a
-   * function.
-   */
   select(input: number, id: number, samples: Samples | undefined): void {
     this.#series = id;
     this.samples[input] = samples;
@@ -208,8 +201,7 @@ export class Evaluation implements Horizon {
     };
   }
 
-  /** Evaluates the expressions `value` and `when` of a formula. */
-  resultOf(formula: Formula): FormulaResult {
+  resultOf(formula: Formula): RangedResult {
     this.#doubts = 0;
     const value = this.valueOf(formula.value);
     const ofValue = this.#doubts;
@@ -225,7 +217,15 @@ export class Evaluation implements Horizon {
       rangeOfValue,
       rangeOfWhen: formula.when === null ? null : this.#range,
     };
-    return this.positions?.mixesSteps(this) === true ? leftOpen(result) : result;
+    return (this.#result = this.positions?.mixesSteps(this) === true ? leftOpen(result) : result);
+  }
+
+  isOpen(check: ExpressionCheck, level: number, before: LevelAlert | undefined): boolean {
+    return this.#result !== null && isOpenResult(check, level, this.#result, before);
+  }
+
+  isWithoutData(hadValue: boolean): boolean {
+    return hadValue || this.hasCome(this.#instance.startedAt + this.#staleAfterMs);
   }
 
   valueOf(term: Term): number {
@@ -272,7 +272,6 @@ export class Evaluation implements Horizon {
     }
   }
 
-  /** Whether the newest point of a series is ignored for now, because other series lack their point of that step. */
   isHeldBack(samples: Samples): boolean {
     return hasPointTimes(samples) && this.#endOf(samples) < samples.length;
   }
@@ -389,14 +388,12 @@ export class Evaluation implements Horizon {
     return Math.abs(value);
   }
 
-  /** Whether a listening time has been reached. If not, schedules the next evaluation of the instance for that time. */
   hasCome(time: number): boolean {
     if (time <= this.#now) return true;
     this.changesAt = Math.min(this.changesAt, time);
     return false;
   }
 
-  /** Whether senders may still be reconnecting after a long gap. Until then, a lack of data proves nothing. */
   awaitsSenders(): boolean {
     const resumedAt = this.#gaps.resumedAt?.at(-1);
     if (resumedAt === undefined) return false;
@@ -443,7 +440,7 @@ export class Evaluation implements Horizon {
   }
 
   /**
-   * Evaluates `held`. While the result of its expression is open (see `operators.ts`), its time neither starts nor
+   * Evaluates `held`. While the result of its expression is open (see `ranges.ts`), its time neither starts nor
    * ends.
    */
   #hold(slot: number, value: number, ms: number): number {
@@ -467,17 +464,4 @@ export class Evaluation implements Horizon {
     if (!hasLasted) this.#doubts |= DOUBTS.tooEarly;
     return Number(hasLasted);
   }
-}
-
-function isNumber(term: Term): boolean {
-  return term.kind === 'number' || (term.kind === 'negate' && term.of.kind === 'number');
-}
-
-function decidesAlone(operator: '&&' | '||', side: number): boolean {
-  return operator === '&&' ? side === 0 : Boolean(side);
-}
-
-/** Returns the listening time from which `missing` counts for an input that has had no reading. */
-export function silentSince({ missingFrom, startedAt }: Instance): number {
-  return missingFrom ?? startedAt;
 }

@@ -5,7 +5,8 @@
  * traffic. Each late point that falls into a hole reduces the lost time by one step.
  */
 
-import { endOfSection, HOLES, spliceSection, STEP } from '../windows/layout.ts';
+import { endOfSection, spliceSection } from '../windows/layout.ts';
+import { HOLES, STEP } from './header.ts';
 import type { Samples } from '../windows/samples.ts';
 
 /**

@@ -5,36 +5,20 @@
  * are at the same step.
  */
 
-import { hasRule } from '../rules.ts';
-import type { Resumptions } from '../time/gaps.ts';
-import type { State } from '../state.ts';
-import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
-import type { Steps } from '../store/steps.ts';
-import { visitRow } from '../store/visited.ts';
-import type { NamedInstance, Track } from '../tables/conditions.ts';
-import type { Transaction } from '../transaction.ts';
-import { READ_AT, type Samples } from '../windows/samples.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
-import { Evaluation, type AggregateResult, type SeriesOfInput, type Step } from './evaluation.ts';
+import type { SeriesOfInput } from '../conditions/evaluation.ts';
 import type { Aggregate, Formula } from '../conditions/formula.ts';
-import { instanceKey, rowOfInput } from '../conditions/instance-rows.ts';
+import {
+  seriesOfInputs,
+  type ConditionRows,
+  type SharedResults,
+} from '../conditions/instance-series.ts';
+import { hasRule } from '../rules.ts';
+import type { Steps } from '../store/steps.ts';
+import type { NamedInstance } from '../tables/conditions.ts';
+import { READ_AT, type Samples } from '../windows/samples.ts';
+import { LegacyEvaluation, type AggregateResult, type Step } from './evaluation.ts';
 import { Positions, StepTimes } from './steps.ts';
-
-/** Read access to the tables of either a state or a transaction. */
-export interface ConditionRows extends Pick<State, 'reducers'> {
-  readonly facts: Resumptions;
-  readonly tracksOf: (series: number) => readonly Track[] | undefined;
-  readonly instanceAt: (key: string) => NamedInstance | undefined;
-}
-
-export function rowsIn(tx: Transaction): ConditionRows {
-  return {
-    facts: tx.facts,
-    reducers: tx.reducers,
-    tracksOf: (id) => tx.rowAt('tracks', id),
-    instanceAt: (key) => tx.get('instances', key),
-  };
-}
 
 /**
  * Cached results for the series of one check's inputs without captures. The keys of the maps name the step, and the
@@ -46,45 +30,13 @@ interface SharedOfCheck {
   readonly stepTimes: Map<string, StepTimes>;
 }
 
-/** Results that the instances of a check share. They are valid until a reading arrives or time advances. */
-export type SharedResults = Map<Formula, SharedOfCheck>;
-
 function sharedOf(shared: SharedResults, formula: Formula): SharedOfCheck {
-  const known = shared.get(formula) ?? { aggregates: new Map(), stepTimes: new Map() };
+  const known = (shared.get(formula) as SharedOfCheck | undefined) ?? {
+    aggregates: new Map(),
+    stepTimes: new Map(),
+  };
   shared.set(formula, known);
   return known;
-}
-
-/**
- * Returns a function that lists the series of each input of an instance, including the series that a shared row holds.
- */
-export function seriesOfInputs(
-  rows: ConditionRows,
-  compiled: CompiledExpressionCheck,
-  row: NamedInstance,
-): SeriesOfInput {
-  // Do not create a generator function here: V8 would give each one its own prototype, which costs more than the
-  // evaluation.
-  return (input) => seriesOfInput(rows, compiled, row, input);
-}
-
-function* seriesOfInput(
-  rows: ConditionRows,
-  { id: checkId, formula }: CompiledExpressionCheck,
-  row: NamedInstance,
-  input: number,
-): Generator<readonly [id: number, samples: Samples]> {
-  const isOwn = formula.inputs[input]?.captures.length === row.captures.length;
-  const holder = isOwn
-    ? row
-    : rows.instanceAt(instanceKey(checkId, ...rowOfInput(formula, input, row.captures)));
-  for (const id of itemsOf(holder?.series[input] ?? EMPTY_LIST)) {
-    visitRow();
-    const track = rows
-      .tracksOf(id)
-      ?.find((each) => each.checkId === checkId && each.input === input);
-    if (track !== undefined) yield [id, track.samples];
-  }
 }
 
 /**
@@ -125,11 +77,11 @@ export function* evaluationOf(
   now: number,
   allShared: SharedResults = new Map(),
   step: Step | null = null,
-): Steps<Evaluation> {
+): Steps<LegacyEvaluation> {
   const { check, formula } = compiled;
   const seriesOf = seriesOfInputs(rows, compiled, row);
   const shared = sharedOf(allShared, formula);
-  const evaluation = new Evaluation(check.staleAfterMs, row, now, [], rows.facts);
+  const evaluation = new LegacyEvaluation(check.staleAfterMs, row, now, [], rows.facts);
   evaluation.step = step;
   evaluation.awaitsSeries = hasRule(rows, 'timedWindows');
   if (evaluation.awaitsSeries && formula.inputs[0]?.isStepped === true)

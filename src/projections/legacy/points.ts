@@ -6,24 +6,27 @@
 
 import { addHole, dropHolesBefore, edgeBeforeHoles, fillHole } from './holes.ts';
 import {
+  emptyPoints,
+  endOfPointsUntil,
+  newestTime,
+  POINTS_MAX,
+  pointsAt,
+  sectionOf,
+  SINCE,
+  SUMMARIES,
+} from '../windows/layout.ts';
+import {
   BEFORE_BURST,
   BURST_AT,
   CLOCK,
   CLOCKS,
-  emptyPoints,
-  endOfPointsUntil,
   HOLES,
   LIVE_POINTS,
-  newestTime,
   OLDER_SINCE,
-  POINTS_MAX,
-  pointsAt,
   POLL_MS,
-  sectionOf,
-  SINCE,
   STEP,
-  SUMMARIES,
-} from '../windows/layout.ts';
+} from './header.ts';
+import type { Point, Retention } from '../windows/point.ts';
 import {
   NEVER,
   READ_AT,
@@ -40,35 +43,6 @@ import {
   shiftSummaries,
   summariesLengthMax,
 } from '../windows/summaries.ts';
-
-export interface Point {
-  /** The point time, in epoch milliseconds on the sender's clock. */
-  readonly time: number;
-  readonly value: number;
-  /** False if the point had no usable timestamp, and `time` is its time of arrival. */
-  readonly hasOwnTime: boolean;
-  /** Whether the point replaces a point with the same time. The points of a poll do. */
-  readonly replaces: boolean;
-  /** The interval of the poll that delivered the point, or 0 if it was pushed. */
-  readonly pollMs: number;
-  /** `now` is the arrival as a listening time, and `logTime` is the arrival as a log time. */
-  readonly now: number;
-  readonly logTime: number;
-}
-
-/** Returns a point that has no timestamp of its own. */
-export function pointWithoutTime(logTime: number, now: number, value: number): Point {
-  return { time: logTime, value, hasOwnTime: false, replaces: false, pollMs: 0, now, logTime };
-}
-
-/** How much history of its series an input needs. */
-export interface Retention {
-  readonly windows: readonly Window[];
-  /** How far back the input's windows reach, including the windows over expressions that enclose them. */
-  readonly keepMs: number;
-  /** Whether the input may be evaluated at an earlier step than its newest, because it waits for other series. */
-  readonly isStepped: boolean;
-}
 
 /** The fewest points to keep. Four points give three intervals, whose median ignores one irregular interval. */
 const POINTS_MIN = 4;

@@ -9,17 +9,8 @@
  */
 
 import type { Steps } from '../store/steps.ts';
-import {
-  BEFORE_BURST,
-  BURST_AT,
-  CLOCK,
-  CLOCKS,
-  endOfPointsUntil,
-  newestTime,
-  pointsAt,
-  POLL_MS,
-  STEP,
-} from '../windows/layout.ts';
+import { endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
+import { BEFORE_BURST, BURST_AT, CLOCK, CLOCKS, POLL_MS, STEP } from './header.ts';
 import { momentMs, stepWaitMs } from './points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
 import type { InputPattern } from '../conditions/input-patterns.ts';

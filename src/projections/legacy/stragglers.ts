@@ -13,15 +13,8 @@
  */
 
 import { edgeBeforeHoles, endsHole } from './holes.ts';
-import {
-  BEFORE_BURST,
-  endOfPointsUntil,
-  newestTime,
-  POINTS_MAX,
-  pointsAt,
-  POLL_MS,
-  STEP,
-} from '../windows/layout.ts';
+import { endOfPointsUntil, newestTime, POINTS_MAX, pointsAt } from '../windows/layout.ts';
+import { BEFORE_BURST, POLL_MS, STEP } from './header.ts';
 import { lagMsMax, momentMs } from './points.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';
 import type { InputPattern } from '../conditions/input-patterns.ts';

@@ -7,19 +7,11 @@
  */
 
 import { edgeBeforeHoles, endsHole } from './holes.ts';
-import {
-  CLOCK,
-  CLOCKS,
-  endOfSection,
-  pointsAt,
-  POLL_MS,
-  sectionOf,
-  SINCE,
-  STEP,
-  SUMMARIES,
-} from '../windows/layout.ts';
+import { endOfSection, pointsAt, sectionOf, SINCE, SUMMARIES } from '../windows/layout.ts';
+import { CLOCK, CLOCKS, POLL_MS, STEP } from './header.ts';
 import {
   accumulate,
+  medianOf,
   needsFullWindow,
   resultOf,
   takesDifferences,
@@ -135,15 +127,4 @@ function medianOfPoints(samples: Samples, window: Window, edge: number, end: num
     let passed = 0;
     return weighted.find(([, weight]) => (passed += weight) > rank)?.[0];
   });
-}
-
-/**
- * Returns the median of `count` sorted values, or NaN if there are none. For an even count it is the mean of the middle
- * two, as in Graphite.
- */
-export function medianOf(count: number, valueAt: (rank: number) => number | undefined): number {
-  if (count === 0) return NaN;
-  const low = valueAt(Math.floor((count - 1) / 2)) ?? NaN;
-  const high = valueAt(Math.floor(count / 2)) ?? NaN;
-  return low === high ? low : low / 2 + high / 2;
 }

@@ -41,7 +41,7 @@ import { breachOf, type SeriesBreaches } from '../tables/series.ts';
 import type { Transaction } from '../transaction.ts';
 import { rowsVisited } from '../store/visited.ts';
 import { monitorsOf } from '../monitors/placement.ts';
-import { pointWithoutTime } from '../legacy/points.ts';
+import { pointWithoutTime } from '../windows/point.ts';
 
 /** The key prefix of the timers of `missing` checks. */
 export const MISSING_TIMER = 'missing:';

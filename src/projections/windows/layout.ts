@@ -1,7 +1,7 @@
 /**
  * The layout of samples that hold points by their own time.
  *
- * The list consists of a header, a section for the holes, a section for each window, and then the most recent points,
+ * The list consists of a header, a section for missing points, a section for each window, and then the most recent points,
  * oldest first. Each point is a time followed by a value, and each section begins with its length. The constants below
  * are positions in the list. A *point time* is in epoch milliseconds on the sender's clock.
  */
@@ -13,39 +13,8 @@ import { NEVER, type Samples, type Window } from './samples.ts';
  * negative here.
  */
 const POINTS_AT = 3;
-/** Holds the usual interval between two points, or 0 while that is unknown. */
-export const STEP = 4;
-/** Holds the interval of the poll that delivers the points, or 0 if they are pushed. */
-export const POLL_MS = 5;
-/** Holds the source of the newest point's time: one of {@link CLOCKS}. */
-export const CLOCK = 6;
-/**
- * Holds the listening time at which the last burst began. A *burst* is a run of points that arrive much faster than
- * their step.
- */
-export const BURST_AT = 7;
-/** Holds the time of the newest point before the last burst, or 0 if there was none. */
-export const BEFORE_BURST = 8;
-/**
- * Holds the listening time since which every arriving point was older than the newest point, or 0 if the last point was
- * not.
- */
-export const OLDER_SINCE = 9;
-/** Holds how many points in a row arrived *live*, that is, at the same intervals as their timestamps. */
-export const LIVE_POINTS = 10;
-/** The section of the holes begins here. */
-export const HOLES = 11;
-
-export const CLOCKS = {
-  /** The sender gave no timestamp, so the point has its time of arrival. */
-  arrival: 0,
-  sender: 1,
-  /**
-   * The point's timestamp was not kept, or the sender's clock seemed to jump. Its time is estimated from its arrival,
-   * until the next point shows the sender's clock.
-   */
-  assumed: 2,
-} as const;
+/** The position of the first section. Each engine has its own use for that section, and for the numbers before it. */
+export const FIRST_SECTION = 11;
 
 /** An offset in a window's section. It holds the point time from which the window has seen all points. */
 export const SINCE = 1;
@@ -60,7 +29,20 @@ export const SUMMARIES = 3;
 export const POINTS_MAX = 68;
 
 export function emptyPoints(windows: readonly Window[]): number[] {
-  const samples = [NEVER, 0, 0, -(HOLES + 1 + SUMMARIES * windows.length), 0, 0, 0, 0, 0, 0, 0, 1];
+  const samples = [
+    NEVER,
+    0,
+    0,
+    -(FIRST_SECTION + 1 + SUMMARIES * windows.length),
+    0,
+    0,
+    0,
+    0,
+    0,
+    0,
+    0,
+    1,
+  ];
   for (let i = 0; i < windows.length; i++) samples.push(SUMMARIES, 0, 0);
   return samples;
 }
@@ -93,7 +75,7 @@ export function endOfPointsUntil(samples: Samples, time: number): number {
 
 /** Returns the position at which the section of a window begins. */
 export function sectionOf(samples: Samples, { slot }: Pick<Window, 'slot'>): number {
-  let section = HOLES;
+  let section = FIRST_SECTION;
   for (let i = 0; i <= slot; i++) section += samples[section] as number;
   return section;
 }

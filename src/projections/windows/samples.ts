@@ -84,3 +84,14 @@ export interface Bounds {
 export function newestReadingOf(samples: Samples): Samples {
   return samples.slice(0, READ_AT_LOG_TIME + 1);
 }
+
+/**
+ * Returns the median of `count` sorted values, or NaN if there are none. For an even count it is the mean of the middle
+ * two, as in Graphite.
+ */
+export function medianOf(count: number, valueAt: (rank: number) => number | undefined): number {
+  if (count === 0) return NaN;
+  const low = valueAt(Math.floor((count - 1) / 2)) ?? NaN;
+  const high = valueAt(Math.floor(count / 2)) ?? NaN;
+  return low === high ? low : low / 2 + high / 2;
+}

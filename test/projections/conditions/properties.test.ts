@@ -16,7 +16,7 @@ import { valueOf } from '../../../src/projections/series/values.ts';
 import { rowAt } from '../../../src/projections/store/pages.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { nextTimer } from '../../../src/projections/store/timers.ts';
-import { STEP } from '../../../src/projections/windows/layout.ts';
+import { STEP } from '../../../src/projections/legacy/header.ts';
 import { check, config, expressionCheck } from '../../support/scenario-config.ts';
 import { fold, pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';

@@ -19,20 +19,17 @@ import {
   labelsOfLevel,
   type CompiledExpressionCheck,
 } from '../../../projections/conditions/compiled-checks.ts';
-import { firesAtOf, isOpenResult } from '../../../projections/conditions/levels.ts';
+import { firesAtOf } from '../../../projections/conditions/levels.ts';
+import { engineOf } from '../../../projections/conditions/engines.ts';
 import { instanceKey } from '../../../projections/conditions/instance-rows.ts';
 import {
-  evaluationOf,
-  type SharedResults,
+  rowsOfState,
   seriesOfInputs,
   type ConditionRows,
-} from '../../../projections/legacy/named-evaluation.ts';
-import {
-  evaluationAt,
-  rowsOfState,
-  type InstanceView,
-} from '../../../projections/conditions/views.ts';
-import type { Evaluation } from '../../../projections/legacy/evaluation.ts';
+  type SharedResults,
+} from '../../../projections/conditions/instance-series.ts';
+import { evaluationAt, type InstanceView } from '../../../projections/conditions/views.ts';
+import type { Evaluation } from '../../../projections/conditions/evaluation.ts';
 import {
   NEVER,
   READ_AT,
@@ -126,13 +123,18 @@ export class Evaluator {
     const { check, formula } = compiled;
     const evaluation =
       'captures' in instance
-        ? yield* evaluationOf(this.#rows, compiled, instance, this.#now, this.#sharedResults)
+        ? yield* engineOf(this.#state).evaluationOfNamed(
+            this.#rows,
+            compiled,
+            instance,
+            this.#now,
+            this.#sharedResults,
+          )
         : yield* evaluationAt(this.#state, view, this.#at);
     const inputs: InputAnswer[] = [];
     for (const input of formula.inputs.keys())
       inputs.push(yield* this.#input(view, input, evaluation));
-    const found = evaluation.resultOf(formula);
-    const { value, when } = found;
+    const { value, when } = evaluation.resultOf(formula);
     const heldInputs = formula.inputs.flatMap(({ name }, input) => {
       const samples = evaluation.samples[input];
       return samples !== undefined && evaluation.isHeldBack(samples) ? name : [];
@@ -155,10 +157,9 @@ export class Evaluator {
         value,
         when,
         heldInputs,
-        isOpen: isOpenResult(
+        isOpen: evaluation.isOpen(
           check,
           level,
-          found,
           instance.alerts.find((alert) => alert.level === level),
         ),
       }),

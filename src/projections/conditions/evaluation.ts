@@ -1,0 +1,53 @@
+/**
+ * Declares one evaluation of a formula for one instance, as levels, edits and views use it. Each engine has its own
+ * implementation. NaN stands for "no value", and is never stored.
+ *
+ * An evaluation does not change the state, so queries can use it too.
+ */
+
+import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
+import type { Instance, LevelAlert } from '../tables/conditions.ts';
+import type { Horizon, Samples, Window } from '../windows/samples.ts';
+import type { FormulaResult } from './formula-result.ts';
+import type { Formula, Term } from './formula.ts';
+
+/** Returns the series of an input, in the order of their ids. */
+export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
+
+export interface Evaluation extends Horizon {
+  /** Whether any `missing` evaluated to true. */
+  readonly hasMissed: boolean;
+  /** The samples of each input without wildcards, or undefined for an input without a series. */
+  readonly samples: readonly (Samples | undefined)[];
+  /** Evaluates the expressions `value` and `when` of a formula. */
+  resultOf(formula: Formula): FormulaResult;
+  valueOf(term: Term): number;
+  valueOfWindow(samples: Samples | undefined, window: Window): number;
+  /**
+   * Whether data that is missing or still to come could change the result of a level. Such a result neither fires nor
+   * resolves an alert. Call {@link resultOf} first.
+   */
+  isOpen(check: ExpressionCheck, level: number, before: LevelAlert | undefined): boolean;
+  /** Whether `no_data` applies to a result without a value. `hadValue` says whether the instance ever had a value. */
+  isWithoutData(hadValue: boolean): boolean;
+  /** Whether the newest point of a series is ignored for now, because other series lack their point of that step. */
+  isHeldBack(samples: Samples): boolean;
+  /** Whether a listening time has been reached. If not, schedules the next evaluation of the instance for that time. */
+  hasCome(time: number): boolean;
+  /** Whether senders may still be reconnecting after a long gap. Until then, a lack of data proves nothing. */
+  awaitsSenders(): boolean;
+  /**
+   * Returns the instance's new list `held`, or the same list if nothing changed. With `keepsLasted`, a `held` whose
+   * duration has elapsed keeps its start time while its expression has no value.
+   */
+  heldAfter(keepsLasted: boolean): readonly number[];
+  /** Returns a copy for evaluating further terms without changing the `held` times or the deadline of this evaluation. */
+  fork(): Evaluation;
+  /** Makes `input` refer to one of its series, as inside a function over series. Pass -1 as `id` outside such a function. */
+  select(input: number, id: number, samples: Samples | undefined): void;
+}
+
+/** Returns the listening time from which `missing` counts for an input that has had no reading. */
+export function silentSince({ missingFrom, startedAt }: Instance): number {
+  return missingFrom ?? startedAt;
+}

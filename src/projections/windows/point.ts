@@ -1,0 +1,32 @@
+/** Describes a point on its way into the samples of a series, and how much history these samples must keep. */
+
+import type { Window } from './samples.ts';
+
+export interface Point {
+  /** The point time, in epoch milliseconds on the sender's clock. */
+  readonly time: number;
+  readonly value: number;
+  /** False if the point had no usable timestamp, and `time` is its time of arrival. */
+  readonly hasOwnTime: boolean;
+  /** Whether the point replaces a point with the same time. The points of a poll do. */
+  readonly replaces: boolean;
+  /** The interval of the poll that delivered the point, or 0 if it was pushed. */
+  readonly pollMs: number;
+  /** `now` is the arrival as a listening time, and `logTime` is the arrival as a log time. */
+  readonly now: number;
+  readonly logTime: number;
+}
+
+/** Returns a point that has no timestamp of its own. */
+export function pointWithoutTime(logTime: number, now: number, value: number): Point {
+  return { time: logTime, value, hasOwnTime: false, replaces: false, pollMs: 0, now, logTime };
+}
+
+/** How much history of its series an input needs. */
+export interface Retention {
+  readonly windows: readonly Window[];
+  /** How far back the input's windows reach, including the windows over expressions that enclose them. */
+  readonly keepMs: number;
+  /** Whether the input may be evaluated at an earlier step than its newest, because it waits for other series. */
+  readonly isStepped: boolean;
+}
