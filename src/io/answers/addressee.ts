@@ -7,6 +7,7 @@ import {
   isForKnownPeopleOnly,
 } from '../../projections/answers/interactive.ts';
 import { configOf, routingOf } from '../../projections/match/routing.ts';
+import { hasPerson } from '../../projections/on-call/directory.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
@@ -69,7 +70,7 @@ export function refusalOfStranger(
 ): string | null {
   const { config } = configOf(state).command;
   // A link does not tell who has opened it.
-  if (channel === 'link' || routingOf(config).receivers.get(author)?.isPerson === true) return null;
+  if (channel === 'link' || hasPerson(state, author)) return null;
   const all = interactiveIntegrations(config);
   const message = get(state.messages, link.notification);
   const sender =

@@ -125,5 +125,10 @@ export function escalatingRoutesOf(
 
 /** Whether the applied configuration has a person of this name. */
 export function hasPerson({ config }: Pick<State, 'config'>, name: string): boolean {
-  return config !== null && routingOf(config.command.config).receivers.get(name)?.isPerson === true;
+  return config !== null && isPersonIn(config.command.config, name);
+}
+
+/** Whether a configuration has a person of this name. */
+export function isPersonIn(config: Config, name: string): boolean {
+  return routingOf(config).receivers.get(name)?.isPerson === true;
 }

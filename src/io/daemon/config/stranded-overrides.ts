@@ -1,7 +1,6 @@
 /** Warns about current and future on-call overrides whose schedule or person is missing from the configuration. */
 
-import { routingOf } from '../../../projections/match/routing.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
+import { directoryOf, hasPerson } from '../../../projections/on-call/directory.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 
@@ -11,14 +10,14 @@ const NAMED_MAX = 20;
 export function strandedOverrideWarnings(state: State, now: number): readonly string[] {
   if (state.config === null) return [];
   const { config } = state.config.command;
-  const [{ schedules }, { receivers }] = [directoryOf(config), routingOf(config)];
+  const { schedules } = directoryOf(config);
   const warnings: string[] = [];
   let count = 0;
   // oxlint-disable-next-line walks/in-steps -- one row for each schedule, and two look-ups for each override
   for (const [schedule, { list }] of entries(state.overrides)) {
     const hasSchedule = schedules.has(schedule);
     for (const { endsAt, id, person } of list) {
-      if (endsAt <= now || (hasSchedule && receivers.get(person)?.isPerson === true)) continue;
+      if (endsAt <= now || (hasSchedule && hasPerson(state, person))) continue;
       if (++count > NAMED_MAX) continue;
       const missing = hasSchedule ? `person "${person}"` : `schedule "${schedule}"`;
       warnings.push(

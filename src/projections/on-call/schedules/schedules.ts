@@ -13,9 +13,10 @@ import {
   type Rotation,
 } from '../../../commands/on-call/schedules.ts';
 import type { State } from '../../state.ts';
-import { configOf, routingOf } from '../../match/routing.ts';
+import { configOf } from '../../match/routing.ts';
 import { intervalHolds, type LocalTimeIn } from '../../suppressors/muting.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';
+import { isPersonIn } from '../directory.ts';
 import { overridesOf } from './overrides.ts';
 
 const MINUTE_MS = 60_000;
@@ -44,7 +45,7 @@ export function peopleOnCall(
 
 /** Whether an override applies. It is ignored while its person is not in the configuration. */
 export function isOverrideInEffect(config: Config, { person }: Pick<Override, 'person'>): boolean {
-  return routingOf(config).receivers.get(person)?.isPerson === true;
+  return isPersonIn(config, person);
 }
 
 /** Returns the people on call according to the rotations alone, without overrides, or an empty list if nobody is. */
