@@ -184,3 +184,15 @@ test('a maintenance silence ends while the alert still fires: step 1', async () 
     "
   `);
 });
+
+test('a script pushes an alert without a start while Slack is down: only a real return pages again', async () => {
+  const { woken } = await play({
+    '02:59': (week) => week.slackGoesDown(),
+    '03:00': (week) => week.firesWithoutStart(host(1)),
+    '03:07': (week) => week.firesWithoutStart(host(1)),
+    '03:12': (week) => week.heals(host(1)),
+    '03:23': (week) => week.firesWithoutStart(host(1)),
+    '03:24': null,
+  });
+  expect(woken).toEqual(['03:00 ana', '03:05 ana call', '03:23 ana', '03:23 ana call']);
+});

@@ -16,6 +16,12 @@ const personAt = (number: string): string => PEOPLE[Number(number.at(-1))] ?? nu
 export interface Setup {
   /** Further keys of the policy, such as `ack_hold: 1h`. */
   readonly policy?: string;
+  /** The steps of the policy, in place of its usual steps. */
+  readonly steps?: string;
+  /** Whether warnings take a second policy, `can-wait`, which has low urgency and notifies the primary. */
+  readonly hasPolicyForWarnings?: boolean;
+  /** Further keys of each person, such as `shift_notice: 1h`. */
+  readonly person?: string;
   /** Further sections of the file. */
   readonly sections?: string;
   /** The people of the team, in the order of their turns as primary. Ana's shift ends at 09:00. */
@@ -60,22 +66,29 @@ export class Team {
   }
 
   file(setup: Setup): string {
-    const { people = PEOPLE, policy = '', sections = '' } = setup;
+    const { people = PEOPLE, policy = '', sections = '', hasPolicyForWarnings = false } = setup;
+    const { steps = '[{notify: [primary], wait: 15m}, {notify: [secondary], wait: 30m}]' } = setup;
+    const routes = hasPolicyForWarnings
+      ? '{matchers: [severity=warning], escalation: can-wait}'
+      : '';
+    const keysOf = (name: string): string =>
+      [this.#channels(name, setup), setup.person ?? []].flat().join(', ');
     const rotation = (names: readonly string[]): string =>
       `[{people: [${names.join()}], start: 2024-01-24T09:00, shift: 1w}]`;
     return `
-route: {receiver: team, group_by: [alertname], escalation: ops}
+route: {receiver: team, group_by: [alertname], escalation: ops, routes: [${routes}]}
 receivers:
   - {name: team, slack_configs: [{${this.slack.keys()}}]}
 people:
-${people.map((name) => `  - {name: ${name}, slack_id: U${name.toUpperCase()}, ${this.#channels(name, setup)}}`).join('\n')}
+${people.map((name) => `  - {name: ${name}, slack_id: U${name.toUpperCase()}, ${keysOf(name)}}`).join('\n')}
 schedules:
   - {name: primary, rotations: ${rotation(people)}}
   - {name: secondary, rotations: ${rotation([...people.slice(1), ...people.slice(0, 1)])}}
 escalations:
   - name: ops
-    steps: [{notify: [primary], wait: 15m}, {notify: [secondary], wait: 30m}]
+    steps: ${steps}
     ${policy}
+  ${hasPolicyForWarnings ? '- {name: can-wait, urgency: low, steps: [{notify: [primary], wait: 4h}]}' : ''}
 ${sections}`;
   }
 

@@ -144,6 +144,13 @@ export class Week {
     return this.#push('is pushed once', alerts, new Date(this.#desk.clock.now() + 240_000));
   }
 
+  /** Pushes alerts as a script may do: with an end in an hour, and without a start. */
+  firesWithoutStart(...alerts: readonly Alert[]): Promise<void> {
+    for (const { labels } of alerts) this.#starts.delete(JSON.stringify(labels));
+    const endsAt = new Date(this.#desk.clock.now() + 3_600_000);
+    return this.#push('is pushed without a start', alerts, endsAt);
+  }
+
   heals(...alerts: readonly Alert[]): Promise<void> {
     return this.#push('heals', alerts, this.#now());
   }
@@ -220,6 +227,11 @@ export class Week {
   changesTeam(people: readonly string[]): void {
     this.#note(`the file is reloaded with the team ${people.join(', ')}`);
     for (const warning of this.#load({ ...this.#setup, people })) this.#note(`warning: ${warning}`);
+  }
+
+  changesSteps(steps: string): void {
+    this.#note(`the file is reloaded with the steps ${steps}`);
+    for (const warning of this.#load({ ...this.#setup, steps })) this.#note(`warning: ${warning}`);
   }
 
   changesSections(sections: string): void {

@@ -118,7 +118,8 @@ function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock)
   const endsByTimeout = pushed.endsAt === 0;
   const now = clientTimeOf(tx.at, clock);
   const endsAt = endsByTimeout ? now + resolveTimeoutMs(tx) : pushed.endsAt;
-  const startsAt = pushed.startsAt !== 0 ? pushed.startsAt : endsByTimeout ? now : endsAt;
+  const sentStart = pushed.startsAt !== 0 ? pushed.startsAt : endsByTimeout ? now : endsAt;
+  const startsAt = sentStart > now && !keepsFutureStarts(tx) ? now : sentStart;
   const row: Alert = {
     labels: pushed.labels,
     annotations: pushed.annotations,
@@ -135,6 +136,15 @@ function rowOfPushed(tx: Transaction, pushed: PushedAlert, clock: ByClientClock)
   // The optional field is spread last, because an object literal that begins with a spread is much slower and uses more
   // memory.
   return clock.offsetMs === undefined ? row : { ...row, ...clock };
+}
+
+/**
+ * Whether a pushed alert may start in the future, as it does in Alertmanager if a client sends only `endsAt`. On-call
+ * takes a start after the last notification for a return, so such an alert would look new at every flush.
+ */
+function keepsFutureStarts(tx: Transaction): boolean {
+  if (tx.config === null || !hasRule(tx, 'noFutureStarts')) return true;
+  return !directoryOf(tx.config.command.config).isInUse;
 }
 
 /**

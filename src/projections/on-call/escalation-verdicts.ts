@@ -15,6 +15,7 @@ import { configOf } from '../match/routing.ts';
 import type { Group, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
+import { logTimeOf } from '../time/client-time.ts';
 import {
   alertsKnownTo,
   isNotifiedOfNewAlerts,
@@ -139,7 +140,8 @@ function hasNewAlert(
   // the return.
   const returnsAfter = last !== undefined && keepsResolvedAlerts(state, group) ? last.at : Infinity;
   return alerts.triggering.some((each) => {
-    const startsAt = get(state.alerts, each)?.startsAt ?? 0;
+    const alert = get(state.alerts, each);
+    const startsAt = alert === undefined ? 0 : logTimeOf(alert.startsAt, alert);
     const ack = get(state.acks, each);
     // A held alert pages nobody: see `hold-verdicts.ts`.
     if (ack?.isHeld === true) return false;
