@@ -180,10 +180,10 @@ function mergePush(tx: Transaction, before: Alert | undefined, pushed: Alert): A
  */
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
-  const { awaitedBy, continuedIn, dip, formerOrigins, hasPausedEscalation, others, replaces } =
-    before;
+  const { awaitedBy, continuedIn, formerOrigins, others, replaces } = before;
+  const { dip, expiredAck, hasPausedEscalation } = before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
-  if ((link ?? dip ?? hasPausedEscalation) === undefined) return row;
+  if ((link ?? dip ?? expiredAck ?? hasPausedEscalation) === undefined) return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
@@ -191,6 +191,7 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(formerOrigins !== undefined && !isNewOccurrence && { formerOrigins }),
     ...(continuedIn !== undefined && { continuedIn }),
     ...(dip !== undefined && row.resolved && { dip }),
+    ...(expiredAck !== undefined && !isNewOccurrence && { expiredAck }),
     ...(hasPausedEscalation !== undefined && { hasPausedEscalation }),
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),

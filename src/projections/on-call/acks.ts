@@ -91,6 +91,11 @@ export function isOccurrenceBefore(alert: Alert | undefined, index: number): ale
 export function putAck(tx: Transaction, fingerprint: string, ack: Ack): void {
   clearExpiry(tx, fingerprint, tx.get('acks', fingerprint)?.expiresAt ?? 0);
   tx.put('acks', fingerprint, ack);
+  const alert = tx.get('alerts', fingerprint);
+  if (alert?.expiredAck !== undefined) {
+    const { expiredAck: _outdated, ...rest } = alert;
+    tx.put('alerts', fingerprint, rest);
+  }
   if (ack.expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt);
 }
 
@@ -105,11 +110,21 @@ export function endAck(
   if (ack === undefined) return false;
   if (cause !== 'expired') clearExpiry(tx, fingerprint, ack.expiresAt);
   tx.remove('acks', fingerprint);
+  if (cause === 'expired') markExpiredAck(tx, fingerprint, ack);
   const { groups = [], labels = [] } = tx.get('alerts', fingerprint) ?? {};
   if (cause === 'expired' || cause === 'by hand' || cause === 'hold ended')
     for (const key of groups) scheduleExtraTick(tx, key);
   tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
   return true;
+}
+
+/** Records in the row of a firing alert that its acknowledgement has expired, so that its pages can say who had it. */
+export function markExpiredAck(tx: Transaction, fingerprint: string, ack: Ack): void {
+  const alert = tx.get('alerts', fingerprint);
+  if (alert === undefined || !hasRule(tx, 'expiredAckMarks')) return;
+  const { author, expiresAt, isHeld } = ack;
+  const expiredAck = { author, expiresAt, ...(isHeld && { isHeld }) };
+  tx.put('alerts', fingerprint, { ...alert, expiredAck });
 }
 
 /** Reinstates a suspended acknowledgement, because its alert has fired again after a short resolution. */

@@ -6,7 +6,7 @@
 
 import type { Alert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
-import { restoreAck } from './acks.ts';
+import { markExpiredAck, restoreAck } from './acks.ts';
 import { isExpectedToReturn, suspendedAck } from './dips.ts';
 import { scheduleExtraTick, wake } from './pauses.ts';
 import { holdAlert } from './held-alerts.ts';
@@ -23,7 +23,8 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   const isAwaited = isExpectedToReturn(before, tx.at);
   const handBack = isAwaited ? before.dip?.handBack : undefined;
   if (handBack?.isStepRequested === true) tx.escalatedReturns.set(key, handBack);
-  const hasAckExpired = ack === undefined && tx.at < (before?.dip?.suspended?.until ?? 0);
+  const suspended = before?.dip?.suspended;
+  const hasAckExpired = ack === undefined && suspended !== undefined && tx.at < suspended.until;
   const isAckWithdrawn = handBack !== undefined && handBack.isStepRequested !== true;
   let isSameOccurrence = ack !== undefined || handBack !== undefined;
   let isInHoldingGroup = false;
@@ -38,6 +39,7 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   }
   if (isSameOccurrence && alert.firedIndex !== undefined)
     tx.put('alerts', key, { ...alert, firedIndex: before?.firedIndex ?? 0 });
+  if (hasAckExpired) markExpiredAck(tx, key, suspended.ack);
   if (ack !== undefined) restoreAck(tx, key, ack);
   // During an edit, the alert's groups are not final, and a successor inherits its acknowledgement instead.
   else if (isInHoldingGroup && handBack === undefined && tx.begunAlerts === null)

@@ -48,6 +48,8 @@ export interface Alert extends ByClientClock {
   readonly firedIndex?: number;
   /** Present on a resolved alert whose escalation or acknowledgement continues if the alert fires again soon. */
   readonly dip?: Dip;
+  /** Present if the last acknowledgement of this occurrence has ended by expiring. */
+  readonly expiredAck?: Pick<Ack, 'author' | 'expiresAt' | 'isHeld'>;
   /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */
   readonly hasPausedEscalation?: true;
   /**

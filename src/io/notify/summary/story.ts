@@ -34,8 +34,20 @@ export interface Story {
   readonly edited: Listing;
   /** Who asked for the escalation step that sends the message. Empty if nobody did. */
   readonly requester: string;
+  /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
+  readonly expiredAcks: ExpiredAcks | undefined;
   /** The firing alerts, in the order in which the message names them. */
   readonly firing: readonly NotifiedAlert[];
+}
+
+interface ExpiredAcks {
+  /** The names of the people who had the alerts. */
+  readonly authors: string;
+  readonly alerts: Listing;
+  /** Whether the alerts are exactly the alerts that the headline names. */
+  readonly areInHeadline: boolean;
+  /** Whether holds had acknowledged all of the alerts. */
+  readonly wereHeld: boolean;
 }
 
 export function* storyOf(delivery: Summarized): Steps<Story> {
@@ -74,6 +86,37 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     heldUntil: yield* firstEndOfHolds(delivery, sections.acknowledged),
     firing,
     requester: requesterOf(delivery),
+    expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
+  };
+}
+
+/** The headline names the first `headlineCount` alerts of `firing`. */
+function* expiredAcksOf(
+  { notification, state }: Summarized,
+  firing: readonly NotifiedAlert[],
+  headlineCount: number,
+  authors: Authors,
+): Steps<ExpiredAcks | undefined> {
+  const [names, alerts] = [new Set<string>(), [] as NotifiedAlert[]];
+  let wereHeld = true;
+  for (const alert of firing) {
+    yield;
+    const ack = state && get(state().alerts, alert.fingerprint)?.expiredAck;
+    // The edit or preview of an earlier message must not mention a later expiry.
+    if (ack === undefined || ack.expiresAt > notification.decidedAt) continue;
+    if (authors.has(alert.fingerprint)) continue;
+    names.add(ack.author);
+    alerts.push(alert);
+    wereHeld &&= ack.isHeld === true;
+  }
+  if (alerts.length === 0) return undefined;
+  const areInHeadline =
+    alerts.length === headlineCount && alerts.at(-1) === firing[headlineCount - 1];
+  return {
+    authors: namesText([...names]),
+    alerts: yield* listingOf(alerts),
+    areInHeadline,
+    wereHeld,
   };
 }
 
@@ -204,7 +247,15 @@ export function ownerLines({ notification, owners, requester }: Story): readonly
   return [`${hasIt} No page for it until ${until}.`];
 }
 
-/** Returns the sentences about the alerts that the headline does not name. Each names at most `max` alerts. */
+/** Returns the sentence that says who had the alerts whose acknowledgement has expired, if there are such alerts. */
+function expiredAckLines({ expiredAcks, phrases }: Story, max: number): readonly string[] {
+  if (expiredAcks === undefined) return [];
+  const { alerts, areInHeadline, authors, wereHeld } = expiredAcks;
+  const what = areInHeadline ? 'it' : phrases.places(alerts, max);
+  return [`${authors} had ${what}, but the ${wereHeld ? 'hold' : 'acknowledgement'} ran out.`];
+}
+
+/** Returns the sentences that follow the headline and its owners. Each names at most `max` alerts. */
 export function otherLines(story: Story, max: number): readonly string[] {
   const { acknowledged, downgraded, heldUntil, open, phrases, resolved, topic } = story;
   const hasHeld = heldUntil !== Infinity;
@@ -226,6 +277,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const unrecovered = unrecoveredLines(story, max);
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
   return [
+    ...(isAboutFiring ? expiredAckLines(story, max) : []),
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
     ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),

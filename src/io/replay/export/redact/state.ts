@@ -116,6 +116,7 @@ const ALERT: Redactors<Alert, RowContext> = {
     suspended: { ack: field.ACK },
     handBack: { lastSteps: field.ACK.lastSteps, requestedBy: field.person },
   },
+  expiredAck: { author: field.ACK.author },
   others: { origin: ORIGIN, annotations: emptyList, generatorUrl },
   formerOrigins: ORIGIN,
   replacedBy: fingerprints,
