@@ -332,3 +332,49 @@ test("the link's page says why a job failed, and that Escalate at the last step 
   expect(ledger).toMatch(/02:57:00 .* Escalate: start a new round and page you again /);
   expect(ledger).toMatch(/02:58:00 .* Escalate: start a new round and page ana /);
 });
+
+test('a check falls to a warning that has another policy: no message reads like a new problem', async () => {
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) =>
+        week.posts('/tocsin/v1/observations', [{ series: 'db-1.disk', value: 97 }]),
+      '03:04': (week) =>
+        week.posts('/tocsin/v1/observations', [{ series: 'db-1.disk', value: 85 }]),
+      '03:12': null,
+    },
+    { ...CHECK, hasPolicyForWarnings: true },
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).not.toMatch(/FIRING.*warning/);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":97}]
+    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | <LINK|Acknowledge>
+    03:04:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":85}]
+    03:04:00 #ops edit 1  [RESOLVED] DiskFull on db-1.disk (critical) | Resolved
+    03:05:30 ana ntfy 3   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Escalation can-wait, step 1. Acknowledge: LINK
+    03:05:30 ana ntfy 3   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning
+    03:05:30 ana SMS      DOWNGRADED DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Ack: LINK | Reply CODE to acknowledge
+    03:05:30 #ops post 2  [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | <LINK|Acknowledge>
+    "
+  `);
+});
+
+test.each([
+  ['DOWNGRADED', 'a critical alert has just ended', '03:08', '03:08:01'],
+  ['FIRING', 'the critical alert was too short to be notified', '03:00:10', '03:00:11'],
+  ['FIRING', 'the critical alert ended ten minutes ago', '03:02', '03:12'],
+])('a warning with its own policy reads %s if %s', async (word, _, healsAt, warnsAt) => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.fires(disk('critical')),
+      [healsAt]: (week) => week.heals(disk('critical')),
+      [warnsAt]: (week) => week.fires(disk('warning')),
+      '03:14': null,
+    },
+    { hasPolicyForWarnings: true },
+  );
+  expect(/ana SMS +(\w+) .*80% full/.exec(ledger)?.[1]).toBe(word);
+});

@@ -1,13 +1,27 @@
 /** Sorts the alerts of a notification by what they mean to its reader: what is news, what is known, and what is over. */
 
 import type { Labels } from '../../../commands/labels.ts';
-import { routeOfGroup } from '../../../projections/match/routing.ts';
+import { isNotice } from '../../../commands/notifications/decisions.ts';
+import {
+  configOf,
+  groupOf,
+  routeOfGroup,
+  routesOfAlert,
+  routingOf,
+} from '../../../projections/match/routing.ts';
 import type { NotifiedAlert } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
+import { logTimeOf } from '../../../projections/time/client-time.ts';
 import type { Delivery } from '../../ports/notifier.ts';
-import { fingerprintAt, lowerSeverities, rankOf, severityOf } from './severity.ts';
+import {
+  fingerprintAt,
+  higherSeverities,
+  lowerSeverities,
+  rankOf,
+  severityOf,
+} from './severity.ts';
 
 export type Summarized = Pick<
   Delivery,
@@ -38,7 +52,7 @@ export interface Sections {
   readonly edited: readonly NotifiedAlert[];
 }
 
-/** Only this many resolved alerts are looked up with lower severities in other groups, because each costs many hashes. */
+/** Only this many alerts are looked up with other severities in other groups, because each costs many hashes. */
 const LOOKED_UP_MAX = 100;
 /** The order of the alerts depends only on this many characters of their labels, which bounds the memory for sorting. */
 const SORT_KEY_MAX = 200;
@@ -146,8 +160,12 @@ function* severityChanges(
   alerts: readonly NotifiedAlert[],
 ): Steps<SeverityChanges> {
   const { config, notification, state } = delivery;
-  const [downgrades, continued] = [new Map<string, Downgrade>(), new Set<string>()];
-  if (notification.resolved.length === 0) return { downgrades: [], continued };
+  const [downgrades, continued] = [
+    yield* fallsFromOtherGroups(delivery, alerts),
+    new Set<string>(),
+  ];
+  if (notification.resolved.length === 0)
+    return { downgrades: [...downgrades.values()], continued };
   const resolved = new Map<string, NotifiedAlert>();
   /** The firing alert with the highest severity, by the fingerprint of its labels without a severity. */
   const firing = new Map<string, NotifiedAlert>();
@@ -175,6 +193,48 @@ function* severityChanges(
       downgrades.set(identity, { alert, from: severityOf(labels), to });
   }
   return { downgrades: [...downgrades.values()], continued };
+}
+
+/**
+ * Finds the firing alerts whose higher severity has just resolved in another group, as it does if each severity has its
+ * own policy. Returns them by the fingerprint of their labels without a severity.
+ */
+function* fallsFromOtherGroups(
+  { config, notification, state }: Summarized,
+  alerts: readonly NotifiedAlert[],
+): Steps<Map<string, Downgrade>> {
+  const falls = new Map<string, Downgrade>();
+  const { decidedAt, reason } = notification;
+  const group = state && get(state().groups, notification.group);
+  if (!state || !group || isNotice(reason) || reason === 'some alerts resolved') return falls;
+  const { groupIntervalMs, groupWaitMs } = routeOfGroup(state(), group).route;
+  // The first flush after the fall comes within this time. Later messages are about the lower severity alone.
+  const since = decidedAt - Math.max(groupIntervalMs, groupWaitMs);
+  const hasJustRecovered = (key: string): boolean => {
+    const higher = get(state().alerts, key);
+    if (higher?.resolved !== true || (higher.unrecovered ?? higher.replacedBy) !== undefined)
+      return false;
+    const endsAt = logTimeOf(higher.endsAt, higher);
+    if (endsAt <= since || endsAt > decidedAt) return false;
+    // Nobody has heard of an alert that ended within `group_wait`, so the lower severity is then a new problem.
+    const routes = routesOfAlert(routingOf(configOf(state()).command.config), higher);
+    return routes.some(
+      (node) =>
+        node.route.groupWaitMs <= higher.endsAt - higher.startsAt &&
+        groupOf(node, higher.labels).key !== notification.group,
+    );
+  };
+  for (const alert of alerts.slice(0, LOOKED_UP_MAX)) {
+    yield;
+    const { labels, resolved } = alert;
+    const from = (resolved ? [] : higherSeverities(labels, config)).find((severity) =>
+      hasJustRecovered(fingerprintAt(labels, severity)),
+    );
+    if (from === undefined) continue;
+    const identity = fingerprintAt(labels, '');
+    if (!falls.has(identity)) falls.set(identity, { alert, from, to: severityOf(labels) });
+  }
+  return falls;
 }
 
 /** Whether the alert fires with this severity now. An edit never says so, because no later edit would take it back. */

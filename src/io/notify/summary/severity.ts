@@ -27,10 +27,26 @@ export function rankOf(labels: Labels): number {
 
 /** Returns the severities below the severity of an alert, the highest first. The levels of a check have their own order. */
 export function lowerSeverities(labels: Labels, config: Config | undefined): readonly string[] {
+  const { position, severities } = scaleOf(labels, config);
+  return severities.slice(0, Math.max(0, position)).reverse();
+}
+
+/** Returns the severities above the severity of an alert, the highest first. */
+export function higherSeverities(labels: Labels, config: Config | undefined): readonly string[] {
+  const { position, severities } = scaleOf(labels, config);
+  return position < 0 ? [] : severities.slice(position + 1).reverse();
+}
+
+/** Returns the severities that an alert can have, from the lowest up, and the position of its own severity, or -1. */
+function scaleOf(
+  labels: Labels,
+  config: Config | undefined,
+): { readonly severities: readonly string[]; readonly position: number } {
   const found = checkOfAlert(config, labels);
-  const levels = found && levelsOf(found.check).flatMap(({ severity }) => severity ?? []);
-  if (levels !== undefined && levels.length > 1) return levels.slice(0, found?.level).reverse();
-  return SEVERITIES.slice(0, Math.max(0, rankOf(labels))).reverse();
+  const levels = found ? levelsOf(found.check).flatMap(({ severity }) => severity ?? []) : [];
+  return found && levels.length > 1
+    ? { severities: levels, position: found.level }
+    : { severities: SEVERITIES, position: rankOf(labels) };
 }
 
 /** Returns the fingerprint that an alert would have with another severity. */
