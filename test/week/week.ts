@@ -16,6 +16,7 @@ import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, Notifier } from '../../src/io/ports/notifier.ts';
 import { movedShiftWarnings } from '../../src/io/queries/on-call/moved-shifts.ts';
+import { movedStepWarnings } from '../../src/io/queries/on-call/moved-steps.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
 import type { SlackMessage } from '../chat/slack-mock.ts';
@@ -239,14 +240,18 @@ export class Week {
     this.#load({ ...this.#setup, sections });
   }
 
-  /** Applies the team's file, and returns the warnings about the shifts that it moves. */
+  /** Applies the team's file, and returns the warnings about the shifts and steps that it moves. */
   #load(setup: Setup): readonly string[] {
     const { clock, node } = this.#desk;
     const read = readConfig(this.#team.file(setup), { file: 'c.yml', externalUrl: EXTERNAL_URL });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
-    const before = node.view().state.config?.command.config ?? read.command.config;
+    const before = node.view().state;
     node.fold([{ kind: 'config', ...read.command }]);
-    return runToCompletion(movedShiftWarnings(before, read.command.config, clock.now()));
+    if (before.config === null) return [];
+    return [
+      movedShiftWarnings(before.config.command.config, read.command.config, clock.now()),
+      movedStepWarnings(before, node.view().state, clock.now()),
+    ].flatMap((steps) => runToCompletion(steps));
   }
 
   async #push(verb: string, alerts: readonly Alert[], endsAt: Date): Promise<void> {

@@ -24,6 +24,7 @@ import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
+import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
@@ -249,7 +250,7 @@ export class ConfigFile implements NodeConfiguration {
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Logs and returns the warnings about firing alerts that no longer wake anybody, and about running shifts that moved. */
+  /** Logs and returns the warnings about firing alerts that no longer wake anybody, and about a pager that has moved. */
   async #warnOfOnCallChanges(
     before: State | undefined,
     after: State,
@@ -263,7 +264,8 @@ export class ConfigFile implements NodeConfiguration {
       from.schedules === undefined
         ? []
         : await runInTurns(clock, movedShiftWarnings(from, to, now));
-    const warnings = [...lost, ...moved];
+    const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
+    const warnings = [...lost, ...moved, ...steps];
     this.#warn(warnings);
     return warnings;
   }

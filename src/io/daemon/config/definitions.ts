@@ -38,6 +38,7 @@ import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import { runInTurns } from '../../lib/turns.ts';
+import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import type {
   Declined,
@@ -192,7 +193,8 @@ export class DefinitionChanges implements Definitions {
     const { state } = node.view();
     if (!wasDefined(state, command)) return null;
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
-    return { ...done, warnings: [...lost, ...warnings], version: proposed.index, state };
+    const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
+    return { ...done, warnings: [...lost, ...moved, ...warnings], version: proposed.index, state };
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {

@@ -23,8 +23,8 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import type { MovedShift } from '../../api/forms.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 
-/** The most moved shifts that get a separate warning. One further warning counts the rest. */
-const NAMED_MAX = 100;
+/** The most moved shifts, or moved steps, that get a separate warning. One further warning counts the rest. */
+export const NAMED_MAX = 100;
 
 /**
  * Returns the schedules whose rotations have somebody on call at the wall-clock time `now` under `before`, and other
@@ -115,6 +115,6 @@ export function localTimeText(local: number): string {
   return new Date(local).toISOString().replace(/(?::00)?\.\d+Z$/, '');
 }
 
-function peopleText(people: readonly string[]): string {
+export function peopleText(people: readonly string[]): string {
   return people.map((name) => JSON.stringify(name)).join(' and ') || 'nobody';
 }
