@@ -46,6 +46,8 @@ export const RULES = {
   movedShiftNotices: { since: 10, fields: ['movedShifts'] },
   /** A call that rang unanswered shows that its integration works, so the call clears the row in `failures`. */
   unansweredCalls: { since: 10 },
+  /** If an edit removes or restores the person of an override, the people whom the override replaces get a shift notice. */
+  strandedOverrideNotices: { since: 10 },
   /** An alert records whose acknowledgement has expired, so that the next page can say so. */
   expiredAckMarks: { since: 10 },
   /** With on-call keys, a pushed alert starts no later than its arrival, because its start shows whether it has returned. */

@@ -72,3 +72,51 @@ test('a colleague has left the team: her link and her code do nothing', async ()
     "
   `);
 });
+
+test('an edit of the steps says so if step 1 no longer pages Ana', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.changesSteps('[{notify: [ana], wait: 5m}, {notify: [cem]}]'),
+    '03:01': (week) => week.changesSteps('[{notify: [primary, dia]}]'),
+    '03:02': (week) => week.changesSteps('[{notify: [secondary], wait: 5m}, {notify: [primary]}]'),
+  });
+  expect(ledger.match(/^\S+(?= > warning)/gm)).toEqual(['03:02:00']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > the file is reloaded with the steps [{notify: [ana], wait: 5m}, {notify: [cem]}]
+    03:01:00 > the file is reloaded with the steps [{notify: [primary, dia]}]
+    03:02:00 > the file is reloaded with the steps [{notify: [secondary], wait: 5m}, {notify: [primary]}]
+    03:02:00 > warning: after this change, step 1 of the policy "ops" pages "ben" instead of "ana" and "dia" (hint: tell these people, because an edit of steps sends no shift notice)
+    "
+  `);
+});
+
+test('Eli leaves the team during her override: Ana is told that the shift is hers again', async () => {
+  const override = { person: 'eli', endsAt: '2024-03-06T06:00:00Z', author: 'eli' };
+  const { ledger } = await play(
+    {
+      '02:30': (week) => week.posts('/tocsin/v1/schedules/primary/overrides', override),
+      '03:00': (week) => week.changesTeam(['ben', 'ana']),
+      '03:10': (week) => week.changesTeam(['ben', 'eli', 'ana']),
+    },
+    { people: ['ben', 'eli', 'ana'], person: 'shift_notice: 1h' },
+  );
+  expect(ledger).toMatch(/03:00:00 ana SMS .* The shifts of ana in that time apply again/);
+  expect(ledger).toMatch(/03:10:00 ana SMS .* eli takes over from ana/);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    02:30:00 > POST /tocsin/v1/schedules/primary/overrides {"person":"eli","endsAt":"2024-03-06T06:00:00Z","author":"eli"}
+    02:30:00 eli ntfy 2   [SHIFT] eli in primary | New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    02:30:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    02:30:00 eli SMS      New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    02:30:00 ana SMS      New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    03:00:00 > the file is reloaded with the team ben, ana
+    03:00:00 ana ntfy 2   [SHIFT] ana in primary | Override cancelled: eli no longer takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time apply again.
+    03:00:00 ana SMS      Override cancelled: eli no longer takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time apply again.
+    03:10:00 > the file is reloaded with the team ben, eli, ana
+    03:10:00 eli ntfy 2   [SHIFT] eli in primary | New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    03:10:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    03:10:00 eli SMS      New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    03:10:00 ana SMS      New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    "
+  `);
+});

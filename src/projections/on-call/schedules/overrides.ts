@@ -39,7 +39,7 @@ export function setOverride(tx: Transaction, command: SetOverride): void {
   const override = { id, person, startsAt, endsAt, author, comment, at: tx.at, forgetAt };
   store(tx, schedule, [...list, override]);
   if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
-  noteOverrideChange(tx, schedule, override, false);
+  noteOverrideChange(tx, schedule, override, 'created');
   tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
   const detail = detailOf(schedule, override);
   audit(tx, { action: 'createOverride', subject: id, detail, actor, createdBy: author });
@@ -53,7 +53,7 @@ export function cancelOverride(tx: Transaction, command: CancelOverride): void {
   const others = list.filter((each) => each !== override);
   store(tx, schedule, others);
   if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
-  noteOverrideChange(tx, schedule, override, true);
+  noteOverrideChange(tx, schedule, override, 'cancelled');
   tx.note({ kind: 'overrideCancelled', schedule, override, actor: actor ?? null });
   audit(tx, { action: 'cancelOverride', subject: id, detail: detailOf(schedule, override), actor });
 }

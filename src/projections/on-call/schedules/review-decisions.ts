@@ -176,8 +176,8 @@ class Reviewer {
     const newerIds = new Set(newer.map(({ id }) => id));
     const overrides = all.filter(({ id }) => id !== change.id);
     const others = new Set<string>();
-    const isInEffect = isOverrideInEffect(this.#roster.config, change);
-    for (const part of isInEffect ? this.#partsOf({ ...this.#roster, overrides }, from, to) : []) {
+    const hasEffect = change.hasPersonLeft ?? isOverrideInEffect(this.#roster.config, change);
+    for (const part of hasEffect ? this.#partsOf({ ...this.#roster, overrides }, from, to) : []) {
       yield;
       if (newerIds.has(part.override ?? '')) continue;
       for (const person of part.people) if (this.#noticeMs(person) > 0) others.add(person);

@@ -15,6 +15,7 @@ import type { Steps } from '../../store/steps.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';
 import type { ScheduleWatch } from '../../tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../transaction.ts';
+import { hasPerson } from '../directory.ts';
 import { formerSchedules, withRenamedPeople } from './former-schedule.ts';
 import { continueGapAlert, endGapAlert, replaceGapAlert } from './gap-alert.ts';
 
@@ -63,6 +64,30 @@ export function* reloadWatches(
     const beforeEdit = row.beforeEdit ?? edited?.get(name);
     yield storeWatch(tx, name, { ...row, ...(beforeEdit && { beforeEdit }) }, tx.at);
   }
+  if (announcesEdits && before !== undefined && hasRule(tx, 'strandedOverrideNotices'))
+    yield* noteChangedPeople(tx, before, pairing, watched);
+}
+
+/**
+ * Treats an override as cancelled if the edit has removed its person, and as new if the edit has brought its person back.
+ * The overrides already have the new names of renamed people.
+ */
+function* noteChangedPeople(
+  tx: Transaction,
+  before: Config,
+  { receivers }: Pairing,
+  schedules: ReadonlySet<string>,
+): Steps<void> {
+  const people = before.receivers.filter(({ isPerson }) => isPerson === true);
+  const formerPeople = new Set(people.map(({ name }) => newName(receivers, name)));
+  for (const schedule of schedules) {
+    yield;
+    for (const override of tx.get('overrides', schedule)?.list ?? []) {
+      const wasInEffect = formerPeople.has(override.person);
+      if (wasInEffect !== hasPerson(tx, override.person))
+        yield noteOverrideChange(tx, schedule, override, wasInEffect ? 'person left' : 'created');
+    }
+  }
 }
 
 function watchedSchedules({ receivers, schedules = [] }: Config): ReadonlySet<string> {
@@ -76,21 +101,23 @@ function wantsNotices({ shiftNoticeMs }: Receiver): boolean {
   return shiftNoticeMs !== undefined;
 }
 
-/** Records that an override was created or cancelled, so that the next review tells its people. */
+/** Records that an override has begun or ceased to apply, so that the next review tells its people. */
 export function noteOverrideChange(
   tx: Transaction,
   schedule: string,
   { at, endsAt, id, person, startsAt }: Override,
-  isCancelled: boolean,
+  event: 'created' | 'cancelled' | 'person left',
 ): void {
   const row = tx.get('scheduleWatches', schedule);
   if (row === undefined) return;
+  const isCancelled = event !== 'created';
+  const cause = event === 'person left' ? ({ hasPersonLeft: true } as const) : {};
   const others = row.changes.filter((each) => each.id !== id);
   // If an override is cancelled before anybody was told of it, there is nothing to tell.
   const isUntold = isCancelled && others.length < row.changes.length;
   const changes = isUntold
     ? others
-    : [...others, { id, person, startsAt, endsAt, at, isCancelled }];
+    : [...others, { id, person, startsAt, endsAt, at, isCancelled, ...cause }];
   storeWatch(tx, schedule, { ...row, changes: changes.slice(-OVERRIDES_PER_SCHEDULE_MAX) }, tx.at);
 }
 

@@ -44,6 +44,8 @@ export interface OverrideChange {
   /** The log time at which the override was created. */
   readonly at: number;
   readonly isCancelled: boolean;
+  /** Present if the override counts as cancelled because an edit has removed its person. */
+  readonly hasPersonLeft?: true;
 }
 
 export interface NearGap {
