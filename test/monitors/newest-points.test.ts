@@ -6,7 +6,7 @@ import {
   NewestPoints,
   type NewestPointsOptions,
 } from '../../src/io/monitors/graphite/newest-points.ts';
-import { longestBucketMs } from '../../src/io/monitors/graphite/spans.ts';
+import { longestBucketMs } from '../../src/io/lib/time/graphite-spans.ts';
 
 const T = 1_700_000_000;
 const STEP = 15;

@@ -37,7 +37,7 @@ import type {
 import { turnToRender } from '../lib/long-work.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { alertsInWords, renderedMessage, type ReadableExtractor } from './readable-message.ts';
-import { secretsOfUrl } from './redaction.ts';
+import { secretsOfUrl } from '../http-client/url-secrets.ts';
 import { secretsInMaps } from '../schema/secret-names.ts';
 
 /** The settings that every HTTP integration has. */

@@ -14,7 +14,7 @@ import { exchangeFollowing, type Redirect } from '../http-client/redirects.ts';
 import type { HttpResponse } from '../http-client/response-reader.ts';
 import type { HttpSettings } from '../http-client/settings.ts';
 import type { Confirmation } from '../ports/notifier.ts';
-import { blankOut, blankOutCut, printable, redactionMargin } from './redaction.ts';
+import { blankOut, blankOutCut, printable, redactionMargin } from '../http-client/redaction.ts';
 import { retryAfterMs } from './retry-after.ts';
 
 export interface Post {

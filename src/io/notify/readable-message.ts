@@ -5,7 +5,7 @@
 
 import type { ReadableMessage, RenderedMessage } from '../ports/notifier.ts';
 import type { NotificationTexts } from './notification-texts.ts';
-import { blankOut, blankOutCut } from './redaction.ts';
+import { blankOut, blankOutCut } from '../http-client/redaction.ts';
 
 /** A preview shows at most this many characters of each text. */
 const SHOWN_MAX = 64 * 1024;

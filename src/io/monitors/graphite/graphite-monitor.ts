@@ -26,7 +26,7 @@ import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
 import { monitorSeriesName } from '../series-name.ts';
 import { graphiteSchema, storedSettings } from './schema.ts';
-import { longestBucketMs, spanMsOf } from './spans.ts';
+import { longestBucketMs, spanMsOf } from '../../lib/time/graphite-spans.ts';
 
 export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 

@@ -20,7 +20,7 @@ import { AdaptiveTimeout } from '../../lib/net/adaptive-timeout.ts';
 import { tlsOptionsFor, type TlsSettings } from '../../lib/net/trusted-roots.ts';
 import type { Confirmation, DeliveryResult } from '../../ports/notifier.ts';
 import type { Clock } from '../../ports/system.ts';
-import { blankOut, printable } from '../redaction.ts';
+import { blankOut, printable } from '../../http-client/redaction.ts';
 import type { Mail } from './mail.ts';
 import { loadNodemailer } from './nodemailer.ts';
 

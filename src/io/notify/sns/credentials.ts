@@ -14,7 +14,7 @@ import { HttpClientError, unlessAborted } from '../../http-client/errors.ts';
 import { UnusableSetting } from '../../lib/secret-files.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
 import type { Clock } from '../../ports/system.ts';
-import { printable } from '../redaction.ts';
+import { printable } from '../../http-client/redaction.ts';
 import type { SnsSettings } from './schema.ts';
 import { sdkRequests } from './sdk-requests.ts';
 import type { AwsCredentials } from './sigv4.ts';

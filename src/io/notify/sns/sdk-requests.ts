@@ -9,7 +9,7 @@ import { HttpClientError } from '../../http-client/errors.ts';
 import { exchange } from '../../http-client/exchange.ts';
 import { readHttpSettings } from '../../http-client/settings.ts';
 import type { Clock } from '../../ports/system.ts';
-import { blankOut } from '../redaction.ts';
+import { blankOut } from '../../http-client/redaction.ts';
 
 interface SdkRequest {
   readonly method: string;

@@ -11,8 +11,6 @@
  * matches are blanked.
  */
 
-export { secretsOfUrl } from '../http-client/url-secrets.ts';
-
 /** Returns the text with each character of a secret replaced by a star, so that the length does not change. */
 export function blankOut(text: string, secrets: readonly string[]): string {
   return blankSecrets(text, secrets, false);
