@@ -25,12 +25,12 @@ export class RealGraphite {
   /** The time of step 0 in epoch seconds: a full hour, so that `summarize` always has the same buckets. */
   readonly start = (Math.floor(Date.now() / 3_600_000) - 3) * 3_600;
   readonly relay: ChildProcess;
-  readonly #url: string;
+  readonly url: string;
   readonly #sender: NodeJS.WritableStream;
 
   private constructor(relay: ChildProcess, url: string, sender: NodeJS.WritableStream) {
     this.relay = relay;
-    this.#url = url;
+    this.url = url;
     this.#sender = sender;
   }
 
@@ -71,7 +71,7 @@ export class RealGraphite {
   async render(target: string): Promise<Rendered> {
     const isMoving = /^moving[A-Z]/.test(target);
     // Up to 1.1.8 a window ends before its step, so the next step has the value.
-    const version = isMoving ? await (await fetch(`${this.#url}/version`)).text() : '';
+    const version = isMoving ? await (await fetch(`${this.url}/version`)).text() : '';
     const first = this.start + (/^1\.1\.[0-8]\b/.test(version.trim()) ? STEP_SECONDS : 0);
     const query = {
       target,
@@ -79,7 +79,7 @@ export class RealGraphite {
       from: `${first - 1}`,
       until: `${first + (STEPS - 1) * STEP_SECONDS}`,
     };
-    const answer = await fetch(`${this.#url}/render?${new URLSearchParams(query).toString()}`);
+    const answer = await fetch(`${this.url}/render?${new URLSearchParams(query).toString()}`);
     if (!answer.ok) throw new Error(`Graphite refuses ${target}: ${await answer.text()}`);
     const series = (await answer.json()) as {
       target: string;

@@ -31,6 +31,8 @@ export interface HttpAnswer {
   readonly isBroken: boolean;
   /** Why a redirect was not followed, or null. */
   readonly refusal: string | null;
+  /** The secrets of `http_config`, which the body may quote. */
+  readonly secrets: readonly string[];
 }
 
 /** Sends the request. Rejects with an error whose message is safe for logs. */
@@ -64,7 +66,8 @@ export async function sendPoll(
     case 'response': {
       const { body: read, isWhole, status } = exchanged.response;
       if (status === 401) http.forgetToken?.();
-      return { status, body: read, isBroken: !isWhole && read.length <= bodyBytesMax, refusal };
+      const isBroken = !isWhole && read.length <= bodyBytesMax;
+      return { status, body: read, isBroken, refusal, secrets: http.secrets };
     }
     case 'unreadable':
       throw new Error(`${url.host}: response is not HTTP`);

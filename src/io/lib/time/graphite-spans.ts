@@ -11,11 +11,34 @@ const UNIT_SECONDS = {
   y: 31_536_000,
 } as const;
 
-/** Returns the milliseconds of a duration such as `5min`, or 0 for any other string. */
+const SPAN = /^(?:\d+(?:s|min|h|d|w|mon|y)[a-z]*)+$/;
+
+/** Returns the milliseconds of a duration such as `5min` or `1h30min`, or 0 for any other string. */
 export function spanMsOf(span: string): number {
-  const [, count, unit] = /^(\d+)(s|min|h|d|w|mon|y)[a-z]*$/.exec(span) ?? [];
-  if (unit === undefined) return 0;
-  return Number(count) * UNIT_SECONDS[unit as keyof typeof UNIT_SECONDS] * 1_000;
+  if (!SPAN.test(span)) return 0;
+  return [...span.matchAll(/(\d+)(s|min|h|d|w|mon|y)/g)].reduce(
+    (ms, [, count, unit]) =>
+      ms + Number(count) * UNIT_SECONDS[unit as keyof typeof UNIT_SECONDS] * 1_000,
+    0,
+  );
+}
+
+/** Replaces the unit `m`, which Graphite refuses, with `min`. */
+export function withGraphiteMinutes(span: string): string {
+  return span.replaceAll(/(?<=\d)m(?![a-z])/g, 'min');
+}
+
+/** Returns `from` as Graphite wants it. Users also write it like the other durations of the file, as `-5m` or `5m`. */
+export function graphiteFrom(from: string): string {
+  const text = withGraphiteMinutes(from);
+  return SPAN.test(text) ? `-${text}` : text;
+}
+
+/** Returns how many milliseconds a relative `from` such as `-5min` reaches back, or 0 for any other form. */
+export function fromMsOf(from: string): number {
+  // Graphite ignores the case, and these characters.
+  const text = graphiteFrom(from).toLowerCase().replaceAll(/[ _,]/g, '');
+  return spanMsOf(/^(?:now)?-(.*)$/.exec(text)?.[1] ?? '');
 }
 
 /**

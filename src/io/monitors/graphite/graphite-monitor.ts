@@ -1,10 +1,11 @@
 /**
  * The `graphite` monitor. It polls Graphite's render API, and reports each new point of the returned series with the
- * point's own time. The series `<name>.up` says whether Graphite answered.
+ * point's own time. The series `<name>.up` says whether Graphite answered every target.
  *
  * Guarantees:
  * - A point is reported again only if its value has changed.
  * - A failed poll changes only `<name>.up`.
+ * - A target that Graphite refuses does not affect the other targets.
  * - An invalid part of an answer is counted and logged, and does not affect the rest.
  * - A series has the name that Graphite returns, with sorted tags.
  * - If several series have the same name, only the first is reported. Otherwise their alert could fire and resolve at
@@ -19,36 +20,56 @@ import { asOnePart } from '../../../projections/match/one-part.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { lagMsMax } from '../../../projections/legacy/points.ts';
 import type { State } from '../../../projections/state.ts';
+import { secretsOfUrl } from '../../http-client/url-secrets.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, polling, type PollResult } from '../polling.ts';
+import { reasonIn } from './error-reason.ts';
 import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
 import { monitorSeriesName } from '../series-name.ts';
 import { graphiteSchema, storedSettings } from './schema.ts';
-import { longestBucketMs, spanMsOf } from '../../lib/time/graphite-spans.ts';
+import {
+  POLL_BYTES_MAX,
+  TargetGroups,
+  withReason,
+  type Ask,
+  type Outcome,
+} from './target-groups.ts';
+import { fromMsOf, graphiteFrom, longestBucketMs } from '../../lib/time/graphite-spans.ts';
 
 export const graphiteMonitor: MonitorType = { schema: graphiteSchema, run };
 
 /** The default age from which a point is late. It far exceeds clock skew and the delay of a slow carbon. */
 const LATE_AFTER_MS = 30 * 60_000;
 
+/** An attempt that times out loses all its answers. So an attempt with some answers ends after this share of its timeout. */
+const DEADLINE_SHARE = 0.9;
+
 function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> {
   const { clock, conditionsOf, lateAfterMs, userAgent } = context;
   const settings = storedSettings.parse(JSON.parse(monitor.settings));
-  const send = async (signal: AbortSignal): Promise<HttpAnswer> => {
+  const groups = new TargetGroups(settings.targets);
+  const render = async (signal: AbortSignal): ReturnType<TargetGroups['render']> => {
     // Read for each poll, because a reload may change `graphite_url`.
     const url =
       settings.url || context.node.view().state.config?.command.config.hostedGraphite?.graphiteUrl;
     if (url === undefined) throw new Error('has no url, and hosted_graphite has no graphite_url');
-    return sendPoll(renderPoll({ ...settings, url }, userAgent), context, signal);
+    const ask: Ask = async (targets, bodyBytesMax, deadline) => {
+      const poll = { ...renderPoll({ ...settings, url, targets }, userAgent), bodyBytesMax };
+      const either = deadline === null ? signal : AbortSignal.any([signal, deadline]);
+      return outcomeOf(await sendPoll(poll, context, either), url, bodyBytesMax);
+    };
+    const deadline = new AbortController();
+    const cancel = clock.after(monitor.timeoutMs * DEADLINE_SHARE, () => deadline.abort());
+    return groups.render(ask, deadline.signal).finally(cancel);
   };
   const up = `${monitor.name}.up`;
   const newest = new NewestPoints({
     ownName: monitorSeriesName(up) ?? up,
     intervalMs: monitor.intervalMs,
     lateAfterMs: lateAfterMs === 0 ? LATE_AFTER_MS : lateAfterMs,
-    windowMs: windowMsOf(settings.from),
+    windowMs: fromMsOf(settings.from),
     skipsOpenStep: settings.skip_open_step,
     bucketMs: longestBucketMs(settings.targets),
     conditionsOf,
@@ -56,12 +77,13 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     logsTimes: () => hasRule(context.node.view().state, 'pointTimes'),
   });
   const attempt = (): Observable<PollResult> =>
-    abortable(send).pipe(
-      map((answer) => {
-        const rendered = withSeriesPrefix(renderedOf(answer), settings.series_prefix);
+    abortable(render).pipe(
+      map(({ problem, ...answered }) => {
+        const rendered = withSeriesPrefix(answered, settings.series_prefix);
         const { isEmpty, readings, ...rest } = newest.take(rendered, clock.now());
-        const result = { ...rest, readings: [...readings, [up, 1] as const], problem: null };
-        return isEmpty ? { ...result, warning: NO_POINTS } : result;
+        const isUp = problem === null;
+        const result = { ...rest, readings: [...readings, [up, Number(isUp)] as const], problem };
+        return isEmpty && isUp ? { ...result, warning: NO_POINTS } : result;
       }),
     );
   return polling(monitor, context, attempt, (error) => ({
@@ -82,11 +104,6 @@ function withSeriesPrefix(rendered: Rendered, prefix: string | undefined): Rende
 const NO_POINTS =
   'Graphite returns no points to evaluate: check the targets, and that from spans three steps or more';
 
-/** Returns the length in milliseconds of a relative `from` such as `-5min`, or 0 for any other form. */
-function windowMsOf(from: string): number {
-  return spanMsOf(/^(?:now)?-(.*)$/.exec(from)?.[1] ?? '');
-}
-
 /**
  * Returns how much of a series' history the checks need: their longest window. A check with several inputs needs a
  * little more, so that it can go back to the step of an input that lags.
@@ -97,16 +114,16 @@ export function neededHistoryMs(state: State, series: string): number {
   return Math.max(0, ...expressionChecksOf(state).feedsOf(series).map(needsMs));
 }
 
-/** The maximum size of an answer, about 10,000 series. Parsing a larger answer would block the process for too long. */
-const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
-
 /** A longer query is sent as a POST form, because web servers limit the request line to 8 KiB. */
 const QUERY_LENGTH_MAX = 4_096;
 
-function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string): HttpPoll {
+function renderPoll(
+  settings: z.infer<typeof storedSettings>,
+  userAgent: string,
+): Omit<HttpPoll, 'bodyBytesMax'> {
   const url = new URL(settings.url);
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/render`;
-  const query = new URLSearchParams({ from: settings.from, format: 'json' });
+  const query = new URLSearchParams({ from: graphiteFrom(settings.from), format: 'json' });
   for (const target of settings.targets) query.append('target', target);
   // Without `noCache`, Graphite-web returns a cached answer for up to a minute.
   if (!url.searchParams.has('noCache')) query.set('noCache', '1');
@@ -117,7 +134,7 @@ function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string)
     .filter((pair) => !/^(?:$|from=|format=)/.test(pair));
   const { http_config: http } = settings;
   const followsRedirects = http.follow_redirects ?? true;
-  const common = { userAgent, http, followsRedirects, bodyBytesMax: ANSWER_BYTES_MAX };
+  const common = { userAgent, http, followsRedirects };
   const isForm = query.toString().length > QUERY_LENGTH_MAX;
   url.search = (isForm ? given : [...given, query.toString()]).join('&');
   return {
@@ -127,15 +144,30 @@ function renderPoll(settings: z.infer<typeof storedSettings>, userAgent: string)
   };
 }
 
-/** Parses Graphite's answer. Throws an error with a message for users if it is not a complete render result. */
-function renderedOf({ status, body, isBroken, refusal }: HttpAnswer): Rendered {
-  if (status !== 200)
-    throw new Error(`answered ${status}${refusal === null ? '' : `: ${refusal}`}`);
-  if (isBroken) throw new Error(`answered ${status} with an incomplete body`);
-  if (body.length > ANSWER_BYTES_MAX) {
-    throw new Error(`answered over ${ANSWER_BYTES_MAX} bytes: use fewer or narrower targets`);
+/**
+ * The statuses with which a server refuses a target. Graphite-web answers 400 for invalid parameters, and 500 if a
+ * function fails. 413 and 422 say that a request is too large, or cannot be processed.
+ */
+const REFUSALS: ReadonlySet<number> = new Set([400, 413, 422, 500]);
+
+/** Parses Graphite's answer. Throws an error with a message for users if it is a failure that no target can cause. */
+function outcomeOf(
+  { body, isBroken, refusal, secrets, status }: HttpAnswer,
+  url: string,
+  bytesMax: number,
+): Outcome {
+  const answer = `answered ${status}`;
+  if (status !== 200) {
+    const reason = refusal ?? reasonIn(body, [...secrets, ...secretsOfUrl(new URL(url))]);
+    if (REFUSALS.has(status)) return { ok: false, answer, reason };
+    throw new Error(withReason(answer, reason));
+  }
+  if (isBroken) throw new Error(`${answer} with an incomplete body`);
+  if (body.length > bytesMax) {
+    const reason = `a poll reads at most ${POLL_BYTES_MAX} bytes: use fewer or narrower targets`;
+    return { ok: false, answer: `answered over ${bytesMax} bytes`, reason };
   }
   const rendered = readRendered(body);
-  if (rendered !== null) return rendered;
+  if (rendered !== null) return { ok: true, rendered, bytes: body.length };
   throw new Error('did not answer with a JSON list of series: is this the URL of Graphite?');
 }

@@ -6,9 +6,10 @@ import { SECOND_MS } from '../../lib/time/durations.ts';
 import { duration, fields, flag, list, maybe, name, url } from '../../schema/fields.ts';
 import { httpConfig, storedHttpConfig } from '../../schema/http-config.ts';
 import type { MonitorSchema } from '../monitor-type.ts';
-import { warnOfExpressions, warnOfQuery } from './warnings.ts';
+import { warnOfExpressions, warnOfFrom, warnOfQuery } from './warnings.ts';
 
 const TARGETS_MAX = 1_024;
+const DEFAULT_INTERVAL_MS = 30 * SECOND_MS;
 
 const graphiteFields = fields({
   url: maybe(url),
@@ -25,7 +26,7 @@ export const storedSettings = z.object({
   /** The URL of Graphite-web, without `/render`. If empty, `graphite_url` of `hosted_graphite` is used. */
   url: z.string(),
   targets: z.array(z.string()).readonly(),
-  /** The start of the range that each poll requests, in Graphite's syntax, such as `-5min`. */
+  /** The start of the range that each poll requests, as it was written, such as `-5min` or `5m`. */
   from: z.string(),
   skip_open_step: z.boolean().default(false),
   /** If set, each series is named with this prefix, followed by Graphite's name encoded as one path segment. */
@@ -36,7 +37,7 @@ export const storedSettings = z.object({
 export const graphiteSchema: MonitorSchema<z.infer<typeof graphiteFields>> = {
   fields: graphiteFields,
   example: '{url: …, targets: […]}',
-  defaultIntervalMs: 30 * SECOND_MS,
+  defaultIntervalMs: DEFAULT_INTERVAL_MS,
   settingsOf(given, report): z.input<typeof storedSettings> {
     const { targets, skip_open_step, series_prefix, http_config } = given;
     if (given.url === undefined && series_prefix === undefined) {
@@ -57,6 +58,7 @@ export const graphiteSchema: MonitorSchema<z.infer<typeof graphiteFields>> = {
     const query = new URLSearchParams(given.url === undefined ? '' : new URL(given.url).search);
     const from = given.from ?? (query.get('from') || '-5min');
     warnOfQuery(query, from, report);
+    warnOfFrom(from, given.interval ?? DEFAULT_INTERVAL_MS, report);
     return { url: given.url ?? '', targets, from, skip_open_step, series_prefix, http_config };
   },
   warnOfChecks: (all, checks, report) =>
