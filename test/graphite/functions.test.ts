@@ -130,7 +130,7 @@ it('each poll of the manual gives series that its check matches', async () => {
   const rendered = await allRendered();
   for (const { series, target } of POLLS) {
     const monitors = [
-      { name: 'graphite', graphite: { url: 'http://127.0.0.1:1', targets: [target] } },
+      { name: 'graphite', graphite: { url: 'http://127.0.0.1:1', targets: [target], from: '-2h' } },
     ];
     const checks = [{ name: 'C', series, above: 1 }];
     expect(

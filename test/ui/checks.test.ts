@@ -249,6 +249,29 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       await expect.poll(() => node.pages.join()).toContain(name);
     });
 
+    it('warns of a rate of statsd and of a short poll before saving, even without series', async () => {
+      const graphite = { url: node.url, targets: ['stats_counts.*'], from: '-10min' };
+      await put('monitors/stats', { graphite });
+      await put('checks/Errors', { series: 'stats_counts.errors', value: 'series', above: 1 });
+      await open('#/checks?edit=checks&name=Errors');
+      const warnings = () => expect.poll(() => page.locator('.trial .tone-warn').allInnerTexts());
+
+      await page.locator('summary', { hasText: /^More/ }).click();
+      await field('Value to judge').fill('rate(series, 1h)');
+
+      await warnings().toEqual([
+        expect.stringMatching(/statsd's count for each flush.*write sum\(series, 1h\)/),
+        expect.stringMatching(/the monitor "stats" reads only the last 10m.*from: -1h/),
+      ]);
+      await textOf(page.locator('.outcome')).toBe('Preview');
+      await field('Value to judge').fill('sum(series, 10m)');
+      await warnings().toEqual([]);
+      await button('Save').click();
+      await page.getByText('Definition, from the API').waitFor();
+      for (const item of ['checks/Errors', 'monitors/stats'])
+        await fetch(`${node.url}/tocsin/v1/${item}`, { method: 'DELETE' });
+    });
+
     it('never overwrites what another has saved, and keeps keys that have no field', async () => {
       const check = {
         name: 'Shared',

@@ -55,7 +55,11 @@ export const previewSchema = z.object({
   truncated: z
     .boolean()
     .describe('True if a limit was reached, so that the preview ends early, at `to`.'),
-  warnings: z.array(z.string()).describe('Explanations of what the preview could not cover.'),
+  warnings: z
+    .array(z.string())
+    .describe(
+      'Likely mistakes in the check, and explanations of what the preview could not cover.',
+    ),
 });
 
 const names = z.array(z.string()).readonly();

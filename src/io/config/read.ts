@@ -178,7 +178,8 @@ function readSections(
   const tree = readRoute(reader, names);
   const sources: AlertSource[] = [];
   const sharding = readShard(reader);
-  const checks = readChecks(reader, sources, sharding.shard);
+  const monitors = readMonitors(reader);
+  const checks = readChecks(reader, sources, monitors, sharding.shard);
   const config = {
     resolveTimeoutMs: global.resolveTimeoutMs,
     receivers,
@@ -186,7 +187,7 @@ function readSections(
     timeIntervals,
     ...checks,
     ...readHeartbeats(reader, checks, sources, localZone),
-    monitors: readMonitors(reader),
+    monitors,
     ...readOnCall(reader, names, localZone),
     ...readHostedGraphite(reader),
     ...sharding,

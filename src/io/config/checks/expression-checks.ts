@@ -18,17 +18,14 @@ import type { Reader } from '../reader.ts';
 import { warnOfConditions } from '../warnings/conditions.ts';
 import type { GivenCheck } from './fields.ts';
 
-/**
- * Returns the expression check, or undefined after reporting its problems to `reader`. `captures` are the names of the
- * labels that each instance adds to its alerts.
- */
+/** Returns the expression check and its formula, or undefined after reporting its problems to `reader`. */
 export function readExpressionCheck(
   reader: Reader,
   given: GivenCheck,
   read: Pick<Check, 'name' | 'labels' | 'annotations' | 'forMs' | 'exclude'> &
     Pick<ExpressionCheck, 'levels'>,
   path: Path,
-): { readonly check: ExpressionCheck; readonly captures: readonly string[] } | undefined {
+): { readonly check: ExpressionCheck; readonly formula: Formula } | undefined {
   const { series, missing } = given;
   const isNamed = typeof series !== 'string';
   const inputs = (isNamed ? series : [['series', series] as const]).map(([name, pattern]) => ({
@@ -74,7 +71,7 @@ export function readExpressionCheck(
   }
   reviewFormula(reader, check, compiled.formula, path);
   warnOfConditions(reader, check, compiled.formula, path);
-  return { check, captures: isNamed ? compiled.formula.captures : ['series'] };
+  return { check, formula: compiled.formula };
 }
 
 type Misuse = readonly [at: Path, message: string, hint: string];

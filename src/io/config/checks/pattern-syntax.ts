@@ -21,16 +21,7 @@ import { fieldsOf, itemsOf } from '../sharding/written.ts';
 import { foreignSyntaxIn, hintForExclusion, hintForInput } from './graphite/hints.ts';
 
 /** Returns the targets of all Graphite monitors. It is only called for a pattern with unsupported syntax. */
-export type PolledTargets = () => readonly string[];
-
-/** Returns the {@link PolledTargets} of the file that `reader` reads. */
-export function targetsInFile(reader: Reader): PolledTargets {
-  let targets: readonly string[] | undefined;
-  return () =>
-    (targets ??= itemsOf(reader.sections['monitors']).flatMap((monitor) =>
-      itemsOf(fieldsOf(fieldsOf(monitor)['graphite'])['targets']).map(scalarText),
-    ));
-}
+type PolledTargets = () => readonly string[];
 
 /**
  * Reports the problems of a check's patterns, and returns whether all patterns are valid. A value of the wrong type is

@@ -193,7 +193,7 @@ interface Reading {
 
 const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model>> = {
   checks: ({ context, reader }) => {
-    const read = readChecks(reader, [], undefined, () => graphiteTargetsOf(context.applied.config));
+    const read = readChecks(reader, [], context.applied.config.monitors);
     const [[checks], [expressionChecks] = []] = [read.checks, read.expressionChecks];
     const { seriesExpiryMs } = context.applied.limits ?? DEFAULT_STATE_LIMITS;
     const isSet = seriesExpiryMs !== DEFAULT_STATE_LIMITS.seriesExpiryMs;
@@ -243,15 +243,6 @@ const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model
     return { escalations: policy };
   },
 };
-
-function graphiteTargetsOf({ monitors }: Config): readonly string[] {
-  return monitors
-    .filter(({ type }) => type === 'graphite')
-    .flatMap(
-      ({ settings }) =>
-        (JSON.parse(settings) as { readonly targets?: readonly string[] }).targets ?? [],
-    );
-}
 
 function checkKey(reader: Reader, name: string, key: Value | undefined, config: Config): void {
   const others = (config.heartbeats ?? []).filter((each) => each.name !== name);

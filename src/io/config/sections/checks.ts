@@ -5,7 +5,7 @@
  * becomes a plain check, and any other becomes an expression check.
  */
 
-import type { Check, Config, Shard } from '../../../commands/config/config.ts';
+import type { Check, Config, Monitor, Shard } from '../../../commands/config/config.ts';
 import {
   STALE_AFTER_MS,
   type ExpressionCheck,
@@ -15,10 +15,11 @@ import { SPREAD_HINT, whySpread } from '../../../projections/conditions/check-pl
 import type { Path } from '../../schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
-import { checkPatternSyntax, targetsInFile, type PolledTargets } from '../checks/pattern-syntax.ts';
+import { checkPatternSyntax } from '../checks/pattern-syntax.ts';
 import { readExclude } from '../checks/patterns.ts';
 import { readLevels } from '../checks/thresholds.ts';
 import type { Reader } from '../reader.ts';
+import { polledTargetsOf, warnOfShortPolls } from '../warnings/graphite-monitors.ts';
 import { checkAnnotations } from './templates.ts';
 import type { AlertSource } from './own-routes.ts';
 
@@ -34,9 +35,11 @@ const OWN_LABELS: Readonly<Record<string, string>> = {
 export function readChecks(
   reader: Reader,
   sources: AlertSource[],
+  monitors: readonly Monitor[],
   shard?: Shard,
-  polledTargets: PolledTargets = targetsInFile(reader),
 ): Pick<Config, 'checks' | 'expressionChecks'> {
+  let targets: readonly string[] | undefined;
+  const polledTargets = (): readonly string[] => (targets ??= polledTargetsOf(monitors));
   const schema = checkFields(reader.labels);
   const checks: Check[] = [];
   const expressionChecks: ExpressionCheck[] = [];
@@ -72,7 +75,8 @@ export function readChecks(
       const spread = whySpread(shard, read.check);
       if (spread !== null) reader.problem([...path, 'series'], spread, SPREAD_HINT);
       expressionChecks.push(read.check);
-      captures = read.captures;
+      warnOfShortPolls(reader, read, monitors, path);
+      if (read.check.isNamed) captures = read.formula.captures;
     }
     const severities = levels.flatMap((level) => level.severity ?? []);
     sources.push({ labels, captures, levels: severities, routes: given.routes, path });

@@ -16,6 +16,7 @@ import { withFilesIn } from '../../schema/http-config.ts';
 import { isFields, Scalar, type Path } from '../../schema/tree.ts';
 import { jsonOf } from '../files/json.ts';
 import type { Reader } from '../reader.ts';
+import { warnOfTargets } from '../warnings/graphite-monitors.ts';
 
 /**
  * The shortest polling interval. With a shorter interval, the results would reflect the poller more than the target.
@@ -69,6 +70,7 @@ export function readMonitors(reader: Reader): readonly Monitor[] {
       const [type] = types;
       if (type === undefined) return [];
       const monitor = readMonitor(reader, given, type, [...path, type]);
+      if (type === 'graphite') warnOfTargets(reader, monitor, [...path, type]);
       return { ...monitor, ...readPollFrom(reader, given, type, [...path, 'poll_from']) };
     });
   const checks = checkedSeries(reader);

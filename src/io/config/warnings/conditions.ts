@@ -7,6 +7,7 @@
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
 import type { Operator } from '../../../projections/conditions/expression.ts';
 import type { Formula, Term } from '../../../projections/conditions/formula.ts';
+import { durationText } from '../../lib/time/durations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
@@ -45,6 +46,28 @@ export function warnOfConditions(
   if (check.value !== null)
     warn('value', firstWarning(value, aggregates) ?? warningForThreshold(check, value));
   warn(check.levels[0]?.threshold?.kind ?? 'when', warningForLevels(check));
+  for (const { glob, name, windows } of formula.inputs) {
+    const rate = windows.find((window) => window.name === 'rate');
+    const warning = rate && warningForStatsd(glob.text, name, durationText(rate.ms));
+    const at = [...path, 'series', ...(check.isNamed ? [name] : [])];
+    if (warning !== undefined) reader.warning(at, ...warning);
+  }
+}
+
+/** Warns if the input `name`, of which the check takes a `rate` over `window`, is a counter of statsd. */
+function warningForStatsd(pattern: string, name: string, window: string): Warning | undefined {
+  const folder = /(?<=^|\.)(?:stats_counts|stats\.counters)(?=\.)/.exec(pattern)?.[0];
+  if (folder === undefined) return undefined;
+  const wrong = 'and no running total, so rate() of it is wrong: steady traffic gives 0';
+  const average = `avg(${name}, ${window})`;
+  if (/\.rate(?:;|$)/.test(pattern))
+    return [`is statsd's own rate ${wrong}`, `write ${average} in place of rate()`];
+  const rateSeries =
+    folder === 'stats_counts' ? 'under stats in place of stats_counts' : 'that ends in .rate';
+  return [
+    `is statsd's count for each flush ${wrong}`,
+    `write sum(${name}, ${window}) for the number of events; for events a second, write ${average} of the series ${rateSeries}`,
+  ];
 }
 
 const CONSTANT: Warning = ['uses no input, so it never changes', 'name an input, as in load > 5'];

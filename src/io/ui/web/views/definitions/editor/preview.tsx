@@ -16,6 +16,7 @@ import { inPageZone, spanText } from '../../../core/time.ts';
 import { isMap, type Definition } from '../words.ts';
 import { boundsOf, fieldText, inputsOf, withBound, type Extent } from './draft.ts';
 import type { Form } from './fields.tsx';
+import { problemsOf } from './problems.ts';
 import { extentOf, type Recorded } from './recorded.ts';
 import { ThresholdPlot } from './threshold-plot.tsx';
 
@@ -63,7 +64,7 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
           role="status"
           aria-busy={preview.isBusy}
         >
-          {preview.value !== null ? (
+          {preview.value !== null && count > 0 ? (
             <Outcome {...preview.value} />
           ) : (
             <span class="soft">
@@ -114,7 +115,10 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
         onRetry={onRefresh}
       />
       {preview.value?.warnings.map((warning) => (
-        <p key={warning} class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}>
+        <p
+          key={warning}
+          class={preview.value?.truncated || namesKey(warning) ? 'notice tone-warn' : 'soft small'}
+        >
           {warningText(warning)}
         </p>
       ))}
@@ -143,6 +147,11 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
 }
 
 /** Formats a warning of the server as a sentence, with its times in the user's zone. */
+/** Whether a warning is about a key of the check, and not about the limits of the preview. */
+function namesKey(warning: string): boolean {
+  return problemsOf(warning)[0]?.key !== '';
+}
+
 function warningText(warning: string): string {
   const text = inPageZone(warning);
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;

@@ -44,7 +44,10 @@ export function useRecorded(check: Definition, hours: number, round: number): Re
   const isKnown = range !== null && found.length > 0;
   // Request no preview for a pattern that matches nothing, because it is usually a half-typed name.
   const isMalformed = !matched.isBusy && patterns[0] !== '' && matched.value?.[0] === undefined;
-  const isWorthAsking = range !== null && (isKnown || isMalformed || patterns.length > 1);
+  // An expression can get errors and warnings before its series exist, as with a counter of errors that never occurred.
+  const hasExpression = patterns[0] !== '' && ('value' in check || 'when' in check);
+  const isWorthAsking =
+    range !== null && (isKnown || isMalformed || hasExpression || patterns.length > 1);
   const body = { check, ...range, plot: true };
   const preview = useAnswer(
     isWorthAsking ? JSON.stringify([body, round]) : null,

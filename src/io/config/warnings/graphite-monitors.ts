@@ -1,0 +1,156 @@
+/** Warns of a Graphite monitor that cannot feed its checks, because of a slip in a target or because `from` is too short. */
+
+import type { Monitor } from '../../../commands/config/config.ts';
+import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
+import type { Formula } from '../../../projections/conditions/formula.ts';
+import { durationText } from '../../lib/time/durations.ts';
+import { fromMsOf, spanMsOf, withGraphiteMinutes } from '../../lib/time/graphite-spans.ts';
+import type { Path } from '../../schema/tree.ts';
+import { parseTarget, type Target } from '../checks/graphite/target.ts';
+import type { Reader } from '../reader.ts';
+import { ProducedPaths } from '../sharding/series-paths.ts';
+
+/** What these warnings need of the stored settings of a Graphite monitor. */
+interface Query {
+  readonly targets: readonly string[];
+  readonly from: string;
+  readonly skip_open_step?: boolean;
+  readonly series_prefix?: string;
+}
+
+type Call = Extract<Target, { kind: 'call' }>;
+type Warning = readonly [message: string, hint: string];
+
+/** The functions whose second argument is the length of a bucket, and the functions whose second argument is any span. */
+const TAKES_BUCKET = /^(?:summarize|smartSummarize|hitcount)$/;
+const TAKES_SPAN =
+  /^(?:summarize|smartSummarize|hitcount|moving[A-Z]\w*|timeShift|timeStack|integralByInterval)$/;
+/** The functions that select or sort series, and leave their names alone. */
+const KEEPS_NAMES =
+  /^(?:exclude|grep|group|limit|unique|filterSeries|removeEmptySeries|(?:highest|lowest|sortBy)\w*|(?:current|average|maximum|minimum)(?:Above|Below))$/;
+
+function queryOf({ settings }: Monitor): Query {
+  return JSON.parse(settings) as Query;
+}
+
+/** Returns the targets of all Graphite monitors. */
+export function polledTargetsOf(monitors: readonly Monitor[]): readonly string[] {
+  return monitors.flatMap((monitor) =>
+    monitor.type === 'graphite' ? queryOf(monitor).targets : [],
+  );
+}
+
+/** Warns of each target that Graphite will refuse or misread. `path` leads to the monitor's key `graphite`. */
+export function warnOfTargets(reader: Reader, monitor: Monitor, path: Path): void {
+  const query = queryOf(monitor);
+  for (const [i, target] of query.targets.entries()) {
+    const [warning = warningForSyntax(target)] = callsIn(parseTarget(target)).flatMap((call) =>
+      warningsForCall(call, query),
+    );
+    if (warning !== undefined) reader.warning([...path, 'targets', i], ...warning);
+  }
+}
+
+/** Graphite reads a target up to its first syntax error, and answers with status 200 and no series. */
+function warningForSyntax(target: string): Warning | undefined {
+  const bare = target.replaceAll(/\\[^]|'(?:\\[^]|[^'\\])*'|"(?:\\[^]|[^"\\])*"/g, '');
+  const count = (char: string): number => bare.split(char).length - 1;
+  if (/['"]/.test(bare) || count('(') > count(')') || count('{') > count('}'))
+    return ['has an unclosed bracket or quote, so Graphite returns no series', 'close it'];
+  const capture = /<\w+>/.exec(bare)?.[0];
+  if (capture === undefined) return undefined;
+  return [`Graphite knows no capture ${capture}`, 'write * here, and the capture in the check'];
+}
+
+function callsIn(target: Target | null): readonly Call[] {
+  return target?.kind === 'call' ? [target, ...target.args.flatMap(callsIn)] : [];
+}
+
+function warningsForCall({ args: [, span], name }: Call, query: Query): readonly Warning[] {
+  if (span?.kind !== 'text' || !TAKES_SPAN.test(name)) return [];
+  const corrected = withGraphiteMinutes(span.text);
+  if (corrected !== span.text)
+    return [[`Graphite knows no unit m, and refuses '${span.text}'`, `write '${corrected}'`]];
+  // The newest closed bucket began up to two buckets ago.
+  const neededMs = spanMsOf(span.text) * (query.skip_open_step === true ? 2 : 1);
+  const fromMs = fromMsOf(query.from);
+  if (!TAKES_BUCKET.test(name) || fromMs === 0 || fromMs >= neededMs) return [];
+  const message = `has buckets of ${span.text}, but from reads only the last ${durationText(fromMs)}, so a bucket lacks points`;
+  return [[message, `write from: ${fromText(neededMs)}`]];
+}
+
+/** Warns if a check has a longer window than the `from` of a monitor that may return the check's series. */
+export function warnOfShortPolls(
+  reader: Reader,
+  { check, formula }: { readonly check: ExpressionCheck; readonly formula: Formula },
+  monitors: readonly Monitor[],
+  path: Path,
+): void {
+  const windowed = formula.inputs.filter(({ keepMs }) => keepMs > 0);
+  const warned = new Set<string>();
+  for (const { glob, keepMs, name } of windowed.sort((a, b) => b.keepMs - a.keepMs)) {
+    for (const [fromMs, paths] of pathsByFromMs(monitors)) {
+      const monitor = fromMs < keepMs ? paths.producerFor(glob.text) : undefined;
+      if (monitor === undefined || warned.has(monitor)) continue;
+      warned.add(monitor);
+      reader.warning(
+        [...path, 'series', ...(check.isNamed ? [name] : [])],
+        `has a window of ${durationText(keepMs)}, but the monitor "${monitor}" reads only the last ${durationText(fromMs)}, ` +
+          'so the window lacks points at first, and after an outage',
+        `give that monitor from: ${fromText(keepMs)}`,
+      );
+    }
+  }
+}
+
+function fromText(ms: number): string {
+  return `-${withGraphiteMinutes(durationText(Math.ceil(ms / 1_000) * 1_000))}`;
+}
+
+const pathsOfMonitors = new WeakMap<readonly Monitor[], ReadonlyMap<number, ProducedPaths>>();
+
+/** Returns the series that the Graphite monitors may return, by the length of their `from` in milliseconds. */
+function pathsByFromMs(monitors: readonly Monitor[]): ReadonlyMap<number, ProducedPaths> {
+  const known = pathsOfMonitors.get(monitors);
+  if (known !== undefined) return known;
+  const byFromMs = new Map<number, ProducedPaths>();
+  for (const monitor of monitors.filter(({ type }) => type === 'graphite')) {
+    const { from, series_prefix: prefix, targets } = queryOf(monitor);
+    const fromMs = fromMsOf(from);
+    if (fromMs === 0) continue;
+    const paths = byFromMs.get(fromMs) ?? new ProducedPaths();
+    byFromMs.set(fromMs, paths);
+    const names = prefix === undefined ? targets.flatMap(namesOfTarget) : [`${prefix}*`];
+    for (const name of names) paths.add(name, monitor.name);
+  }
+  pathsOfMonitors.set(monitors, byFromMs);
+  return byFromMs;
+}
+
+/** Returns patterns for the names of a target's series. Most functions name their result after the text of the call. */
+function namesOfTarget(text: string): readonly string[] {
+  const names = namesOf(parseTarget(text) ?? undefined);
+  return names.length > 0 ? names : [text.replaceAll(' ', '')];
+}
+
+function namesOf(target: Target | undefined): readonly string[] {
+  if (target?.kind !== 'call') return target?.kind === 'path' ? [target.text] : [];
+  const { args, name } = target;
+  const [first, second] = args;
+  if (name === 'alias') return second?.kind === 'text' ? [second.text] : [];
+  if (KEEPS_NAMES.test(name)) return args.flatMap(namesOf);
+  if (name === 'seriesByTag') {
+    return args.flatMap((arg) =>
+      arg.kind === 'text' && /^name=[^~]/.test(arg.text) ? [arg.text.slice('name='.length)] : [],
+    );
+  }
+  if (!/^(?:aliasByNode|groupByNodes?)$/.test(name)) return [];
+  const parts = firstPathIn(first).split('.');
+  const nodes = args.flatMap((arg) => (arg.kind === 'number' ? [parts.at(arg.value) ?? '*'] : []));
+  return [nodes.join('.')];
+}
+
+function firstPathIn(target: Target | undefined): string {
+  if (target?.kind === 'call') return firstPathIn(target.args[0]);
+  return target?.kind === 'path' ? target.text : '';
+}
