@@ -1,0 +1,30 @@
+/** What the fold stores for on-call before and after the switch to reducer version 10. */
+
+import { expect, it } from 'vitest';
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { get } from '../../../src/projections/store/table.ts';
+import { config } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { A, ack, fingerprintOf, MINUTE, onCall, START } from './desk.ts';
+
+const rowOf = (desk: Desk) => get(desk.state.alerts, fingerprintOf(A));
+const END = START + 60 * MINUTE;
+
+it.each([
+  ['on its arrival with on-call keys', { config: onCall() }, START],
+  ['at its end in reducer version 9', { config: onCall(), reducers: 9 }, END],
+  ['at its end without on-call keys, as in Alertmanager', { config: config({}) }, END],
+])('an alert that is pushed with only an end starts %s', (_, setup, startsAt) => {
+  const labels = labelsFrom(Object.entries(A));
+  const alerts = [{ labels, annotations: [], startsAt: 0, endsAt: END, generatorUrl: '' }];
+  const desk = new Desk(setup).append({ kind: 'alerts', source: 'script', alerts });
+  expect(rowOf(desk)?.startsAt).toBe(startsAt);
+});
+
+it.each([
+  [9, undefined],
+  [10, 'ben'],
+])('in reducer version %i, the author of an expired acknowledgement is %s', (reducers, author) => {
+  const desk = new Desk({ config: onCall(), reducers }).push(A).at('1:00');
+  expect(rowOf(ack(desk, A, 'ben', MINUTE).at('3:00'))?.expiredAck?.author).toBe(author);
+});
