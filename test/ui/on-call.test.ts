@@ -97,6 +97,13 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await expect.poll(acked).toEqual([]);
   });
 
+  it('names the policy in the heading of an alert, beside the receiver', async () => {
+    await open('#/alerts', 1280);
+    await row('db-1').getByText('DatabaseDown').click();
+    const heading = page.getByRole('region', { name: 'Why' }).getByRole('heading');
+    await expect.poll(() => heading.innerText()).toBe('Notified: chat (policy ops)');
+  });
+
   it('says who was first, and keeps a comment as text', async () => {
     await open('#/alerts', 1280);
     await page.reload();

@@ -135,11 +135,24 @@ function routeName({ routeMatchers }: ExplainedGroup) {
 
 const CONFIGURATION = linkTo(['cluster'], { show: 'file' });
 
-/**
- * The heading of a group's story. It names the receiver and the blocker that the server found, with a link to the
- * cause.
- */
-function Heading({ alert, group }: GroupStoryProps) {
+/** The heading of a group's story. A page by hand has no receiver, so its outcome already names its policy. */
+function Heading(props: GroupStoryProps) {
+  const { policy } = props.group;
+  return (
+    <>
+      <Outcome {...props} />
+      {policy !== undefined && policy !== props.alert.page?.to && (
+        <>
+          {' '}
+          (policy <bdi>{policy}</bdi>)
+        </>
+      )}
+    </>
+  );
+}
+
+/** Names the receiver and the blocker that the server found, with a link to the cause. */
+function Outcome({ alert, group }: GroupStoryProps) {
   const { blocker, policy } = group;
   const receiver = (
     <bdi>{alert.page !== undefined && policy === alert.page.to ? policy : group.receiver}</bdi>
