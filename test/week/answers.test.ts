@@ -211,3 +211,16 @@ test("Pushover's siren stops when somebody else acknowledges", async () => {
     "
   `);
 });
+
+test('Ben acknowledges with a comment: the team reads it in Slack, as text', async () => {
+  const ack = { filter: '{alertname="HostDown"}', author: 'ben', comment: 'On it,\n<!channel>' };
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.posts('/tocsin/v1/acks', ack),
+    },
+    { postsAcknowledgements: true },
+  );
+  expect(ledger).toMatch(/#ops post 2 .* Comment: On it, &lt;!channel&gt;/);
+  expect(ledger).toMatch(/#ops edit 1 .* Acknowledged by ben; comment: On it, &lt;!channel&gt;/);
+});

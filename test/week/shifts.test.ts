@@ -120,3 +120,21 @@ test('Eli leaves the team during her override: Ana is told that the shift is her
     "
   `);
 });
+
+test('Ana has acknowledged alerts before her shift ends: the notice to Ben names them, without markup', async () => {
+  const odd = { labels: { alertname: 'Odd!Name' }, annotations: {} };
+  const { ledger } = await play(
+    {
+      '07:30': (week) => week.fires(host(1), odd),
+      '07:32': (week) =>
+        week.posts('/tocsin/v1/acks', { filter: '{alertname=~".+"}', author: 'ana' }),
+      '07:59': (week) => week.fires(host(2)),
+      '08:00:10': null,
+    },
+    { person: 'shift_notice: 1h' },
+  );
+  expect(/08:00:00 ben SMS +(.*)/.exec(ledger)?.[1]).toMatchInlineSnapshot(
+    `"Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: HostDown on node-1; Odd Name."`,
+  );
+  expect(ledger).toMatch(/ben ntfy 2 .* Acknowledged and still firing: HostDown on node-1;/);
+});

@@ -20,6 +20,8 @@ export interface Setup {
   readonly steps?: string;
   /** Whether warnings take a second policy, `can-wait`, which has low urgency and notifies the primary. */
   readonly hasPolicyForWarnings?: boolean;
+  /** Whether #ops gets a post for each acknowledgement. */
+  readonly postsAcknowledgements?: boolean;
   /** Further keys of each person, such as `shift_notice: 1h`. */
   readonly person?: string;
   /** Further sections of the file. */
@@ -78,7 +80,7 @@ export class Team {
     return `
 route: {receiver: team, group_by: [alertname], escalation: ops, routes: [${routes}]}
 receivers:
-  - {name: team, slack_configs: [{${this.slack.keys()}}]}
+  - {name: team, slack_configs: [{${this.slack.keys()}, send_acknowledged: ${setup.postsAcknowledgements === true}}]}
 people:
 ${people.map((name) => `  - {name: ${name}, slack_id: U${name.toUpperCase()}, ${keysOf(name)}}`).join('\n')}
 schedules:

@@ -12,6 +12,7 @@ import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import type { Message } from '../../projections/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../lib/ack-links.ts';
+import { COMMENT_MAX, oneLine } from '../lib/text/message-words.ts';
 import type { AnswerAction } from '../ports/answers.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { stillAnnounced } from './coverage.ts';
@@ -45,6 +46,8 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   /** One author for each alert that is acknowledged by hand, for each held alert, and for each silenced alert. */
   const [acknowledged, held, silenced]: [string[], string[], string[]] = [[], [], []];
   let heldUntil = Infinity;
+  /** The comment of the first acknowledgement by hand that has one. */
+  let comment = '';
   const ended = { resolved: 0, expired: 0, edited: 0 };
   let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
   for (const fingerprint of message.firing) {
@@ -65,6 +68,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     const ack = ackOf(moment, fingerprint, alert);
     if (ack !== undefined) (ack.isHeld === true ? held : acknowledged).push(ack.author);
     if (ack?.isHeld === true) heldUntil = Math.min(heldUntil, ack.expiresAt);
+    else comment ||= oneLine(ack?.comment ?? '', COMMENT_MAX);
     yield* silences.lookInto(alert.labels);
     const silence = silences
       .of(alert.labels)
@@ -90,6 +94,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     ...by(acknowledged, 'Acknowledged', 'acknowledged'),
     ...by(held, 'Held', 'held').map((text) => `${text} until ${minuteText(heldUntil + offsetMs)}`),
     ...by(silenced, 'Silenced', 'silenced'),
+    ...(comment === '' ? [] : [`comment: ${comment}`]),
   ].join('; ');
   const hasAuthor = acknowledged.length + held.length > 0;
   const offered: Readonly<Record<AnswerAction, boolean>> = {

@@ -26,8 +26,9 @@ import type { Integration, IntegrationContext, IntegrationSchema } from './integ
 import { runInSlices } from '../lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
+import { acknowledgedAlertsText } from './summary/hand-over.ts';
 import { summaryOf, usesSummary } from './summary/summary.ts';
-import { withBreaches, withSortedAlerts } from './template-data.ts';
+import { withBreaches, withSortedAlerts, withShiftPostscript } from './template-data.ts';
 import { prepareTemplates } from './template-set.ts';
 
 export interface NotifiersOptions extends Pick<IntegrationContext, 'version'> {
@@ -221,6 +222,11 @@ async function textsOf(
   delivery: Delivery,
   context: IntegrationContext,
 ): Promise<NotificationTexts> {
+  if (delivery.notification.onCall?.shift !== undefined) {
+    const postscript = await runInSlices(acknowledgedAlertsText(delivery));
+    const notification = withShiftPostscript(delivery.notification, postscript);
+    return preparedTexts({ ...delivery, notification }, context);
+  }
   if (!usesSummary(type, delivery.notification)) return preparedTexts(delivery, context);
   return preparedTexts({ ...delivery, summary: await runInSlices(summaryOf(delivery)) }, context);
 }

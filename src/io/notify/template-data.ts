@@ -11,6 +11,7 @@ import { byAlertLabels } from '../../projections/alerts/alert-order.ts';
 import type { Notification, NotifiedAlert } from '../../projections/state.ts';
 import { runToCompletion, sortInSteps, type Steps } from '../../projections/store/steps.ts';
 import { noticeText } from '../../projections/on-call/schedules/notice-text.ts';
+import type { ShiftNotice } from '../../projections/tables/notifications.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { alertLink } from '../lib/alert-link.ts';
 import { describeBreach } from '../lib/text/breach-text.ts';
@@ -62,6 +63,24 @@ export function* withBreaches(notification: Notification, config: Config): Steps
   return { ...notification, alerts };
 }
 
+/** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. */
+export function withShiftPostscript(notification: Notification, postscript: string): Notification {
+  const { onCall } = notification;
+  if (onCall?.shift === undefined || postscript === '') return notification;
+  const shift: WordedShiftNotice = { ...onCall.shift, postscript };
+  return { ...notification, onCall: { ...onCall, shift } };
+}
+
+/** A shift notice as it is sent. The state never has the postscript. */
+interface WordedShiftNotice extends ShiftNotice {
+  readonly postscript?: string;
+}
+
+function shiftText(shift: WordedShiftNotice, person?: string, schedule?: string): string {
+  const text = noticeText(shift, person, schedule);
+  return shift.postscript === undefined ? text : `${text} ${shift.postscript}`;
+}
+
 /** Returns the group data of a notification. Pass `alerts` if the message shows only some of its alerts. */
 export function templateData(
   notification: Notification,
@@ -98,7 +117,7 @@ export function* templateDataInSteps(
 function noticeFields({ onCall = {} }: Notification): Partial<GroupData> {
   const { person, schedule = '', shift } = onCall;
   if (shift === undefined) return {};
-  const text = noticeText(shift, person, schedule);
+  const text = shiftText(shift, person, schedule);
   const labels = labelsObject(['alertname', 'TocsinShiftNotice', 'schedule', schedule]);
   return {
     GroupLabels: labels,
@@ -132,7 +151,7 @@ export function onCallData(
       kind: onCall.shift.kind,
       startsAt: new Date(onCall.shift.period.start.at).toISOString(),
       endsAt: onCall.shift.period.end && new Date(onCall.shift.period.end.at).toISOString(),
-      text: noticeText(onCall.shift, person, schedule),
+      text: shiftText(onCall.shift, person, schedule),
     },
     heldUntil:
       onCall.heldUntil === undefined ? undefined : new Date(onCall.heldUntil).toISOString(),

@@ -6,6 +6,8 @@ import { inUnits, truncate } from './truncate.ts';
 
 /** A name or a label value is cut to this many characters, so that it leaves space for the rest of its sentence. */
 const NAME_MAX = 100;
+/** The comment of an acknowledgement is cut to this many characters, so that it fits into a status line. */
+export const COMMENT_MAX = 200;
 
 /** Puts a user's text on one line of at most `max` characters. */
 export function oneLine(text: string, max = NAME_MAX): string {

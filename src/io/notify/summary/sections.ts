@@ -112,7 +112,7 @@ function* setOf<Item>(items: readonly Item[]): Steps<ReadonlySet<Item>> {
 }
 
 /** Sorts alerts by falling severity, and then by their labels, with `node-2` before `node-10`. */
-function* inReadingOrder(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
+export function* inReadingOrder(alerts: readonly NotifiedAlert[]): Steps<readonly NotifiedAlert[]> {
   if (alerts.length === 1) return alerts;
   const keyed: { alert: NotifiedAlert; rank: number; key: string }[] = [];
   for (const alert of alerts) {

@@ -3,13 +3,14 @@
  * alerts that are over. Every channel tells this same story, at its own length.
  */
 
+import { isAckNotice } from '../../../commands/notifications/decisions.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Summarized } from './sections.ts';
-import { listText, oneLine, timeText } from '../../lib/text/message-words.ts';
+import { COMMENT_MAX, listText, oneLine, timeText } from '../../lib/text/message-words.ts';
 
 /** With more authors than this, one sentence names the first authors together. */
 const AUTHORS_MAX = 3;
@@ -22,6 +23,8 @@ export interface Story {
   readonly leading: Listing;
   /** The names of the people who have acknowledged the alerts of the topic. Empty if nobody has. */
   readonly owners: string;
+  /** In the notice of an acknowledgement or a take-over, its comment. Otherwise empty. */
+  readonly comment: string;
   readonly downgraded: Listing;
   /** Words such as `from critical to warning`. */
   readonly fall: string;
@@ -81,6 +84,7 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     phrases,
     topic: leading.count > 0 ? 'firing' : downgraded.count > 0 ? 'downgraded' : end,
     owners: owners.has('') ? '' : namesText([...owners.keys()]),
+    comment: commentOf(delivery, authors),
     fall: fallText(sections.downgrades),
     acknowledged,
     heldUntil: yield* firstEndOfHolds(delivery, sections.acknowledged),
@@ -128,6 +132,14 @@ function* firstEndOfHolds({ state }: Summarized, alerts: readonly NotifiedAlert[
     if (ack?.isHeld === true) first = Math.min(first, ack.expiresAt);
   }
   return first;
+}
+
+/** A notice is about the acknowledgements of one author, so the comment of its first alert stands for all of them. */
+function commentOf({ notification, state }: Summarized, authors: Authors): string {
+  const [fingerprint = ''] = notification.firing;
+  const ack =
+    state && isAckNotice(notification.reason) ? get(state().acks, fingerprint) : undefined;
+  return ack && ack.author === authors.get(fingerprint) ? oneLine(ack.comment, COMMENT_MAX) : '';
 }
 
 function requesterOf({ notification: { group, onCall, reason }, state }: Summarized): string {

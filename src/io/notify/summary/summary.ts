@@ -97,6 +97,7 @@ function bodyLines(story: Story): readonly string[] {
     [
       ...openingLines(story, isHeld ? { ...extent, alerts: NAMED_MAX } : extent),
       ...ownerLines(story),
+      ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
       ...(isHeld
         ? ['If it still fires then, it pages whoever is on call. Acknowledge it to prevent that.']
         : []),
