@@ -33,18 +33,15 @@ export interface Input {
   readonly acks?: readonly UserAction[];
 }
 
-/** Yields all inputs of a test in order. `seriesId` returns the id of a known series, or -1. */
-export function* inputsOf(
-  test: PipelineTest,
-  seriesId: (name: string) => number,
-): Generator<Input> {
+/** Yields all inputs of a test in order. Readings carry names and no ids, because a series may expire before they arrive. */
+export function* inputsOf(test: PipelineTest): Generator<Input> {
   const events = eventsOf(test);
   let next = 0;
   const steps = test.series.reduce((max, { samples }) => Math.max(max, samples.length), 0);
   for (let step = 0; step < steps; step++) {
     const atMs = step * test.intervalMs;
     for (; (events[next]?.atMs ?? Infinity) < atMs; next++) yield events[next] as Input;
-    const commands = readingsOf(test, step, seriesId);
+    const commands = readingsOf(test, step);
     if (commands.length > 0) yield { atMs, commands };
   }
   yield* events.slice(next);
@@ -221,7 +218,6 @@ function silenceId(position: number): string {
 function readingsOf(
   { intervalMs, series, startAt }: PipelineTest,
   step: number,
-  seriesId: (name: string) => number,
 ): readonly Observe[] {
   const commands: Observe[] = [];
   let [names, ids, values]: [string[], number[], number[]] = [[], [], []];
@@ -235,8 +231,7 @@ function readingsOf(
   for (const { name, samples } of series) {
     const value = samples[step] ?? null;
     if (value === null) continue;
-    const id = seriesId(name);
-    ids.push(id >= 0 ? id : -names.push(name));
+    ids.push(-names.push(name));
     values.push(value);
     if (ids.length === LIMITS.readingsPerCommand) finish();
   }

@@ -29,6 +29,8 @@ import type { StateView } from '../../projections/sources/source.ts';
 import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { RuleEvaluations } from './rule-results.ts';
+import { ExpiringSeries } from './expiring-series.ts';
+import { seriesExpiryMs } from '../../projections/state-limits.ts';
 
 /** The results of a run. All times are in milliseconds since the start of the test. */
 export interface Run {
@@ -112,23 +114,25 @@ export function runTest(
   log.append(startAt, [config]);
   leader.start(startAt);
   const evaluations = new RuleEvaluations(test, config.config);
+  const expiring = new ExpiringSeries(seriesExpiryMs(log.state));
   /**
-   * Advances virtual time, and evaluates Prometheus rules on the way. An evaluation at exactly `untilMs` waits until
-   * after the inputs of that time.
+   * Advances virtual time. On the way it evaluates Prometheus rules, and forgets expired series. What is due at exactly
+   * `untilMs` waits until after the inputs of that time.
    */
   const advanceTo = (untilMs: number): void => {
-    while (evaluations.nextMs < untilMs) {
-      const at = startAt + evaluations.nextMs;
+    const nextAt = (): number => Math.min(startAt + evaluations.nextMs, expiring.nextAt);
+    for (let at = nextAt(); at < startAt + untilMs; at = nextAt()) {
       leader.advanceTo(at);
-      log.append(at, evaluations.take(log.state));
+      log.append(at, at === expiring.nextAt ? [expiring.take(log)] : evaluations.take(log.state));
     }
     leader.advanceTo(startAt + untilMs);
   };
-  for (const { acks = [], atMs, commands } of inputsOf(test, (name) => log.seriesId(name))) {
+  for (const { acks = [], atMs, commands } of inputsOf(test)) {
     if (atMs > endMs) break;
     advanceTo(atMs);
     log.append(startAt + atMs, commands);
-    log.appendDurations(startAt + atMs, commands);
+    const durations = log.appendDurations(startAt + atMs, commands);
+    expiring.note(startAt + atMs, [...commands, ...durations]);
     for (const action of acks) log.append(startAt + atMs, ackCommands(action, log.state));
   }
   advanceTo(endMs + 1);
@@ -186,18 +190,20 @@ class RecordedLog implements VirtualLog {
   }
 
   /**
-   * Appends the readings with the durations of jobs, as a node does after a ping that ends a run. `commands` are those
-   * of the last entry.
+   * Appends the readings with the durations of jobs, as a node does after a ping that ends a run. `commands` are the
+   * commands of the last entry. Returns the commands that it has appended.
    */
-  appendDurations(at: number, commands: readonly Command[]): void {
+  appendDurations(at: number, commands: readonly Command[]): readonly Command[] {
     const readings = commands.flatMap((command) =>
       command.kind === 'ping' ? (durationReading(this.state, command, this.#index) ?? []) : [],
     );
-    if (readings.length === 0) return;
+    if (readings.length === 0) return [];
     const names = readings.map(({ series }) => series);
     const ids = Int32Array.from(readings, (_, i) => -1 - i);
     const values = Float64Array.from(readings, ({ value }) => value);
-    this.append(at, [{ kind: 'observe', source: 'test', names, ids, values }]);
+    const appended = [{ kind: 'observe', source: 'test', names, ids, values } as const];
+    this.append(at, appended);
+    return appended;
   }
 
   /** Wraps `outcomes` so that each delivered notification is recorded. */
