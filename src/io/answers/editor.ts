@@ -206,6 +206,7 @@ export class MessageEditor {
       templates: command?.templates,
       ...(command && { config: command.config }),
       state: () => node.view().state,
+      seriesId: (name) => node.seriesId(name),
       ...routeLabelsOf(command, notification),
       // An edit notifies nobody, so it needs no confirmation by a quorum.
       confirm: () => Promise.resolve({ isFresh: () => node.isServing() }),

@@ -26,6 +26,11 @@ export const alertDetailsSchema = z.object({
     .string()
     .nullable()
     .describe('The value and the threshold in a sentence. Null unless a check raises the alert.'),
+  noDataSince: time
+    .optional()
+    .describe(
+      'Since when the series of the alert have had no reading. Present once that has lasted for `stale_after` of its check.',
+    ),
   job: z
     .string()
     .optional()

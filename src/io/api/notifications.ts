@@ -308,6 +308,9 @@ export const explainedAlertSchema = z.object({
     .string()
     .optional()
     .describe('For the alert of a Prometheus rule: why no recent evaluation confirms it.'),
+  noDataSince: optionalTime
+    .optional()
+    .describe('Present if the series of the alert have had no reading for `stale_after`.'),
   held: z
     .string()
     .optional()

@@ -124,6 +124,11 @@ const storySchema = z.object({
     .describe(
       'The last breach, if it had not fired by the end of the range. Null otherwise, or if that is unknown.',
     ),
+  noDataSince: optionalTime
+    .optional()
+    .describe(
+      'Present if the alert fires at the end of the range, and its series have had no reading for `stale_after`.',
+    ),
   whenFired: evaluationSchema
     .optional()
     .describe('For an expression check, the values when the alert last fired within the range.'),

@@ -150,7 +150,7 @@ export function notifierOf<Settings>(
     const { config } = delivery;
     let { notification } = delivery;
     if (config !== undefined && notification.alerts.some(({ value }) => value !== null))
-      notification = await runInSlices(withBreaches(notification, config));
+      notification = await runInSlices(withBreaches(delivery, config));
     if (notification.alerts.some(isOfHostedGraphite))
       notification = await runInSlices(withUsersNames(notification));
     return { ...delivery, notification };

@@ -31,6 +31,10 @@ import {
 import type { OnCallData } from '../template/on-call-data.ts';
 import { summaryValue, type SummaryTexts } from '../template/summary-data.ts';
 import type { GoStruct, GoValue } from '../template/values.ts';
+import { NoDataFinder } from '../../projections/census/no-data.ts';
+import { get } from '../../projections/store/table.ts';
+import { timeText } from '../lib/text/message-words.ts';
+import type { Delivery } from '../ports/notifier.ts';
 
 /** The summary of a notification, which `summary/summary.ts` builds. */
 export interface Summary extends SummaryTexts {
@@ -52,12 +56,30 @@ export function* withSortedAlerts(notification: Notification): Steps<Notificatio
   return { ...notification, alerts };
 }
 
-/** Returns the notification with the value and the threshold in words added to each alert of a check. */
-export function* withBreaches(notification: Notification, config: Config): Steps<Notification> {
+/**
+ * Returns the notification with words added to each alert of a check: its value and its threshold, and what has happened
+ * to its series.
+ */
+export function* withBreaches(
+  delivery: Pick<Delivery, 'notification' | 'seriesId' | 'state'>,
+  config: Config,
+): Steps<Notification> {
+  const { notification, seriesId } = delivery;
+  const { decidedAt } = notification;
+  const state = delivery.state?.();
+  const noData = state && new NoDataFinder(state, decidedAt, seriesId);
   const alerts: DescribedAlert[] = [];
   for (const alert of notification.alerts) {
     const breach = describeBreach(config, alert);
-    alerts.push(breach === null ? alert : { ...alert, breach });
+    const row = state && get(state.alerts, alert.fingerprint);
+    const missing = row && noData && !alert.resolved ? yield* noData.of(row) : null;
+    const note = missing && `No data since ${timeText(missing.since, decidedAt)}.`;
+    alerts.push({
+      ...alert,
+      ...(breach && { breach }),
+      ...(missing && { noDataSince: missing.since }),
+      ...(note && { note }),
+    });
     yield;
   }
   return { ...notification, alerts };
@@ -216,7 +238,7 @@ export function templateValue(
 /** The cost of building a map, in units of the template's budget. Each name and each value costs one more. */
 const MAP_STEPS = 4;
 
-/** The fields of {@link alertData}, with `Breach` and `Instance`. Each is computed only when a template reads it. */
+/** The fields of {@link alertData}, with `Breach`, `Instance` and `Note`. Each is computed only when a template reads it. */
 class AlertFields {
   readonly #alert: DescribedAlert;
   readonly #externalUrl: string;
@@ -266,6 +288,10 @@ class AlertFields {
 
   get Instance(): GoValue {
     return this.#alert.breach?.instance ?? '';
+  }
+
+  get Note(): GoValue {
+    return this.#alert.note ?? '';
   }
 }
 

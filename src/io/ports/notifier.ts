@@ -58,6 +58,8 @@ export interface Delivery {
    * job was due. Absent for a test of a receiver.
    */
   readonly state?: () => State;
+  /** Looks up the id of a series in the current state, which saves a search. */
+  readonly seriesId?: (name: string) => number;
   /** The labels of the notification's route, as unrendered templates. */
   readonly routeLabels?: Labels;
   /**

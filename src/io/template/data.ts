@@ -80,7 +80,7 @@ export function keyValues(entries: KeyValues): GoMap {
 
 /** Wraps `fields` as an alert without reading them, so they may be lazy getters. */
 export function alertOfFields(
-  fields: Readonly<Record<keyof TemplateAlert | 'Breach' | 'Instance', GoValue>>,
+  fields: Readonly<Record<keyof TemplateAlert | 'Breach' | 'Instance' | 'Note', GoValue>>,
 ): GoStruct {
   return new GoStruct(ALERT, fields);
 }
@@ -130,6 +130,7 @@ export function alertValue(alert: ExactAlert): GoStruct {
     Fingerprint: alert.Fingerprint,
     Breach: '',
     Instance: '',
+    Note: '',
   });
 }
 
@@ -185,7 +186,7 @@ const ALERT: GoStructType = {
   methods: new Map(),
   fields: 'Status Labels Annotations StartsAt EndsAt GeneratorURL Fingerprint'.split(' '),
   // Tocsin adds these fields for the alerts of checks. They are unlisted, so that JSON stays as Alertmanager writes it.
-  unlistedFields: ['Breach', 'Instance'],
+  unlistedFields: ['Breach', 'Instance', 'Note'],
   jsonNames: {
     Status: 'status',
     Labels: 'labels',

@@ -85,6 +85,9 @@ const ALERTS = String.raw`
 {{- if and .Breach (not .Annotations.summary) }}
 <strong>{{ .Breach }}</strong><br>
 {{- end }}
+{{- with .Note }}
+{{ . }}<br>
+{{- end }}
 <strong>Labels</strong><br>
 {{- range .Labels.SortedPairs }}
 {{ .Name }} = {{ .Value }}<br>

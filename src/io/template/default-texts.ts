@@ -206,6 +206,7 @@ function checkLines(name: string, escape: string): string {
     {{- if not $.CommonLabels.alertname }}{{ .Labels.alertname ${escape} }}: {{ end }}
     {{- with .Instance }}{{ . ${escape} }}: {{ end }}
     {{- or .Annotations.summary .Breach ${escape} }}
+    {{- with .Note }}. {{ . ${escape} }}{{ end }}
   {{- end }}
 {{- end }}`;
 }
@@ -213,9 +214,9 @@ function checkLines(name: string, escape: string): string {
 /** The parts that describe the alerts of checks. They render nothing for other alerts. */
 const CHECKS = String.raw`
 {{- define "__breach" }}{{ .Breach }}{{ with .Instance }} for {{ . }}{{ end }}{{ end }}
-{{- define "__breach_line" }}{{ if not .Annotations.summary }}{{ .Breach }}{{ "\n" }}{{ end }}{{ end }}
+{{- define "__breach_line" }}{{ if not .Annotations.summary }}{{ .Breach }}{{ "\n" }}{{ end }}{{ with .Note }}{{ . }}{{ "\n" }}{{ end }}{{ end }}
 {{- define "__first_breach" }}
-  {{- range .Alerts.OfChecks }}{{ if not .Annotations.summary }}: {{ template "__breach" . }}{{ end }}{{ break }}{{ end }}
+  {{- range .Alerts.OfChecks }}{{ if not .Annotations.summary }}: {{ template "__breach" . }}{{ end }}{{ with .Note }}. {{ . }}{{ end }}{{ break }}{{ end }}
 {{- end }}
 ${checkLines('__check_lines', '')}
 ${checkLines('__check_lines_slack', SLACK_ESCAPE)}

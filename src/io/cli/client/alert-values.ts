@@ -11,12 +11,30 @@ import { filterQuery } from '../shared/label-arguments.ts';
  * Returns the details of each matching alert, by fingerprint. The map is empty if the server lists no details, for
  * example because it is an Alertmanager or runs an earlier release.
  */
-export async function askDetails(
+export function askDetails(
   matchers: readonly Matcher[],
   flags: NodeFlags,
 ): Promise<ReadonlyMap<string, AlertDetails>> {
+  return askWith(filterQuery(matchers), flags);
+}
+
+/** Like {@link askDetails}, for the alerts with these fingerprints. */
+export function askDetailsOf(
+  fingerprints: readonly string[],
+  flags: NodeFlags,
+): Promise<ReadonlyMap<string, AlertDetails>> {
+  return askWith(
+    new URLSearchParams(fingerprints.map((each): [string, string] => ['fingerprint', each])),
+    flags,
+  );
+}
+
+async function askWith(
+  query: URLSearchParams,
+  flags: NodeFlags,
+): Promise<ReadonlyMap<string, AlertDetails>> {
   const path = `${TOCSIN_API}/alerts/details`;
-  const request = { method: 'GET', path, query: filterQuery(matchers) } as const;
+  const request = { method: 'GET', path, query } as const;
   const asked = await askNode(request, z.array(alertDetailsSchema), flags);
   return new Map(asked.ok ? asked.value.map((each) => [each.fingerprint, each]) : []);
 }

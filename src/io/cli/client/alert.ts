@@ -96,6 +96,7 @@ If the first matcher or label has no operator, it is the alert name: Down means 
 In the table of ls, VALUE is the newest value of a check or a Prometheus rule. A pushed alert has no
 value. The column is left out if no alert has a value. STATE adds "acked" if somebody has
 acknowledged the alert, and "unstaffed" if nobody is on call in its escalation policy.
+NO-DATA-SINCE appears if the series of an alert have had no reading for stale_after.
 
 Exit codes:
   0  success
@@ -129,11 +130,15 @@ function columnsOf(
     return value === null ? '' : numberText(value);
   };
   const hasValues = [...details.values()].some(({ value }) => value !== null);
+  const noDataSince = ({ fingerprint }: AlertAnswer): string =>
+    details.get(fingerprint)?.noDataSince ?? '';
+  const hasNoData = [...details.values()].some((each) => each.noDataSince !== undefined);
   return [
     { title: 'ALERT', text: ({ labels }) => labels['alertname'] ?? '' },
     { title: 'STATE', text: stateOf },
     ...(hasValues ? [{ title: 'VALUE', text: valueOf }] : []),
     { title: 'STARTS', text: ({ startsAt }) => startsAt },
+    ...(hasNoData ? [{ title: 'NO-DATA-SINCE', text: noDataSince }] : []),
     { title: 'LABELS', text: ({ labels }) => labelText(labels) },
     {
       title: 'SUMMARY',

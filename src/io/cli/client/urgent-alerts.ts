@@ -5,6 +5,7 @@ import { alertSchema } from '../../api/alertmanager.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 import { cellText } from '../shared/render-table.ts';
+import { askDetailsOf } from './alert-values.ts';
 
 /** The most alerts that are named. The status stays short during an outage, and `tocsin alert ls` lists the rest. */
 const ALERTS_MAX = 5;
@@ -16,11 +17,21 @@ const ALERTS_MAX = 5;
 export async function urgentAlertLines(flags: NodeFlags): Promise<readonly string[]> {
   const query = new URLSearchParams({ first: String(ALERTS_MAX + 1) });
   const request = { method: 'GET', path: `${TOCSIN_API}/alerts`, query } as const;
-  const asked = await askNode(request, z.array(alertSchema.pick({ labels: true })), flags);
+  const asked = await askNode(
+    request,
+    z.array(alertSchema.pick({ labels: true, fingerprint: true })),
+    flags,
+  );
   if (!asked.ok || asked.value.length === 0) return [];
-  const names = asked.value
-    .slice(0, ALERTS_MAX)
-    .map(({ labels }) => labels['alertname'] ?? '(no name)');
+  const alerts = asked.value.slice(0, ALERTS_MAX);
+  const details = await askDetailsOf(
+    alerts.map(({ fingerprint }) => fingerprint),
+    flags,
+  );
+  const names = alerts.map(({ fingerprint, labels }) => {
+    const since = details.get(fingerprint)?.noDataSince;
+    return `${labels['alertname'] ?? '(no name)'}${since ? ` (no data since ${since})` : ''}`;
+  });
   const shown = [...new Set(names), ...(asked.value.length > ALERTS_MAX ? ['…'] : [])];
   return [`firing: ${cellText(shown.join(', '))} (see tocsin alert ls)`, ''];
 }

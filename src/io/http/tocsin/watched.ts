@@ -229,5 +229,6 @@ async function getAlertDetails(c: Context<HttpEnv>, modules: HttpModules): Promi
   }
   const matchers = await compileRegexesInTurn(c, () => filtersOf(query, modules));
   if (!matchers.ok) return problem(c, 400, matchers.message);
-  return jsonList(c, alertDetailRows(stateAtTime(modules), matchers.value, fingerprints));
+  const seriesId = (name: string): number => modules.node.seriesId(name);
+  return jsonList(c, alertDetailRows(stateAtTime(modules), matchers.value, fingerprints, seriesId));
 }

@@ -12,8 +12,15 @@ import type { KeyValues } from '../../template/data.ts';
 import type { DescribedBreach } from './breach-text.ts';
 import { oneLine, timeText } from './message-words.ts';
 
-/** An alert of a notification. `breach` is present if a check raises the alert. */
-export type DescribedAlert = NotifiedAlert & { readonly breach?: DescribedBreach };
+/** An alert of a notification. */
+export interface DescribedAlert extends NotifiedAlert {
+  /** Present if a check raises the alert. */
+  readonly breach?: DescribedBreach;
+  /** Since when the series of a firing alert have had no reading. Present once that has lasted for `stale_after`. */
+  readonly noDataSince?: number;
+  /** A sentence that says what has happened to the series of the alert, if anything has. */
+  readonly note?: string;
+}
 
 export interface Problem {
   /** Words such as `backup failed`, which replace the name and the place of the alert. Absent for most alerts. */

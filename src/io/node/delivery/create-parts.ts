@@ -44,6 +44,7 @@ export function createDelivery(
     {
       ...sending,
       notifiers: forwarder.notifiers,
+      seriesId: (name) => machine.seriesId(name),
       report: (outcomes) => {
         for (const outcome of outcomes) void report(outcome);
         // Wake the decider now, so that the next attempts share the entry with these outcomes.

@@ -52,6 +52,7 @@ export interface DispatcherModules {
   readonly logger: Logger;
   readonly notifiers: ReadonlyMap<string, Notifier>;
   readonly state: () => State;
+  readonly seriesId?: (name: string) => number;
   /** Resolves once a quorum has confirmed or denied that this node leads. */
   readonly confirmLeadership: () => Promise<Confirmation>;
   /** Appends outcomes to the log, in one entry if they fit. */
@@ -231,7 +232,7 @@ export class Dispatcher {
     notification: Notification,
     cancel: Canceller,
   ): Promise<DeliveryResult> {
-    const { clock, confirmLeadership, logger, notifiers, state } = this.#modules;
+    const { clock, confirmLeadership, logger, notifiers, seriesId, state } = this.#modules;
     if (isDetached(notification)) {
       const detail = 'not sent, because an edit has replaced the notification';
       return { result: 'retry', status: this.#ownFault(), detail };
@@ -272,6 +273,7 @@ export class Dispatcher {
       templates: command.templates,
       config: command.config,
       state,
+      ...(seriesId && { seriesId }),
       ...routeLabelsOf(command, notification),
       // Also check that the attempt is still open. If this node lost leadership and regained it, another leader may
       // have ended the attempt in between.

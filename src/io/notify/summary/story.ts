@@ -11,6 +11,7 @@ import { counted } from '../../lib/text/counted.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Summarized } from './sections.ts';
 import { COMMENT_MAX, listText, oneLine, timeText } from '../../lib/text/message-words.ts';
+import type { DescribedAlert } from '../../lib/text/problem-text.ts';
 
 /** With more authors than this, one sentence names the first authors together. */
 const AUTHORS_MAX = 3;
@@ -35,6 +36,9 @@ export interface Story {
   readonly resolved: Listing;
   readonly expired: Listing;
   readonly edited: Listing;
+  /** The firing alerts whose series have stopped reporting, and the time since which none of them has had a reading. */
+  readonly noData: Listing;
+  readonly noDataSince: number;
   /** Who asked for the escalation step that sends the message. Empty if nobody did. */
   readonly requester: string;
   /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
@@ -70,11 +74,13 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
   const acknowledged = yield* listingsByAuthor(sections.acknowledged, authors);
   const phrases = new Phrases(delivery);
   const [expired, edited] = [yield* listingOf(sections.expired), yield* listingOf(sections.edited)];
-  const lists = { leading, downgraded, open, resolved, expired, edited };
-  yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
   const firing = sections.leading
     .concat(fallen, sections.open, sections.acknowledged)
     .filter((alert) => !alert.resolved);
+  const stopped: readonly DescribedAlert[] = firing.filter((alert) => 'noDataSince' in alert);
+  const noData = yield* listingOf(stopped);
+  const lists = { leading, downgraded, open, resolved, expired, edited };
+  yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
   const ending = expired.count > 0 ? 'expired' : edited.count > 0 ? 'ended' : 'resolved';
   const end = firing.length > 0 ? 'update' : ending;
   const owners = yield* groupByAuthor(leading.count > 0 ? sections.leading : fallen, authors);
@@ -89,6 +95,8 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     acknowledged,
     heldUntil: yield* firstEndOfHolds(delivery, sections.acknowledged),
     firing,
+    noData,
+    noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
     requester: requesterOf(delivery),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
@@ -267,6 +275,15 @@ function expiredAckLines({ expiredAcks, phrases }: Story, max: number): readonly
   return [`${authors} had ${what}, but the ${wereHeld ? 'hold' : 'acknowledgement'} ran out.`];
 }
 
+/** Returns the sentence that says since when firing alerts have had no data, if there are such alerts. */
+function noDataLines(story: Story, max: number): readonly string[] {
+  const { noData, noDataSince, notification, phrases } = story;
+  if (noData.count === 0) return [];
+  const isAboutAll = noData.count === story.firing.length && story.topic === 'firing';
+  const source = isAboutAll ? '' : ` for ${phrases.places(noData, max)}`;
+  return [`No data${source} since ${timeText(noDataSince, notification.decidedAt)}.`];
+}
+
 /** Returns the sentences that follow the headline and its owners. Each names at most `max` alerts. */
 export function otherLines(story: Story, max: number): readonly string[] {
   const { acknowledged, downgraded, heldUntil, open, phrases, resolved, topic } = story;
@@ -290,6 +307,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
   return [
     ...(isAboutFiring ? expiredAckLines(story, max) : []),
+    ...noDataLines(story, max),
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
     ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),

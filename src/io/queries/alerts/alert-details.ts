@@ -26,6 +26,7 @@ import { failureReason } from '../../lib/text/failure-text.ts';
 import { problemOf, type Problem } from '../../lib/text/problem-text.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { ackInForce } from '../on-call/acks.ts';
+import { NoDataFinder } from '../../../projections/census/no-data.ts';
 
 type EscalationDetails = NonNullable<AlertDetails['escalation']>;
 
@@ -34,13 +35,21 @@ export function* alertDetailRows(
   at: StateAtTime,
   matchers: readonly Matcher[],
   fingerprints: readonly string[],
+  seriesId?: (name: string) => number,
 ): Generator<AlertDetails | void> {
   const { now, state } = at;
   const finder = new DetailsFinder(at, yield* Suppressions.at(at));
+  const noData = new NoDataFinder(state, now, seriesId);
   const asked = [...new Set(fingerprints)].map((each) => [each, get(state.alerts, each)] as const);
   for (const [fingerprint, alert] of asked.length > 0 ? asked : entries(state.alerts)) {
     const isListed = alert && isFiring(alert, now) && matchesAll(matchers, alert.labels);
-    yield isListed ? yield* finder.of(fingerprint, alert) : undefined;
+    if (!isListed) {
+      yield;
+      continue;
+    }
+    const details = yield* finder.of(fingerprint, alert);
+    const missing = yield* noData.of(alert);
+    yield missing === null ? details : { ...details, noDataSince: timeText(missing.since) };
   }
 }
 

@@ -49,6 +49,7 @@ import { firstPending, labelsOfPending } from '../alerts/pending-rows.ts';
 import { retainedHistory } from './retained-history.ts';
 import { byDecision, notificationJson } from '../notifications/notification-rows.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
+import { NoDataFinder } from '../../../projections/census/no-data.ts';
 
 /** The most alerts in one explanation. If more are selected, the answer has `truncated: true`. */
 const EXPLAINED_ALERTS_MAX = 100;
@@ -77,6 +78,7 @@ export function* explain(
   const pending = yield* selectedPending(state, selector);
   const suppressions = yield* Suppressions.at(stateAt);
   const evaluator = new Evaluator(state, now);
+  const noData = new NoDataFinder(state, now, seriesId);
   const alerts: ExplainedAlert[] = [];
   for (const [fingerprint, alert] of found.items) {
     yield* suppressions.lookInto(alert.labels);
@@ -85,9 +87,11 @@ export function* explain(
     const evaluation = isEvaluated ? yield* evaluator.ofAlert(alert.labels, seriesId) : null;
     const origin = originOf(state, fingerprint, alert, evaluation);
     const held = heldText(state, alert);
+    const missing = yield* noData.of(alert);
     alerts.push({
       ...alertJson(stateAt, fingerprint, alert, suppressions, own),
       origin,
+      ...(missing && { noDataSince: timeOrNull(missing.since) }),
       ...(held === undefined ? {} : { held }),
       ...(alert.page !== undefined && !alert.resolved && { page: alert.page }),
       ...(isAlertStale(state, fingerprint, now) ? { stale: STALE_TEXT } : {}),

@@ -28,6 +28,7 @@ import {
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import { AlertStory } from './alert-story.ts';
+import { NoDataFinder } from '../../../projections/census/no-data.ts';
 
 /**
  * The most histories in one answer. Further alerts are only counted, and the user must narrow the query to see them.
@@ -86,12 +87,18 @@ export async function explain(
   const { more, stories: found } = collector.finish(whyNot, end, endsAt);
   const known = run.unknown.length === 0 ? end.state : null;
   const hasNoStory = found.length === 0 && known !== null && query.kind === 'matchers';
+  const noData = known && new NoDataFinder(known, endsAt, (series) => run.seriesId(series));
+  const withNoData = (story: Story): Story => {
+    const alert = known && get(known.alerts, story.fingerprint);
+    const missing = alert && noData && runToCompletion(noData.of(alert));
+    return missing ? { ...story, noDataSince: timeText(missing.since) } : story;
+  };
   const stories: Stories = {
     schema: 'tocsin.explain/1',
     alert: text,
     from: { index: firstIndex, at: firstAt === 0 ? null : timeText(firstAt) },
     to: { index: lastIndex, at: lastAt === 0 ? null : timeText(lastAt) },
-    stories: found.map((story) => {
+    stories: found.map(withNoData).map((story) => {
       const isWaiting = story.breach !== null && story.breach.state !== 'ended';
       if (story.check === null || (story.firings > 0 && !isWaiting)) return story;
       const atEnd = valuesOf(labelsFrom(Object.entries(story.labels)), known, endsAt, run);

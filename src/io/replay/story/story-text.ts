@@ -90,6 +90,7 @@ function stateOf(story: Story): string {
   const { breach, state } = story;
   if (isEndUnknown(story)) return 'not known';
   if (story.replacedBy !== undefined && breach === null) return 'replaced';
+  if (story.noDataSince) return `firing, no data since ${story.noDataSince}`;
   if (breach === null) return state === 'pending' ? 'not known' : state;
   if (breach.state === 'ended') return state === 'pending' ? 'recovered' : state;
   return breach.firesAt === null ? breach.state : `pending, fires at ${breach.firesAt}`;
@@ -115,6 +116,7 @@ function headingOf(story: Story, { zone }: TextOptions): string {
   if (resolvedAt === null && state === 'firing')
     ended = `, ${isEndUnknown(story) ? END_NOT_KNOWN : 'still fires'}`;
   else if (resolvedAt === null && replacedBy !== undefined) ended = `, ${ending}`;
+  if (story.noDataSince) ended += `, no data since ${time(story.noDataSince)}`;
   const isAgain = state === 'resolved' && breach !== null && breach.state !== 'ended';
   const again = isAgain ? `; in breach again: ${breachText(breach, time)}` : '';
   return `${nameOf(story)}  ${fired}${ended}${again}  [${story.fingerprint}]`;

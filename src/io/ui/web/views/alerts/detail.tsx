@@ -35,7 +35,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
   const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);
   const origin = pending ?? explanation.value?.alerts[0]?.origin ?? null;
   const stale = explanation.value?.alerts[0]?.stale;
-  const { groups = [], page } = explanation.value?.alerts[0] ?? {};
+  const { groups = [], noDataSince, page } = explanation.value?.alerts[0] ?? {};
   const canChange = pastPoint === null && pending === null;
   return (
     <div class="detail">
@@ -77,6 +77,16 @@ export function AlertDetail({ row }: { readonly row: Row }) {
             <div>
               <dt>stale</dt>
               <dd>{inPageZone(stale)}</dd>
+            </div>
+          )}
+          {noDataSince && (
+            <div>
+              <dt>no data</dt>
+              <dd>
+                since <Time at={noDataSince} as="exact" /> <span class="soft">(</span>
+                <Time at={noDataSince} />
+                <span class="soft">)</span>
+              </dd>
             </div>
           )}
           {inOrder(annotations).map(([name, text]) => (

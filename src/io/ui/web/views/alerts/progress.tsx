@@ -25,15 +25,20 @@ export function useDetails(fingerprints: readonly string[]): ReadonlyMap<string,
   return useMemo(() => new Map(value?.map((each) => [each.fingerprint, each])), [value]);
 }
 
-export function Progress({ escalation, failing, unstaffed }: AlertDetails) {
+export function Progress({ escalation, failing, noDataSince, unstaffed }: AlertDetails) {
   const [first] = failing;
-  if (first === undefined && escalation === null && unstaffed === null) return null;
+  if (!first && !escalation && unstaffed === null && !noDataSince) return null;
   const others = new Set(failing.map(({ receiver }) => receiver)).size - 1;
   // Leave out the reason if the line also has to fit the escalation.
   const reason = escalation === null ? ` (${first?.reason})` : '';
   const next = escalation?.next.join(', ') ?? '';
   return (
     <p class="progress">
+      {noDataSince !== undefined && (
+        <span>
+          <Icon name="question" /> last data <Time at={noDataSince} />
+        </span>
+      )}{' '}
       {first !== undefined && (
         <span
           class="ink-bad"
