@@ -214,7 +214,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   signIn: { tag: 41, version: 1, schema: signInSchema, upcasters: [] },
   signOut: { tag: 42, version: 1, schema: signOutSchema, upcasters: [] },
   imported: { tag: 16, version: 1, schema: importedSchema, upcasters: [] },
-  forgetSeries: { tag: 17, version: 1, schema: forgetSeriesSchema, upcasters: [] },
+  forgetSeries: { tag: 17, version: 2, schema: forgetSeriesSchema, upcasters: [withNull] },
   lost: { tag: 18, version: 1, schema: lostSchema, upcasters: [] },
   room: { tag: 19, version: 1, schema: setCapacitySchema, upcasters: [] },
   evaluation: { tag: 20, version: 1, schema: evaluationSchema, upcasters: [] },

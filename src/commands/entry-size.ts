@@ -162,6 +162,8 @@ function estimatedBytes(command: Command): number {
         (sum, { alerts, name }) => sum + maxBytes([name]) + 32 * alerts.length + 8,
         64,
       );
+    case 'forgetSeries':
+      return 4 * command.ids.length + (command.byHand === undefined ? 512 : 4_096);
     case 'ping':
       return 256 + maxBytes([command.output, command.outputEnd ?? '', command.runId ?? '']);
     default:

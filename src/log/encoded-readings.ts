@@ -35,7 +35,7 @@ export type TakeColumns = (
   timing: Timing,
 ) => void;
 
-type Timing = Pick<Observe, 'replaces' | 'times'>;
+type Timing = Pick<Observe, 'generation' | 'replaces' | 'times'>;
 
 /**
  * Calls `take` with the readings of each command in a batch, and returns the time of the batch. Returns null, without
@@ -101,7 +101,10 @@ function columnsAt(bytes: Uint8Array, position: number): Columns | null {
   const timesAt = valuesEnd + tokenBytes(bytes, valuesEnd);
   const timesEnd = timesAt + tokenBytes(bytes, timesAt);
   const head = fieldCount > 5 ? binaryHead(bytes[timesAt]) : Number.NaN;
+  const generation = fieldCount > 4 ? wholeAt(bytes, valuesEnd) : 0;
+  if (Number.isNaN(generation)) return null;
   const timing = {
+    generation,
     times: Number.isNaN(head) ? undefined : bytes.subarray(timesAt + head, timesEnd),
     replaces: fieldCount > 6 && bytes[timesEnd] === TRUE,
   };
@@ -111,6 +114,15 @@ function columnsAt(bytes: Uint8Array, position: number): Columns | null {
 const TRUE = 0xc3;
 
 const NO_NAMES = 0x90;
+
+/** Returns the whole number of up to 32 bits that is encoded at `at`, or NaN for any other token. */
+function wholeAt(bytes: Uint8Array, at: number): number {
+  const token = bytes[at] ?? Number.NaN;
+  if (token < 0x80) return token;
+  if (!(token >= 0xcc && token <= 0xce)) return Number.NaN;
+  const digits = bytes.subarray(at + 1, at + tokenBytes(bytes, at));
+  return digits.reduce((whole, byte) => 256 * whole + byte, 0);
+}
 
 /** Returns the header size of a binary token, or NaN for any other token. */
 function binaryHead(token: number | undefined): number {

@@ -42,6 +42,8 @@ export const RULES = {
   stepRequesters: { since: 10 },
   /** An alert records that it has expired, or that an edit has ended it, so that no message reports a recovery. */
   expiryMarks: { since: 10 },
+  /** A person can forget series. Their alerts record who has ended them. */
+  forgettingByHand: { since: 10, fields: ['byHand'] },
   /** If an edit moves a running shift, the people who gain or lose the shift get a shift notice. */
   movedShiftNotices: { since: 10, fields: ['movedShifts'] },
   /** A call that rang unanswered shows that its integration works, so the call clears the row in `failures`. */

@@ -21,6 +21,7 @@ import { changedTimersInSteps, type TimerChange, type Timers } from './store/tim
 import type { HandBack } from './tables/alerts.ts';
 import type { Transition } from './transitions.ts';
 import { visitRow } from './store/visited.ts';
+import type { ForgottenBy } from '../commands/input/series.ts';
 
 type KeyedName = NameOf<'keyed'>;
 type NumberedName = NameOf<'numbered'>;
@@ -108,6 +109,8 @@ export class Transaction {
   readonly changedSchedules = new Set<string>();
   /** The names of the escalation policies that this entry has changed through the API. */
   readonly changedPolicies = new Set<string>();
+  /** While a command forgets series by hand, the person who has asked for that. Otherwise null. */
+  forgottenBy: ForgottenBy | null = null;
   /** Whether this entry has resolved an alert whose inhibition had paused an escalation. */
   hasEndedInhibition = false;
   /**

@@ -23,6 +23,7 @@ import type { PageByHand } from './tables/alerts.ts';
 import type { Escalation, Pause } from './tables/groups.ts';
 import type { CalendarLink } from './tables/on-call/calendar-links.ts';
 import type { Override } from './tables/on-call/overrides.ts';
+import type { ForgottenBy } from '../commands/input/series.ts';
 
 export type Transition =
   | LeaderBegan
@@ -32,6 +33,7 @@ export type Transition =
   | Admin
   | SilenceSet
   | SilenceEnded
+  | SeriesForgotten
   | BreachBegan
   | BreachEnded
   | AlertDeferred
@@ -120,6 +122,13 @@ interface SilenceEnded {
   readonly silence: Silence;
   readonly cause: 'by hand' | 'replaced';
   readonly actor: Actor | null;
+}
+
+/** A person has forgotten `count` series. `subject` is the pattern, or words that name the alert of these series. */
+interface SeriesForgotten extends ForgottenBy {
+  readonly kind: 'seriesForgotten';
+  readonly subject: string;
+  readonly count: number;
 }
 
 interface BreachBegan {
@@ -258,6 +267,8 @@ interface AlertResolved {
   readonly pushedBy: string | null;
   /** The fingerprints of the alert's successors. Present only if the cause is `replaced`. */
   readonly replacedBy?: readonly string[];
+  /** Present if a person has ended the alert by forgetting its series. */
+  readonly forgottenBy?: ForgottenBy;
 }
 
 /** Why an alert resolved. Only `recovered` and `pushed` mean that the problem is over. */

@@ -264,6 +264,15 @@ const FIELDS: {
   forgetSeries: fc.record({
     ids: fc.array(fc.nat(2_147_483_647), { maxLength: 20 }).map((ids) => Int32Array.from(ids)),
     knownUntil: time,
+    byHand: fc.option(
+      fc.record({
+        subject: text,
+        generation: fc.nat(),
+        author: text,
+        actor: actor.map((each) => each ?? null),
+      }),
+      { nil: undefined },
+    ),
   }),
   evaluation: fc.record({
     group: fingerprint,

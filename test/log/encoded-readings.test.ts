@@ -10,8 +10,12 @@ import { batches } from '../commands/arbitraries.ts';
 
 type Reading = readonly [at: number, id: number, value: number, timing: string];
 
-function timingText({ replaces = false, times }: Pick<Observe, 'replaces' | 'times'>): string {
-  return `${replaces} ${times?.join()}`;
+function timingText({
+  generation = 0,
+  replaces = false,
+  times,
+}: Pick<Observe, 'generation' | 'replaces' | 'times'>): string {
+  return `${generation} ${replaces} ${times?.join()}`;
 }
 
 function taken(bytes: Uint8Array): readonly Reading[] | null {

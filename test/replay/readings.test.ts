@@ -116,6 +116,20 @@ describe('the files of rollups', () => {
 });
 
 describe('recent readings', () => {
+  it('leave out the readings of a series that had the same id a moment ago', async () => {
+    const desk = new Desk().reading('gone', 1).reading('gone', 2).at('1:00').forgets('gone');
+    desk.at('2:00').reading('new', 3).at('3:00').reading('new', 4);
+    const folder = await temporaryFolder();
+    await record(folder, { batches: desk.log });
+    const opened = await openRecording(folder);
+    if (!opened.ok) throw new Error(opened.message);
+    onTestFinished(() => opened.recording.close());
+    const query = { series: [{ name: 'new', id: 0, generation: 1 }] };
+    const present = { appliedIndex: desk.log.length, now: desk.now };
+    const found = await new RecentReader().read(opened.recording, query, present, () => undefined);
+    expect(found[0]?.values).toEqual([3, 4]);
+  });
+
   it('have the last hour and an older last value, over several segments and a second query', async () => {
     const desk = new Desk()
       .reading('rare', 7)
@@ -135,12 +149,12 @@ describe('recent readings', () => {
     const wanted = ['rare', 'successor', 'busy'].map((name, id) => ({
       name,
       id,
-      isReused: id === 1,
+      generation: id === 1 ? 1 : 0,
     }));
     const recent = new RecentReader();
     const read = async (present: typeof first) => {
       const recording = limitedTo(opened.recording, present.appliedIndex);
-      const query = { series: wanted, expiryMs: HOUR_MS };
+      const query = { series: wanted };
       const found = await recent.read(recording, query, present, () => undefined);
       return found.map(({ last, values }) => [last?.value, values]);
     };

@@ -93,6 +93,7 @@ export function canRead(index: number, command: Command): boolean {
     return reducersMax >= 9;
   }
   if (command.kind === 'ack' && command.take !== undefined) return reducersMax >= 10;
+  if (command.kind === 'forgetSeries' && command.byHand !== undefined) return reducersMax >= 10;
   if (command.kind === 'admin' && command.action === 'finalizeUpgrade') return reducersMax >= 8;
   if (command.kind === 'silence' && command.updatedAt !== undefined) return reducersMax >= 8;
   if (command.kind === 'ping' && (command.runId ?? command.outputEnd) !== undefined) {

@@ -32,6 +32,7 @@ import {
   wrongLogTime,
 } from './end-state.ts';
 import { Editors } from './editors.ts';
+import { forgetSeriesNowAndThen } from './forgetters.ts';
 import { EscalationLaws } from './escalation-laws.ts';
 import { Gray } from './gray.ts';
 import { heapFor } from './heap.ts';
@@ -229,7 +230,10 @@ class Simulation implements Witness {
     if (this.#options.hasSenders === true) this.#senders.start(faultyMs);
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
-    if (this.#options.hasEditors === true) this.#editors.act(faultyMs);
+    if (this.#options.hasEditors === true) {
+      this.#editors.act(faultyMs);
+      forgetSeriesNowAndThen(this.#cluster, this.#options.seed, faultyMs);
+    }
     if (this.#options.hasRelabellers === true) this.#relabellers.act(faultyMs);
     if (this.#options.hasPushers === true) this.#pushers.push();
     new Responders(config, seed, this.#cluster).start(faultyMs);

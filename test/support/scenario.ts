@@ -533,6 +533,8 @@ function nameOf({ labels }: { readonly labels: readonly string[] }): string {
 
 function transitionText(transition: Transition): string {
   switch (transition.kind) {
+    case 'seriesForgotten':
+      return `${transition.author} forgot ${transition.count} series`;
     case 'sender':
       return `sender ${transition.sender} ${transition.change}`;
     case 'held':

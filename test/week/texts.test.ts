@@ -265,6 +265,32 @@ test('the series of a firing check is forgotten: no message calls the alert reso
   expect(ledger).not.toMatch(/resolved/i);
 });
 
+test('a host leaves: later pages say since when it has sent nothing, and the last says who forgot it', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) =>
+        week.posts('/tocsin/v1/observations', [{ series: 'db-1.disk', value: 97 }]),
+      '03:20': (week) =>
+        week.posts('/tocsin/v1/observations', [{ series: 'db-2.disk', value: 97 }]),
+      '03:22': (week) => week.posts('/tocsin/v1/series/forget', { match: 'db-2.*', author: 'ben' }),
+      '03:27': (week) =>
+        week.posts('/tocsin/v1/series/forget', { match: 'db-1.disk', author: 'ben' }),
+      '03:28': (week) => week.opensLink('ana'),
+      '03:32': null,
+    },
+    CHECK,
+  );
+  expect(ledger).not.toMatch(/resolved/i);
+  expect(ledger).toContain(
+    '03:15:30 ben SMS      FIRING DiskFull on db-1.disk (critical): Value 97 is above the threshold 95. No data since 03:00 UTC (16 minutes ago).',
+  );
+  expect(ledger).toMatch(/03:20:30 ana call .* No data for db-1.disk since 03:00 UTC/);
+  expect(ledger).toContain('1 of 2 alerts ended, series forgotten by ben');
+  expect(ledger).toContain(
+    'ana ntfy 3   [ENDED] DiskFull on db-1.disk (critical) was ended by ben, who told Tocsin to forget its series. The problem may remain.',
+  );
+});
+
 test('the check of a firing alert is removed: no message calls the alert resolved', async () => {
   const { ledger } = await play(
     {

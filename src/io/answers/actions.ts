@@ -114,7 +114,7 @@ function* acknowledge({ actor, author, channel, coverage, link, terms }: Situati
         ? HELD_RETURN
         : 'If it fires again, people are paged again.';
       const ended =
-        covered.ending === 'expired' || covered.ending === 'edited'
+        covered.ending !== 'resolved' && covered.ending !== 'unknown'
           ? ENDING_TEXTS[covered.ending]
           : 'This has just resolved.';
       if (authors.length === 0) return `${ended} ${onReturn}${warning}`;

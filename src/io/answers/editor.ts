@@ -34,7 +34,7 @@ import { EditLane } from './edit-lane.ts';
 import { viewOf, type MessageView } from './message-view.ts';
 
 export interface EditorModules {
-  readonly node: Pick<NodeHandle, 'isServing' | 'propose' | 'time' | 'view'>;
+  readonly node: Pick<NodeHandle, 'isServing' | 'seriesId' | 'propose' | 'time' | 'view'>;
   readonly notifiers: ReadonlyMap<string, Notifier>;
   readonly clock: Clock;
   readonly logger: Logger;

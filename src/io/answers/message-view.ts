@@ -48,7 +48,9 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   let heldUntil = Infinity;
   /** The comment of the first acknowledgement by hand that has one. */
   let comment = '';
-  const ended = { resolved: 0, expired: 0, edited: 0 };
+  const ended = { resolved: 0, expired: 0, edited: 0, forgotten: 0 };
+  /** One author for each alert whose series a person has forgotten. */
+  const forgotten: string[] = [];
   let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
   for (const fingerprint of message.firing) {
     yield;
@@ -56,6 +58,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     if (alert === undefined || isOver(alert)) {
       over.add(fingerprint);
       ended[alert?.unrecovered ?? 'resolved']++;
+      if (alert?.forgottenBy !== undefined) forgotten.push(alert.forgottenBy.author);
       mayReturn ||= alert !== undefined && (alert.groups.length > 0 || now < dipEndOf(alert));
       continue;
     }
@@ -90,6 +93,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
       'Ended by a change of the configuration',
       'ended by a change of the configuration',
     ),
+    ...by(forgotten, 'Series forgotten', 'ended, series forgotten'),
     ...part(firingAgain, `Firing ${again}`, `firing ${again}`),
     ...by(acknowledged, 'Acknowledged', 'acknowledged'),
     ...by(held, 'Held', 'held').map((text) => `${text} until ${minuteText(heldUntil + offsetMs)}`),

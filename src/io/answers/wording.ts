@@ -28,5 +28,7 @@ export const ENDING_TEXTS = {
   expired: 'An alert of this message is no longer reported by its sender. The problem may remain.',
   edited:
     'A change of the configuration has ended an alert of this message. The problem may remain.',
+  forgotten:
+    'Somebody has ended an alert of this message by forgetting its series. The problem may remain.',
   unknown: 'The alerts of this message are no longer firing.',
 } as const;

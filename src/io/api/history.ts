@@ -72,16 +72,14 @@ export const RECENT_READINGS_PATH = '/recent-readings';
 
 export interface RecentQuery {
   /**
-   * The series to read. `id` is -1 if the series has none. `isReused` is true if the id belonged to another series
-   * before.
+   * The series to read. `id` is -1 if the series has none. `generation` is the generation in which the id was last
+   * freed, or 0 if the id never belonged to another series.
    */
   readonly series: readonly {
     readonly name: string;
     readonly id: number;
-    readonly isReused: boolean;
+    readonly generation: number;
   }[];
-  /** The setting `series_expiry`, in milliseconds. */
-  readonly expiryMs: number;
 }
 
 /** The recent readings of one series. The answer to a {@link RecentQuery} is a list of these. */

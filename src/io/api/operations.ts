@@ -28,6 +28,7 @@ import { SENDER_OPERATIONS } from './senders.ts';
 import { SILENCE_OPERATIONS } from './silences.ts';
 import { STATUS_OPERATIONS } from './status.ts';
 import { WATCHED_OPERATIONS } from './watched.ts';
+import { FORGETTING_OPERATIONS } from './forgetting.ts';
 
 export const OPERATIONS: readonly Operation[] = [
   ...ACK_OPERATIONS,
@@ -51,6 +52,7 @@ export const OPERATIONS: readonly Operation[] = [
   ...SILENCE_OPERATIONS,
   ...STATUS_OPERATIONS,
   ...WATCHED_OPERATIONS,
+  ...FORGETTING_OPERATIONS,
 ];
 
 /** The paths of API v2 that also accept `at=POINT`. */

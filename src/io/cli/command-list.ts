@@ -64,6 +64,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'list, add, update and expire silences',
     load: async (io) => (await import('./client/silence.ts')).silenceCommand(io),
   },
+  series: {
+    group: 'alerts',
+    description: 'forget the series of a host that has left, and end their alerts',
+    load: async (io) => (await import('./client/series.ts')).seriesCommand(io),
+  },
   page: {
     group: 'alerts',
     description: 'page a person, a schedule or an escalation policy by hand',

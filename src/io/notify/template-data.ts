@@ -33,7 +33,7 @@ import { summaryValue, type SummaryTexts } from '../template/summary-data.ts';
 import type { GoStruct, GoValue } from '../template/values.ts';
 import { NoDataFinder } from '../../projections/census/no-data.ts';
 import { get } from '../../projections/store/table.ts';
-import { timeText } from '../lib/text/message-words.ts';
+import { oneLine, timeText } from '../lib/text/message-words.ts';
 import type { Delivery } from '../ports/notifier.ts';
 
 /** The summary of a notification, which `summary/summary.ts` builds. */
@@ -73,7 +73,10 @@ export function* withBreaches(
     const breach = describeBreach(config, alert);
     const row = state && get(state.alerts, alert.fingerprint);
     const missing = row && noData && !alert.resolved ? yield* noData.of(row) : null;
-    const note = missing && `No data since ${timeText(missing.since, decidedAt)}.`;
+    const forgottenBy = alert.resolved ? row?.forgottenBy : undefined;
+    const note = forgottenBy
+      ? `Ended by ${oneLine(forgottenBy.author)}, who told Tocsin to forget its series. The problem may remain.`
+      : missing && `No data since ${timeText(missing.since, decidedAt)}.`;
     alerts.push({
       ...alert,
       ...(breach && { breach }),

@@ -258,13 +258,14 @@ export function resolveAlert(
   pushedBy: string | null = null,
 ): void {
   const alert = withDip(tx, key, withContinuation(tx, key, ended));
-  const { labels, replacedBy } = alert;
+  const { forgottenBy, labels, replacedBy } = alert;
   tx.note({
     kind: 'resolved',
     fingerprint: key,
     labels,
     cause,
     pushedBy,
+    ...(forgottenBy && { forgottenBy }),
     ...(replacedBy && { cause: 'replaced', pushedBy: null, replacedBy }),
   });
   tx.put('alerts', key, withWakeUp(tx, key, alert));

@@ -81,7 +81,9 @@ export class NoDataFinder {
     const { config, facts, newestPoints } = this.#state;
     const readTime = readTimeOf(this.#state, id);
     const periodMs = shortestPeriodOf(checksOf(config, facts));
-    const silentMs = listeningTime(facts, this.#at) - readTime - periodMs;
+    // After an edit, a read time can lie within its period.
+    const periodStart = readTime - (readTime % periodMs);
+    const silentMs = listeningTime(facts, this.#at) - periodStart - periodMs;
     if (readTime === NOT_READ || silentMs <= staleAfterMs) return null;
     const periodEnd = listenedSince(facts, this.#at, silentMs);
     const stamped = rowAt(newestPoints, id)?.time ?? 0;

@@ -164,6 +164,7 @@ export function withdrawAlert(
     resolved: true,
     updatedAt: tx.at,
     ...(unrecovered && { unrecovered }),
+    ...(tx.forgottenBy && { unrecovered: 'forgotten' as const, forgottenBy: tx.forgottenBy }),
   };
   if (successors !== undefined && successors.undecidedUntil === undefined) {
     for (const each of successors.replacedBy) linkSuccessor(tx, key, alert, each);

@@ -9,6 +9,7 @@ import { entries, type Table } from '../store/table.ts';
 import type { LastStep } from './groups.ts';
 import type { Ack } from './on-call/acks.ts';
 import { keyed, section } from './layout.ts';
+import type { ForgottenBy } from '../../commands/input/series.ts';
 
 export interface Alert extends ByClientClock {
   readonly labels: Labels;
@@ -30,9 +31,12 @@ export interface Alert extends ByClientClock {
   readonly resolved: boolean;
   /**
    * Present on an alert that is resolved without a recovery. It has `expired` if its pushes, its readings or the results
-   * of its rule stopped. It was `edited` if a change of the configuration ended it.
+   * of its rule stopped. It was `edited` if a change of the configuration ended it. It was `forgotten` if a person
+   * forgot its series.
    */
-  readonly unrecovered?: 'expired' | 'edited';
+  readonly unrecovered?: 'expired' | 'edited' | 'forgotten';
+  /** Present if `unrecovered` is `forgotten`. */
+  readonly forgottenBy?: ForgottenBy;
   readonly updatedAt: number;
   /**
    * The time of the alert's timer in `foldTimers`, or 0 if it has none. The timer may be earlier than necessary; the

@@ -43,6 +43,7 @@ export type AuditAction =
   | 'createCalendarLink'
   | 'revokeCalendarLink'
   | 'forgetSender'
+  | 'forgetSeries'
   | AdminAction;
 
 /** The count is not printed when it is 0, because reducer versions before 3 record no events. */

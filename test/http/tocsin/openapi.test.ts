@@ -111,6 +111,7 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     path: '/on-call-preview',
     body: { kind: 'schedules', name: 'primary', definition: DEFINED.schedules },
   },
+  'POST /series/forget': { path: '/series/forget', body: { match: 'disks.*', author: 'ann' } },
   'POST /acks': { path: '/acks', body: { alerts: [LOUD], author: 'ann', duration: '1h' } },
   'DELETE /acks/{fingerprint}': { path: `/acks/${LOUD}` },
   'POST /pages': { path: '/pages', body: { to: 'ben', summary: 'help', author: 'ann' } },

@@ -251,7 +251,7 @@ describe('while members of an earlier build may be in the cluster', () => {
   const before8 = (commands: readonly Command[]): readonly Command[] =>
     commands
       .filter(({ kind }) => !KINDS_SINCE_8.includes(kind))
-      .map((each) => without(each, ['routeLabels', 'updatedAt', 'times', 'replaces']));
+      .map((each) => without(each, ['routeLabels', 'updatedAt', 'times', 'replaces', 'byHand']));
 
   it('with version 4 nothing is written that needs version 5', () => {
     fc.assert(

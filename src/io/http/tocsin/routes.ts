@@ -79,6 +79,7 @@ import { replacedDefinitions } from '../../queries/replaced-definitions.ts';
 import { senderRows } from '../../queries/shards/senders.ts';
 import { silenceRoutes } from './silences.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
+import { postForget } from './forget-series.ts';
 
 export function tocsinRoutes(
   options: Pick<HttpOptions, 'classicNames' | 'dataDirectory' | 'prefix' | 'version'>,
@@ -194,6 +195,7 @@ export function tocsinRoutes(
   app.get('/rules', (c) => getRules(c, modules));
   app.get('/rules/metrics', (c) => getRuleMetrics(c, modules));
   app.get('/events', (c) => events.open(c));
+  app.post('/series/forget', requireReady(modules), (c) => postForget(c, modules));
   app.post('/preview', requireReady(modules), (c) => postPreview(c, modules));
   historyRoutes(app, options.prefix, modules);
   app.get('/backup', backupRoute(modules));

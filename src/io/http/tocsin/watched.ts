@@ -5,9 +5,13 @@
 
 import type { Context, Hono } from 'hono';
 import { checksWatching, type AnyCheck } from '../../../projections/census/checks.ts';
-import { EXPANSION_HINT, expansionFault, parseGlob } from '../../../projections/match/glob.ts';
+import {
+  EXPANSION_HINT,
+  expansionFault,
+  parseGlob,
+  type Glob,
+} from '../../../projections/match/glob.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
-import { seriesExpiryMs } from '../../../projections/state-limits.ts';
 import type { State } from '../../../projections/state.ts';
 import { rowAt } from '../../../projections/store/pages.ts';
 import type { First, Steps } from '../../../projections/store/steps.ts';
@@ -140,9 +144,9 @@ async function recentReadings(
   const { state } = node.view();
   const series = [...new Set(names)].sort().map((name) => {
     const id = node.seriesId(name);
-    return { name, id, isReused: id >= 0 && rowAt(state.generations, id) !== undefined };
+    return { name, id, generation: id < 0 ? 0 : (rowAt(state.generations, id) ?? 0) };
   });
-  const query = JSON.stringify({ series, expiryMs: seriesExpiryMs(state) } satisfies RecentQuery);
+  const query = JSON.stringify({ series } satisfies RecentQuery);
   const gone = new AbortController();
   c.get('exchange').onEnd(() => gone.abort());
   const url = `${RECENT_READINGS_PATH}?${new URLSearchParams({ query }).toString()}`;
@@ -158,28 +162,24 @@ async function recentReadings(
   }
 }
 
+/** Parses the parameter `match`. Returns an error message if it is invalid. */
+export function globOf(pattern: string): Glob | string {
+  if (pattern.length > LIMITS.seriesName) return `match has over ${LIMITS.seriesName} characters`;
+  // Replace each capture with wildcards that match one character or more. Keep its length, so that an error reports
+  // the right position.
+  const parsed = parseGlob(pattern.replaceAll(/<\w+>/g, ({ length }) => '?'.padEnd(length, '*')));
+  if (!parsed.ok)
+    return `match is not a series pattern: ${parsed.message}, at character ${parsed.position + 1}`;
+  const excess = expansionFault([parsed.glob]);
+  return excess === null ? parsed.glob : `match: ${excess}: ${EXPANSION_HINT}`;
+}
+
 async function getSeries(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
   const numbers = numbersOf(c, LIST);
   if (typeof numbers === 'string') return problem(c, 400, numbers);
   const pattern = c.req.query('match') ?? '';
-  if (pattern.length > LIMITS.seriesName) {
-    return problem(c, 400, `match has over ${LIMITS.seriesName} characters`);
-  }
-  // Replace each capture with wildcards that match one character or more. Keep its length, so that an error reports
-  // the right position.
-  const starred = pattern.replaceAll(/<\w+>/g, ({ length }) => '?'.padEnd(length, '*'));
-  const parsed = pattern === '' ? null : parseGlob(starred);
-  if (parsed?.ok === false) {
-    const { message, position } = parsed;
-    return problem(
-      c,
-      400,
-      `match is not a series pattern: ${message}, at character ${position + 1}`,
-    );
-  }
-  const glob = parsed?.glob ?? null;
-  const excess = glob && expansionFault([glob]);
-  if (excess !== null) return problem(c, 400, `match: ${excess}: ${EXPANSION_HINT}`);
+  const glob = pattern === '' ? null : globOf(pattern);
+  if (typeof glob === 'string') return problem(c, 400, glob);
   const text = searchOf(c);
   const { state } = node.view();
   const work = c.get('work');

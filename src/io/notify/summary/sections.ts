@@ -50,6 +50,8 @@ export interface Sections {
   readonly expired: readonly NotifiedAlert[];
   /** The alerts that a change of the configuration has ended. */
   readonly edited: readonly NotifiedAlert[];
+  /** The alerts whose series a person has forgotten. */
+  readonly forgotten: readonly NotifiedAlert[];
 }
 
 /** Only this many alerts are looked up with other severities in other groups, because each costs many hashes. */
@@ -73,7 +75,12 @@ export function* sectionsOf(
     { news: [], known: [] },
   ];
   const covered: NotifiedAlert[] = [];
-  const ended: Record<Ending, NotifiedAlert[]> = { resolved: [], expired: [], edited: [] };
+  const ended: Record<Ending, NotifiedAlert[]> = {
+    resolved: [],
+    expired: [],
+    edited: [],
+    forgotten: [],
+  };
   for (const alert of alerts) {
     yield;
     const { fingerprint } = alert;
@@ -93,7 +100,7 @@ export function* sectionsOf(
   return { leading, downgrades, open: rest(open), acknowledged: rest(owned), ...ended };
 }
 
-type Ending = 'resolved' | 'expired' | 'edited';
+type Ending = 'resolved' | 'expired' | 'edited' | 'forgotten';
 
 function endingOf({ state }: Summarized, fingerprint: string): Ending {
   return (state && get(state().alerts, fingerprint)?.unrecovered) ?? 'resolved';

@@ -36,6 +36,9 @@ export interface Story {
   readonly resolved: Listing;
   readonly expired: Listing;
   readonly edited: Listing;
+  readonly forgotten: Listing;
+  /** The names of the people who have forgotten the series of the alerts in `forgotten`. */
+  readonly forgottenBy: string;
   /** The firing alerts whose series have stopped reporting, and the time since which none of them has had a reading. */
   readonly noData: Listing;
   readonly noDataSince: number;
@@ -77,11 +80,15 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
   const firing = sections.leading
     .concat(fallen, sections.open, sections.acknowledged)
     .filter((alert) => !alert.resolved);
-  const stopped: readonly DescribedAlert[] = firing.filter((alert) => 'noDataSince' in alert);
+  const stopped: readonly DescribedAlert[] = firing.filter(
+    (alert: DescribedAlert) => alert.noDataSince !== undefined,
+  );
   const noData = yield* listingOf(stopped);
-  const lists = { leading, downgraded, open, resolved, expired, edited };
+  const forgotten = yield* listingOf(sections.forgotten);
+  const lists = { leading, downgraded, open, resolved, expired, edited, forgotten };
   yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
-  const ending = expired.count > 0 ? 'expired' : edited.count > 0 ? 'ended' : 'resolved';
+  const ending =
+    expired.count > 0 ? 'expired' : edited.count + forgotten.count > 0 ? 'ended' : 'resolved';
   const end = firing.length > 0 ? 'update' : ending;
   const owners = yield* groupByAuthor(leading.count > 0 ? sections.leading : fallen, authors);
   return {
@@ -94,6 +101,7 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     fall: fallText(sections.downgrades),
     acknowledged,
     heldUntil: yield* firstEndOfHolds(delivery, sections.acknowledged),
+    forgottenBy: yield* whoForgot(delivery, sections.forgotten),
     firing,
     noData,
     noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
@@ -148,6 +156,15 @@ function commentOf({ notification, state }: Summarized, authors: Authors): strin
   const ack =
     state && isAckNotice(notification.reason) ? get(state().acks, fingerprint) : undefined;
   return ack && ack.author === authors.get(fingerprint) ? oneLine(ack.comment, COMMENT_MAX) : '';
+}
+
+function* whoForgot({ state }: Summarized, alerts: readonly NotifiedAlert[]): Steps<string> {
+  const authors = new Set<string>();
+  for (const { fingerprint } of alerts) {
+    yield;
+    authors.add((state && get(state().alerts, fingerprint)?.forgottenBy?.author) ?? 'somebody');
+  }
+  return namesText([...authors]);
 }
 
 function requesterOf({ notification: { group, onCall, reason }, state }: Summarized): string {
@@ -208,8 +225,9 @@ export function headline(story: Story, extent: Extent): string {
   return `${resolvedLine(story, extent)}; ${others}`;
 }
 
-/** Returns a sentence about the expired alerts and a sentence about the alerts that an edit has ended, if there are any. */
-function unrecoveredLines({ edited, expired, phrases }: Story, max: number): readonly string[] {
+/** Returns a sentence for each way in which alerts have ended without a recovery. */
+function unrecoveredLines(story: Story, max: number): readonly string[] {
+  const { edited, expired, forgotten, forgottenBy, phrases } = story;
   const line = (alerts: Listing, one: string, several: string): readonly string[] => {
     const words = alerts.kinds.length === 1 ? one : several;
     return alerts.count === 0
@@ -226,6 +244,11 @@ function unrecoveredLines({ edited, expired, phrases }: Story, max: number): rea
       edited,
       'was ended by a change of the configuration',
       'were ended by a change of the configuration',
+    ),
+    ...line(
+      forgotten,
+      `was ended by ${forgottenBy}, who told Tocsin to forget its series`,
+      `were ended by ${forgottenBy}, who told Tocsin to forget their series`,
     ),
   ];
 }

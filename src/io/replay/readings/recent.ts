@@ -92,7 +92,7 @@ export class RecentReader {
  * twice does no harm.
  */
 function collectors(
-  { expiryMs, series }: RecentQuery,
+  { series }: RecentQuery,
   found: readonly Found[],
   now: number,
 ): (range: number) => ReadingsHandler {
@@ -101,16 +101,15 @@ function collectors(
   const byId = new Uint16Array(Math.max(0, ...series.map(({ id }) => id + 1)));
   for (const [i, { id }] of series.entries()) if (id >= 0) byId[id] = i + 1;
   return (range) =>
-    (at, count, ids, values, { names = [] }) => {
+    (at, count, ids, values, { generation = 0, names = [] }) => {
       for (let i = 0; i < count; i++) {
         const id = ids[i] as number;
         if (id >= byId.length) continue;
         const position =
           id >= 0 ? (byId[id] as number) - 1 : (byName.get(names[-1 - id] ?? '') ?? -1);
         if (position < 0) continue;
-        // An id is reused only after its previous series had no reading for `series_expiry`. An older reading may belong
-        // to that series, so skip it.
-        if (id >= 0 && series[position]?.isReused === true && at <= now - expiryMs) continue;
+        // A reading from an earlier generation belongs to the series that had the id before.
+        if (id >= 0 && generation < (series[position]?.generation ?? 0)) continue;
         const own = found[position] as Found;
         const reading = { range, at, value: values[i] as number };
         if (range >= (own.last?.range ?? 0)) own.last = reading;

@@ -31,6 +31,7 @@ import * as overrides from './events/overrides.ts';
 import * as recording from './events/recording.ts';
 import * as rules from './events/rules.ts';
 import * as silences from './events/silences.ts';
+import { forget } from './events/series.ts';
 
 /**
  * The order of this list is the order in the published schema, and the order of the events that one transition causes.
@@ -50,6 +51,7 @@ const DEFINITIONS = [
   silences.expired,
   overrides.override,
   calendarLink,
+  forget,
   checks.breach,
   checks.recovered,
   checks.deferred,
@@ -100,7 +102,7 @@ const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIO
   outcome: [notifications.accepted, notifications.outcome],
   lead: [cluster.leader, cluster.gap],
   admin: [cluster.admin],
-  forgetSeries: [alerts.resolved],
+  forgetSeries: [forget, alerts.resolved],
   lost: [cluster.lost],
   ack: [onCall.ack],
   unack: [onCall.unack],

@@ -89,7 +89,9 @@ const COMMANDS: {
     },
   },
   clock: {},
-  forgetSeries: {},
+  forgetSeries: {
+    byHand: { subject: field.pseudonym('subject'), author: field.person, actor: ACTOR },
+  },
   reducers: {},
   room: {},
   imported: null,

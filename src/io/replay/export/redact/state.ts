@@ -111,6 +111,7 @@ const ALERT: Redactors<Alert, RowContext> = {
   generatorUrl,
   origin: ORIGIN,
   page: field.PAGE,
+  forgottenBy: { author: field.person, actor: field.ACTOR },
   groups: each(groupKey),
   dip: {
     suspended: { ack: field.ACK },

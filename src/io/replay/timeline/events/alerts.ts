@@ -10,7 +10,8 @@ import { numberText } from '../../../lib/text/evaluation-text.ts';
 import { alertTexts } from '../../../template/alert-texts.ts';
 import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
-import { labelsField, openEnum, timeField } from '../event-fields.ts';
+import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
+import type { ForgottenBy } from '../../../../commands/input/series.ts';
 
 const ALERT_FIELDS = { fingerprint: z.string(), labels: labelsField };
 
@@ -94,6 +95,10 @@ const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   released: 'it was handed over to another shard, so no resolution is notified',
 };
 
+export function forgottenText({ actor, author }: ForgottenBy): string {
+  return `${author} forgot its series${actorSuffix(actor ?? undefined)}`;
+}
+
 export const resolved = defineEvent(
   'resolved',
   {
@@ -109,11 +114,14 @@ export const resolved = defineEvent(
     annotations: labelsField.optional(),
     /** The fingerprints of the alert's successors. Only present if the cause is `replaced`. */
     replacedBy: z.array(z.string()).readonly().optional(),
+    /** Present if a person has ended the alert by forgetting its series. */
+    forgottenBy: z.object({ author: z.string(), actor: actorField }).optional(),
   },
   {
     ...ABOUT_ALERT,
     stage: 'alert',
-    text: ({ cause, fingerprint }) => `${CAUSES[cause]} [${fingerprint}]`,
+    text: ({ cause, fingerprint, forgottenBy }) =>
+      `${forgottenBy ? forgottenText(forgottenBy) : CAUSES[cause]} [${fingerprint}]`,
     fromTransition: {
       resolved({ kind, ...alert }, position, { after }) {
         const event = { ...position, what: kind, ...alert };

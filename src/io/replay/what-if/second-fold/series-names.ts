@@ -47,9 +47,19 @@ export class SeriesNames {
 
   /** Returns the command that forgets the same series in the second fold. */
   forget(command: ForgetSeries, sides: Sides): ForgetSeries {
+    const { byHand } = command;
+    if (byHand !== undefined) {
+      const { a, b } = sides;
+      const ids = command.ids
+        .filter((id) => (rowAt(a.generations, id) ?? 0) <= byHand.generation)
+        .map((id) => b.seriesId(rowAt(a.series, id) ?? ''))
+        .filter((id) => id >= 0);
+      const generation = seriesGenerationOf(b.state.facts);
+      const isSame = generation === byHand.generation && hasIds(command, ids);
+      return isSame ? command : { ...command, ids, byHand: { ...byHand, generation } };
+    }
     const ids = command.ids.map((id) => this.#idOf(id, sides)).filter((id) => id >= 0);
-    const isSame = ids.length === command.ids.length && ids.every((id, i) => id === command.ids[i]);
-    return isSame ? command : { ...command, ids };
+    return hasIds(command, ids) ? command : { ...command, ids };
   }
 
   #translate(command: Observe, sides: Sides): Observe {
@@ -102,4 +112,8 @@ export class SeriesNames {
     this.#ids[id] = own + 1;
     return own;
   }
+}
+
+function hasIds(command: ForgetSeries, ids: Int32Array): boolean {
+  return ids.length === command.ids.length && ids.every((id, i) => id === command.ids[i]);
 }

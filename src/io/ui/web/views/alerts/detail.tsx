@@ -15,6 +15,7 @@ import { inPageZone } from '../../core/time.ts';
 import { AckButtons } from './ack-buttons.tsx';
 import { AckTerms } from './acks.tsx';
 import './detail.css';
+import { ForgetButton } from './forget-button.tsx';
 import { History } from './history.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
 import type { Row } from './rows.ts';
@@ -54,6 +55,7 @@ export function AlertDetail({ row }: { readonly row: Row }) {
             </Button>
           )}
           <SilenceButton labels={labels} />
+          {canChange && noDataSince && <ForgetButton fingerprint={fingerprint} />}
           {source !== null && (
             <a class="button plain" href={source} target="_blank" rel="noreferrer">
               <Icon name="link" />

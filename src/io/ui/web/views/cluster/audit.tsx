@@ -22,6 +22,7 @@ const WORDS: Readonly<Record<string, string>> = {
   createCalendarLink: 'created a calendar link',
   revokeCalendarLink: 'revoked a calendar link',
   forgetSender: 'forgot the sender',
+  forgetSeries: 'forgot',
   applyConfig: 'applied a configuration',
   createDefinition: 'created',
   updateDefinition: 'changed',

@@ -1,0 +1,135 @@
+/** Serves `POST /series/forget`, which forgets the series of a pattern or of an alert, and so ends their alerts. */
+
+import type { Context } from 'hono';
+import { auditText } from '../../../commands/cluster/admin.ts';
+import type { ByHand } from '../../../commands/input/series.ts';
+import { LIMITS } from '../../../commands/limits.ts';
+import { NoDataFinder } from '../../../projections/census/no-data.ts';
+import { ruleRefusal } from '../../../projections/rules.ts';
+import { seriesGenerationOf, seriesTotal } from '../../../projections/series/series-ids.ts';
+import type { State } from '../../../projections/state.ts';
+import { get } from '../../../projections/store/table.ts';
+import {
+  forgetRequestSchema,
+  NEEDS_CONFIRMATION,
+  type ForgetRequest,
+  type ForgottenAnswer,
+} from '../../api/forgetting.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { forgettable, forgottenBetween, idsMatching } from '../../queries/checks/forgetting.ts';
+import { nearestSeries } from '../../queries/checks/series-search.ts';
+import { alertName } from '../../queries/wording/names.ts';
+import { problem, refusalResponse } from '../body/answers.ts';
+import { jsonBody, refusedBody } from '../body/request-body.ts';
+import type { HttpEnv } from '../env.ts';
+import { logTimeNow, type HttpModules } from '../modules.ts';
+import { withSignedInAuthor } from './identity.ts';
+import { bodyProblem } from './posted-override.ts';
+import { globOf } from './watched.ts';
+
+const FORM = 'write {"match": PATTERN, "author": TEXT} or {"alert": FINGERPRINT, "author": TEXT}';
+
+/** The series that a request names, and the words for them in the audit and the timeline. */
+interface Selection {
+  readonly ids: readonly number[];
+  readonly subject: string;
+}
+
+export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node } = modules;
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const request = readRequest(withSignedInAuthor(c, modules, body.value));
+  if (!request.ok) return problem(c, 400, `${request.message}; ${request.hint}`);
+  const { alert, author } = request.value;
+  const [{ state }, now] = [node.view(), logTimeNow(node)];
+  const tooEarly = ruleRefusal(state, 'forgettingByHand', 'forgetting series');
+  if (tooEarly !== null) return problem(c, 409, tooEarly);
+  const selection =
+    alert === undefined
+      ? await selectMatching(c, state, request.value)
+      : await selectOfAlert(
+          c,
+          state,
+          new NoDataFinder(state, now, (name) => node.seriesId(name)),
+          alert,
+        );
+  if (selection instanceof Response) return selection;
+  const work = c.get('work');
+  const { ids, warnings } = await work.steps(forgettable(state, selection.ids, now));
+  if (ids.length === 0) return problem(c, 409, warnings.join('; '));
+  const byHand: ByHand = {
+    subject: auditText(selection.subject),
+    generation: seriesGenerationOf(state.facts),
+    author,
+    actor: c.get('actor') ?? null,
+  };
+  const entryTimes = new Set<number>();
+  for (let first = 0; first < ids.length; first += LIMITS.forgottenPerCommand) {
+    const some = Int32Array.from(ids.slice(first, first + LIMITS.forgottenPerCommand));
+    const proposed = await node.propose([
+      { kind: 'forgetSeries', ids: some, knownUntil: now, byHand },
+    ]);
+    if (!proposed.ok) {
+      const done =
+        first === 0 ? '' : ` (${first} series are already forgotten; repeat the request)`;
+      return refusalResponse(c, { ...proposed, message: proposed.message + done });
+    }
+    entryTimes.add(proposed.at);
+  }
+  const forgotten = await work.steps(forgottenBetween(state, node.view().state, ids, entryTimes));
+  return c.json({ ...forgotten, warnings } satisfies ForgottenAnswer);
+}
+
+function readRequest(body: unknown): Parsed<ForgetRequest> {
+  const parsed = forgetRequestSchema.safeParse(body);
+  if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
+  const { alert, author, match } = parsed.data;
+  if ((alert === undefined) === (match === undefined))
+    return bad('give either match or alert', FORM);
+  if (match === '') return bad('match is empty', 'give a pattern such as servers.web-1.*');
+  if (author.trim() === '') return bad('author is empty', 'say who forgets the series');
+  if (author.length > LIMITS.name)
+    return bad('author is too long', `use at most ${LIMITS.name} characters`);
+  return good({ ...parsed.data, author: author.toWellFormed() });
+}
+
+async function selectMatching(
+  c: Context<HttpEnv>,
+  state: State,
+  { all = false, match = '' }: ForgetRequest,
+): Promise<Selection | Response> {
+  const glob = globOf(match);
+  if (typeof glob === 'string') return problem(c, 400, glob);
+  const ids = await c.get('work').steps(idsMatching(state, glob));
+  if (ids.length === 0) {
+    const nearest = await c.get('work').steps(nearestSeries(state, glob));
+    const hasShards = state.senders.size > 0 || state.config?.command.config.shard !== undefined;
+    const sentences = [
+      `no series matches ${match}`,
+      ...(nearest.length === 0 ? [] : [`similar series: ${nearest.join(', ')}`]),
+      ...(hasShards ? ['each shard has its own series, so ask the shards that have them'] : []),
+    ];
+    return problem(c, 404, sentences.join('; '));
+  }
+  if (!all && glob.literal === null && ids.length === seriesTotal(state.facts)) {
+    const message = `${match} matches every series of the cluster, ${ids.length} in all`;
+    return problem(c, NEEDS_CONFIRMATION, `${message}; to forget them, add "all": true`);
+  }
+  return { ids, subject: match };
+}
+
+async function selectOfAlert(
+  c: Context<HttpEnv>,
+  state: State,
+  noData: NoDataFinder,
+  fingerprint: string,
+): Promise<Selection | Response> {
+  const alert = get(state.alerts, fingerprint);
+  if (alert === undefined || alert.resolved)
+    return problem(c, 404, `no firing alert has the fingerprint ${fingerprint}`);
+  const name = alertName(alert.labels);
+  const missing = await c.get('work').steps(noData.of(alert));
+  if (missing !== null) return { ids: missing.series, subject: `the series of ${name}` };
+  return problem(c, 409, `${name} still gets data, or no check of this cluster raises it`);
+}
