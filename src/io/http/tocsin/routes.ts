@@ -52,7 +52,7 @@ import { definitionRoutes, KIND_PATHS } from './definitions.ts';
 import { formRoutes } from './forms.ts';
 import { attention } from './monitor-status.ts';
 import { watchedRoutes } from './watched.ts';
-import { diskOf } from './disk.ts';
+import { diskOf } from '../disk-space.ts';
 import { backupRoute } from './backup.ts';
 import { calendarLinkRoutes } from './calendar-links.ts';
 import type { EventStreams } from './events.ts';
