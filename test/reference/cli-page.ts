@@ -1,8 +1,8 @@
-/** The generated parts of docs/cli.md and docs/cli-alertmanager.md, from the definitions of the commands. */
+/** The generated parts of the pages docs/cli*.md, from the definitions of the commands. */
 
 import { PassThrough } from 'node:stream';
 import type { Argument, Command, Option } from 'commander';
-import { commandList } from '../../src/io/cli/command-list.ts';
+import { commandList, COMMANDS } from '../../src/io/cli/command-list.ts';
 import { NODE_TOOLS } from '../../src/io/cli/node-tools.ts';
 import { withSubcommands } from '../../src/io/cli/shared/subcommands.ts';
 import { EXIT } from '../../src/io/daemon/process/exit.ts';
@@ -54,13 +54,27 @@ export async function alertmanagerFlagsPage(): Promise<string> {
   return filledPage('cli-alertmanager.md', { flags: lines.join('\n') });
 }
 
+function isOfHistory(command: Command): boolean {
+  return ['history', 'whatIf'].includes(COMMANDS[command.name()]?.group ?? '');
+}
+
+function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entry>): string {
+  const lines = groups.flatMap((group) => [
+    `### tocsin ${group.name()}`,
+    ...runnable(group).flatMap((command) => linesOf(command, shared)),
+  ]);
+  return lines.join('\n');
+}
+
+export async function historyCommandsPage(): Promise<string> {
+  const groups = await loadGroups();
+  const shared = sharedEntries(groups.flatMap(runnable).flatMap(entriesOf));
+  return filledPage('cli-history.md', { commands: sectionsOf(groups.filter(isOfHistory), shared) });
+}
+
 export async function cliPage(): Promise<string> {
   const groups = await loadGroups();
   const shared = sharedEntries(groups.flatMap(runnable).flatMap(entriesOf));
-  const sections = groups.map((group) => {
-    const lines = runnable(group).flatMap((command) => linesOf(command, shared));
-    return [`### tocsin ${group.name()}`, ...lines].join('\n');
-  });
   const exits = Object.entries(EXIT).map(([name, exit]) => [
     String(exit),
     EXITS[name as keyof typeof EXIT],
@@ -69,7 +83,10 @@ export async function cliPage(): Promise<string> {
   return filledPage('cli.md', {
     'exit codes': table(['code', 'meaning'], exits),
     shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,
-    commands: sections.join('\n'),
+    commands: sectionsOf(
+      groups.filter((group) => !isOfHistory(group)),
+      shared,
+    ),
   });
 }
 

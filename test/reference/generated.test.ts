@@ -2,12 +2,13 @@
 
 import { expect, test } from 'vitest';
 import { apiPage } from './api-page.ts';
-import { alertmanagerFlagsPage, cliPage } from './cli-page.ts';
+import { alertmanagerFlagsPage, cliPage, historyCommandsPage } from './cli-page.ts';
 import { metricsPage } from './metrics-page.ts';
 import { CONFIGURATION, schemaText, WEB_CONFIGURATION } from './schemas.ts';
 
 test.each([
   ['cli.md', cliPage],
+  ['cli-history.md', historyCommandsPage],
   ['cli-alertmanager.md', alertmanagerFlagsPage],
   ['api.md', apiPage],
   ['metrics.md', metricsPage],
