@@ -168,6 +168,10 @@ test('every kind of event has its schema', async () => {
   const page = ['alertname', 'TocsinPage'];
   desk.append({ kind: 'page', labels: page, to: 'ana', summary: 'help', author: 'ben' });
   desk.append({ kind: 'closePage', fingerprint: fingerprint(page) });
+  const byHand = { subject: 'gone', generation: 0, author: 'ana', actor: null };
+  const { seriesCount } = desk.state.facts;
+  desk.reading('gone', 1);
+  desk.append({ kind: 'forgetSeries', ids: Int32Array.of(seriesCount), knownUntil: 0, byHand });
   const times = { startsAt: desk.now, endsAt: desk.now + 9, forgetAt: desk.now + 99 };
   const override = { schedule: 'primary', id: 'o1' };
   desk.append({

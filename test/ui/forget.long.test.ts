@@ -32,9 +32,7 @@ checks: [{name: DiskFull, series: '*.disk', above: 90, stale_after: 2s}]`,
     await row.getByText('DiskFull').click();
     await textOf(page.locator('.detail .about')).toMatch(/no data\s*since/);
     await expectUsableOnScreens(page);
-    await page.screenshot({ path: '/tmp/forget-1.png' }); // SHOT
     await button('Forget series').click();
-    await page.screenshot({ path: '/tmp/forget-2.png' }); // SHOT
     await page.getByRole('dialog').getByRole('button', { name: 'Forget series' }).click();
     await field('Your name').fill('ben');
     await button('Continue').click();

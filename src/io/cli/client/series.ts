@@ -45,7 +45,8 @@ const HELP = `
 Forget the series of a host that has left, so that its alerts stop paging. Messages say who ended
 the alerts, and do not report a recovery. A series that reports again starts anew.
 
-A * matches within one element of the path, so servers.web-1.* does not match servers.web-1.disk.used.
+A * matches within one element of the path:
+servers.web-1.* does not match servers.web-1.disk.used.
 
 Exit codes:
   0  success
