@@ -1,4 +1,4 @@
-/** Expression checks count points by their own time: windows, steps of named inputs, incomplete totals, and upgrades. */
+/** The engine of reducer version 9, which a cluster uses until its upgrade is finalized, and the upgrade to that version. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -31,8 +31,8 @@ const clock = (ms: number): string =>
 class Checked {
   readonly desk: Desk;
 
-  constructor(sketch: ExpressionSketch, reducers?: number) {
-    this.desk = new Desk({ config: configWith(sketch), ...(reducers && { reducers }) });
+  constructor(sketch: ExpressionSketch, reducers = 9) {
+    this.desk = new Desk({ config: configWith(sketch), reducers });
   }
 
   at(seconds: number): this {
@@ -236,7 +236,7 @@ describe('an incomplete total', () => {
     const checked = new Checked({ value: 'sum(series, 1h)', below: 100 });
     checked.live(every(60, 0, 600), () => 2);
     expect(checked.answer.state).toBe('no-data');
-    expect(checked.answer.text).toContain('still incomplete');
+    expect(checked.answer.text).toContain('a window is not full yet');
     expect(checked.live(every(60, 660, 7_200), () => 2).events).toEqual([]);
   });
 

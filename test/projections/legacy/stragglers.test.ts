@@ -1,4 +1,4 @@
-/** Two equal counters of each host never differ, however hosts come and go and however late one input arrives. */
+/** Under reducer version 9, two equal counters of each host never differ, however hosts come and go and however late one input arrives. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -49,6 +49,7 @@ function linesOf({ batch, faultFrom, gapMs, hosts, lag, lost, stepMs }: Traffic)
 function eventsOf(sketch: object, traffic: Traffic, down?: readonly [number, number]): string[] {
   const check = expressionCheck({ outside: [-50, 50], staleAfter: '40s', ...sketch });
   const desk = new Desk({
+    reducers: 9,
     config: config({ route: route({ wait: '0s' }), expressionChecks: [check] }),
   });
   let isRestarted = false;
