@@ -45,7 +45,7 @@ export const PARTS = {
   mutants: ['raft/mutants/', 'sim/mutants/'],
   simulator: ['sim/'],
   laws: ['projections/laws/'],
-  conditions: ['projections/conditions/'],
+  conditions: ['projections/conditions/', 'projections/legacy/', 'steps/'],
   fold: ['projections/'],
   releases: ['released/'],
   browser: ['ui/'],

@@ -18,7 +18,7 @@ import { alertDue, postponeAlerts, pushAlerts, refreshAlerts } from './alerts/al
 import type { Checks, Watchers } from './match/checks.ts';
 import { expressionChecksOf } from './conditions/compiled-checks.ts';
 import { instanceDue, evaluateMarkedInstances } from './conditions/named-instances.ts';
-import { trackDue } from './conditions/tracks.ts';
+import { evaluateMarkedTracks, trackDue } from './conditions/tracks.ts';
 import { withCheckEdits } from './config/check-edits.ts';
 import { applyConfig } from './config/config.ts';
 import { define } from './definitions/define.ts';
@@ -33,6 +33,7 @@ import { flush } from './alerts/flushes.ts';
 import { resumeListening } from './time/gaps.ts';
 import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { postponeGroups } from './alerts/groups.ts';
+import { upgradeConditions } from './legacy/upgrade.ts';
 import { duringEdit, releaseReplaced } from './life-cycle/successors.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
@@ -188,6 +189,7 @@ export class Projection {
     if (leads) yield* postpone(tx, resumeListening(tx, first));
     yield* fireTimers(tx);
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
+    if (tx.tracksToEvaluate.size > 0) yield* evaluateMarkedTracks(tx);
     if (tx.instancesToEvaluate.size > 0) yield* evaluateMarkedInstances(tx);
     yield* reviewGroups(tx);
     const state = yield* tx.finish();
@@ -424,11 +426,14 @@ function* reduce(
     case 'forgetMember':
       forgetMember(tx, command);
       return;
-    case 'reducers':
+    case 'reducers': {
+      const hadSteps = hasRule(tx, 'steps');
       setReducers(tx, command, build);
+      if (!hadSteps && hasRule(tx, 'steps')) yield* upgradeConditions(tx);
       yield* shortenImported(tx);
       yield* countCheckAlerts(tx);
       return;
+    }
     case 'admin':
       admin(tx, command);
       return;

@@ -10,6 +10,8 @@ import {
   isInteractive,
 } from './answers/interactive.ts';
 import { hasPartialCaptures } from './conditions/input-patterns.ts';
+import { usesPercentile } from './conditions/formula.ts';
+import { keepsLastValue, withoutKeptValues } from './config/written-stale-after.ts';
 import { hasSetting } from './config/settings.ts';
 import { RELEASED_RULES } from './released-rules.ts';
 import type { RuleDefinition } from './rule-definition.ts';
@@ -80,6 +82,25 @@ export const RULES = {
             each.type === 'pushover' && (isInteractive(each) || hasSetting(each, 'api_url')),
         ),
       ),
+  },
+
+  /** A check with a window or with named inputs is evaluated once for each step: see `steps/`. */
+  steps: {
+    since: 10,
+    setting: 'step, delay or percentile in a check',
+    usedBy: ({ config }) =>
+      config.expressionChecks?.some(
+        (check) => (check.stepMs ?? check.delayMs) !== undefined || usesPercentile(check),
+      ) === true,
+  },
+  /** A check stores that `stale_after: 10m` is written. Before steps, every input keeps its last value anyway. */
+  writtenStaleAfter: {
+    since: 10,
+    setting: 'the differences between stale_after: 10m and its default',
+    usedBy: ({ config }) => config.expressionChecks?.some(keepsLastValue) === true,
+    strip: withoutKeptValues,
+    wasIgnored: true,
+    onlyAffectsViews: true,
   },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 

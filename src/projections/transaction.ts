@@ -91,6 +91,8 @@ export class Transaction {
    * The keys of the rows of `instances` to evaluate at the end of the entry, each with what triggered the evaluation.
    */
   readonly instancesToEvaluate = new Map<string, 'reading' | 'timer' | 'start'>();
+  /** The same for checks with a single pattern. Each item is `CHECK:SERIES`, with the ids of both. */
+  readonly tracksToEvaluate = new Set<string>();
   /**
    * For each key in `instances` whose check uses `held()`, the ids of the series that have left the instance in this
    * entry.

@@ -122,12 +122,12 @@ function* storedLists(state: State): Generator<string> {
 function* faultsOfAlerts(state: State): Generator<string> {
   const firing = new Set<string>();
   for (const view of instancesOf(state)) {
-    for (const { isInBreach, level, phase } of view?.instance.alerts ?? []) {
+    for (const { isInBreach, isOverdue, level, phase } of view?.instance.alerts ?? []) {
       if (view === undefined) continue;
       const key = fingerprint(labelsOfLevel(view.compiled, view.values, level));
       const name = `level ${level} of ${view.compiled.check.name} ${view.values.join()}`;
       if (level >= view.compiled.check.levels.length) yield `there is no ${name}`;
-      const waits = phase === 'firing' ? !isInBreach : isInBreach;
+      const waits = phase === 'firing' ? !isInBreach : isInBreach && isOverdue !== true;
       const isLeft =
         'captures' in view.instance && waitsForSharedRow(rowsOfState(state), view.instance);
       if (waits && !isLeft && view.instance.wakeAt === 0)

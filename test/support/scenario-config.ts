@@ -124,6 +124,8 @@ export interface ExpressionSketch {
   readonly for?: string | readonly [number, number];
   readonly keepFiringFor?: string;
   readonly cooldown?: string;
+  readonly step?: string;
+  readonly delay?: string;
   readonly staleAfter?: string;
   readonly noData?: ExpressionCheck['noData'];
 }
@@ -155,6 +157,8 @@ export function expressionCheck(sketch: ExpressionSketch): ExpressionCheck {
     cooldownMs: span(sketch.cooldown ?? '0s'),
     staleAfterMs: span(sketch.staleAfter ?? '10m'),
     noData: sketch.noData ?? 'keep',
+    ...(sketch.step && { stepMs: span(sketch.step) }),
+    ...(sketch.delay && { delayMs: span(sketch.delay) }),
     labels: labelsFrom([['alertname', name]]),
     annotations: labelsFrom([]),
   };

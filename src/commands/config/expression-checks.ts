@@ -59,7 +59,14 @@ export const expressionCheckSchema = record(
     labels: labelsSchema,
     annotations: annotationsSchema,
   },
-  { exclude: excludeSchema },
+  {
+    exclude: excludeSchema,
+    /** The keys `step` and `delay`. */
+    stepMs: span,
+    delayMs: span,
+    /** Present if `stale_after` is written with its default value. Any other value of `staleAfterMs` was written too. */
+    keepsLastValue: flag,
+  },
 );
 
 export type ExpressionCheck = TypeOf<typeof expressionCheckSchema>;

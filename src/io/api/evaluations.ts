@@ -97,6 +97,19 @@ export const evaluationSchema = z.object({
   terms: termsSchema.describe(
     'The value of each function in the expressions, innermost first, followed by `value` and `when`.',
   ),
+  step: z
+    .object({
+      endsAt: z.string().describe("The end of the step, in the senders' time."),
+      durationMs: z.number(),
+      waitsFor: z
+        .array(z.string())
+        .readonly()
+        .describe('The inputs for which the next step waits.'),
+    })
+    .optional()
+    .describe(
+      'The newest closed step, to which the values belong. Absent if the check has no steps, or has had no point.',
+    ),
   inputs: z.array(inputSchema).readonly(),
   levels: z
     .array(levelSchema)

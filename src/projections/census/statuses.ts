@@ -140,7 +140,7 @@ export function levelStatuses(evaluated: Evaluated): readonly InstanceStatus[] {
     const alert = instance.alerts.find((each) => each.level === level);
     let result = resultOfLevel(check, level, found.value, found.when, alert);
     // A total that looks like a breach only because some of its series are missing counts as having no value.
-    if (result === 1 && evaluation.isOpen(check, level, alert)) result = NaN;
+    if (result === 1 && evaluation.openCause(check, level, alert) !== null) result = NaN;
     // If the value is in breach but there is no alert, the fold has not evaluated that value yet.
     return statusOf(alert?.phase ?? 'clear', isEvaluated && result !== 1, !Number.isNaN(result));
   });

@@ -201,7 +201,7 @@ function expressionCandidate(tx: Transaction, access: InstanceAccess): Candidate
       const lingers = outlastsRecovery(check, orphan);
       return check.levels.map((_, level): Result => {
         const result = resultOfLevel(check, level, value, when, orphan.alert);
-        if (evaluation?.isOpen(check, level, orphan.alert) === true) return 'unknown';
+        if (evaluation?.openCause(check, level, orphan.alert) !== null) return 'unknown';
         if (result === 1) return 'breach';
         return result === 0 && !isIncomplete && !lingers ? 'no breach' : 'unknown';
       });

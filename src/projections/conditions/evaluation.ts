@@ -14,7 +14,23 @@ import type { Formula, Term } from './formula.ts';
 /** Returns the series of an input, in the order of their ids. */
 export type SeriesOfInput = (input: number) => Iterable<readonly [id: number, samples: Samples]>;
 
+/** The step on which an instance is evaluated. */
+export interface StepInfo {
+  /** The end of the step, in the senders' time. */
+  readonly end: number;
+  readonly stepMs: number;
+  /** Whether any series has a point in the step. */
+  readonly hasPoint: boolean;
+  /** The indexes of the inputs for which the next step waits. */
+  readonly awaited: readonly number[];
+}
+
+/** Why a result neither fires nor resolves an alert. `dropped` means that a series no longer has the step's points. */
+export type OpenCause = 'young' | 'lost point' | 'no point' | 'step not over' | 'dropped';
+
 export interface Evaluation extends Horizon {
+  /** Null if the evaluation is not made on a step. `for` then counts listening time. */
+  readonly onStep: StepInfo | null;
   /** Whether any `missing` evaluated to true. */
   readonly hasMissed: boolean;
   /** The samples of each input without wildcards, or undefined for an input without a series. */
@@ -22,12 +38,16 @@ export interface Evaluation extends Horizon {
   /** Evaluates the expressions `value` and `when` of a formula. */
   resultOf(formula: Formula): FormulaResult;
   valueOf(term: Term): number;
-  valueOfWindow(samples: Samples | undefined, window: Window): number;
+  valueOfWindow(samples: Samples | undefined, window: Window, input: number): number;
   /**
-   * Whether data that is missing or still to come could change the result of a level. Such a result neither fires nor
-   * resolves an alert. Call {@link resultOf} first.
+   * Returns why the result of a level is *open*, or null if it is not. Data that is missing or still to come could change
+   * an open result, so it neither fires nor resolves an alert. Call {@link resultOf} first.
    */
-  isOpen(check: ExpressionCheck, level: number, before: LevelAlert | undefined): boolean;
+  openCause(
+    check: ExpressionCheck,
+    level: number,
+    before: LevelAlert | undefined,
+  ): OpenCause | null;
   /** Whether `no_data` applies to a result without a value. `hadValue` says whether the instance ever had a value. */
   isWithoutData(hadValue: boolean): boolean;
   /** Whether the newest point of a series is ignored for now, because other series lack their point of that step. */

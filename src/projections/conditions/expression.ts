@@ -46,10 +46,17 @@ export type Expression = { readonly position: number } & (
       readonly name: WindowFunction;
       readonly of: Expression;
       readonly ms: number;
+      /** Present in a `percentile`, whose `name` is `median`. */
+      readonly percent?: number;
     }
   | { readonly kind: 'missing'; readonly of: InputName; readonly ms: number }
   | { readonly kind: 'held'; readonly of: Expression; readonly ms: number }
-  | { readonly kind: 'aggregate'; readonly name: Aggregation; readonly of: Expression }
+  | {
+      readonly kind: 'aggregate';
+      readonly name: Aggregation;
+      readonly of: Expression;
+      readonly percent?: number;
+    }
   | { readonly kind: 'default'; readonly of: Expression; readonly value: number }
 );
 
@@ -182,11 +189,12 @@ class Parser {
   }
 
   #call(name: string, position: number): Expression {
+    if (name === 'percentile') return this.#percentile(position);
     const window = WINDOW_FUNCTIONS.find((each) => each === name);
     if (window === undefined && !['missing', 'held', 'default', 'abs'].includes(name)) {
       const hint = /^not$/i.test(name)
         ? 'write ! in place of not, and put the whole expression in quotes'
-        : `the functions are ${WINDOW_FUNCTIONS.join(', ')}, missing, held, default and abs`;
+        : `the functions are ${WINDOW_FUNCTIONS.join(', ')}, percentile, missing, held, default and abs`;
       throw new Mistake(`${name} is not a function`, position, hint);
     }
     const of = this.#binary(0);
@@ -208,6 +216,23 @@ class Parser {
       return { kind: 'missing', of, ms: this.#duration(DURATION_MS_MAX), position };
     const hint = `apply it to each input, as in ${name}(a, 5m)`;
     throw new Mistake(`${name} over time takes an input, not an expression`, position, hint);
+  }
+
+  #percentile(position: number): Expression {
+    const hint = 'write percentile(…, 95) over series, or percentile(…, 95, 5m) over time';
+    const of = this.#binary(0);
+    this.#expect(',', hint);
+    const at = this.#skip();
+    const percent = Number(this.#match(WORD) ?? NaN);
+    if (!(percent > 0 && percent <= 100))
+      throw new Mistake(
+        'the second argument of percentile must be above 0 and at most 100',
+        at,
+        hint,
+      );
+    if (!this.#takes(',')) return { kind: 'aggregate', name: 'median', percent, of, position };
+    const ms = this.#duration(WINDOW_MS_MAX);
+    return { kind: 'window', name: 'median', percent, of, ms, position };
   }
 
   #constant(): number {

@@ -11,12 +11,12 @@ import { runToCompletion } from '../store/steps.ts';
 import { rowsVisited, visitNodes } from '../store/visited.ts';
 import type { Instance } from '../tables/conditions.ts';
 import { expressionChecksOf, type Configured, type Feed } from './compiled-checks.ts';
-import { LegacyEvaluation } from '../legacy/evaluation.ts';
+import { StepEvaluation } from '../steps/evaluation.ts';
+import { InputSeries } from '../steps/input-series.ts';
 import type { Input } from './formula.ts';
 import { emptyPoints } from '../windows/layout.ts';
-import { withPoint } from '../legacy/points.ts';
+import { withPoint } from '../steps/points.ts';
 import { pointWithoutTime } from '../windows/point.ts';
-import type { Samples } from '../windows/samples.ts';
 
 /**
  * The most work for one command, counted in visited rows: a few milliseconds. With ordinary checks, a name costs less
@@ -50,18 +50,15 @@ export function namesInBreach(state: Configured, readings: Observe): ReadonlySet
 }
 
 /** Evaluates a check as if this were the only reading that it ever had. */
-function breachesAlone([{ check, formula }, input]: Feed, reading: number): boolean {
+function breachesAlone([compiled, input]: Feed, reading: number): boolean {
+  const { check, formula } = compiled;
   visitNodes(EVALUATION_NODES * formula.cost);
-  const retention = formula.inputs[input] as Input;
-  const own = withPoint(emptyPoints(retention.windows), retention, pointWithoutTime(1, 0, reading));
-  const samples: (Samples | undefined)[] = [];
-  samples[input] = own;
-  const evaluation = new LegacyEvaluation(check.staleAfterMs, NEW_INSTANCE, 0, samples);
-  if (formula.aggregates.length > 0) {
-    runToCompletion(evaluation.aggregate(formula, (of) => (of === input ? [[0, own]] : [])));
-  }
-  const value = evaluation.valueOf(formula.value);
-  const when = formula.when === null ? 1 : evaluation.valueOf(formula.when);
+  const { windows } = formula.inputs[input] as Input;
+  const samples = withPoint(emptyPoints(windows), windows, pointWithoutTime(1, 0, reading), 0);
+  const inputs = formula.inputs.map(() => new InputSeries());
+  inputs[input]?.add([0, samples]);
+  const context = { compiled, instance: NEW_INSTANCE, inputs, now: 0, gaps: {}, step: null };
+  const { value, when } = runToCompletion(new StepEvaluation(context).prepare()).resultOf(formula);
   if (when === 0) return false;
   // Other series will add to a total, so a total that is too low proves nothing.
   const isTotal = formula.aggregates.some(({ name }) => name === 'sum' || name === 'count');

@@ -49,6 +49,8 @@ export type Term =
 /** A function over series, such as `sum(cpu)`. */
 export interface Aggregate {
   readonly name: Aggregation;
+  /** Present in a `percentile`, whose `name` is `median`. */
+  readonly percent?: number;
   /** The index of the input whose series the function combines. */
   readonly input: number;
   readonly of: Term;
@@ -74,12 +76,13 @@ export interface Formula {
   /** The number of windows over expressions. */
   readonly stepWindows: number;
   /**
-   * Whether every step of the named inputs must be evaluated, because `N of M` or a window over an expression counts
+   * Reducer version 9 only: whether every step of the named inputs must be evaluated, because `N of M` or a window over an expression counts
    * steps.
    */
   readonly countsSteps: boolean;
   /** Whether the formula uses a feature that reducer version 8 cannot evaluate. */
   readonly needsPointTimes: boolean;
+  readonly usesPercentile: boolean;
   /**
    * The longest window, the longest `missing`, and the longest function over time of any kind. Each is 0 if there is
    * none.
@@ -87,6 +90,8 @@ export interface Formula {
   readonly windowMs: number;
   readonly missingMs: number;
   readonly longestMs: number;
+  /** The shortest window, or Infinity if there is none. */
+  readonly shortestWindowMs: number;
   /** The cost of an evaluation for each series, counted in visited rows. */
   readonly cost: number;
   /** The names of the inputs that no expression reads. */
@@ -122,6 +127,11 @@ export function isNumber(term: Term): boolean {
   return term.kind === 'number' || (term.kind === 'negate' && term.of.kind === 'number');
 }
 
+export function usesPercentile(source: FormulaSource): boolean {
+  const compiled = compileFormula(source);
+  return compiled.ok && compiled.formula.usesPercentile;
+}
+
 export function needsPointTimes(source: FormulaSource): boolean {
   const compiled = compileFormula(source);
   return compiled.ok && compiled.formula.needsPointTimes;
@@ -147,11 +157,13 @@ class Compiler {
   #missingMs = 0;
   #holds = 0;
   #longestMs = 0;
+  #shortestWindowMs = Infinity;
   #terms = 0;
   #stepWindows = 0;
   /** The total duration of the windows over expressions that enclose the term being compiled. */
   #enclosingMs = 0;
   #needsPointTimes = false;
+  #usesPercentile = false;
 
   constructor(source: FormulaSource) {
     this.#source = source;
@@ -180,6 +192,7 @@ class Compiler {
       stepWindows: this.#stepWindows,
       countsSteps,
       needsPointTimes: this.#needsPointTimes || countsSteps || this.#stepWindows > 0,
+      usesPercentile: this.#usesPercentile,
       captures,
       value,
       when,
@@ -189,6 +202,7 @@ class Compiler {
       holds: this.#holds,
       windowMs: Math.max(0, ...this.#inputs.map(({ keepMs }) => keepMs)),
       longestMs: this.#longestMs,
+      shortestWindowMs: this.#shortestWindowMs,
       cost: 1 + Math.floor(this.#terms / TERMS_PER_ROW),
       unused: this.#inputs.filter((_, i) => !this.#used.has(i)).map(({ name }) => name),
     };
@@ -224,6 +238,7 @@ class Compiler {
 
   #term(node: Expression, reads: Reads | null): Term {
     this.#terms++;
+    this.#usesPercentile ||= 'percent' in node;
     this.#needsPointTimes ||=
       node.kind === 'abs' || (node.kind !== 'input' && 'name' in node && node.name === 'median');
     switch (node.kind) {
@@ -245,6 +260,7 @@ class Compiler {
         };
       }
       case 'window': {
+        this.#shortestWindowMs = Math.min(this.#shortestWindowMs, node.ms);
         this.#countTimeFunction(node);
         if (node.of.kind !== 'input') return this.#overSteps(node, reads);
         const input = this.#input(node.of, reads, node.ms);
@@ -287,40 +303,55 @@ class Compiler {
     return index;
   }
 
-  #window(input: number, { name, ms }: Pick<Window, 'name' | 'ms'>): Window {
+  #window(input: number, { ms, name, percent }: Omit<Window, 'slot'>): Window {
     const windows = this.#inputs[input]?.windows ?? [];
-    const known = windows.find((each) => each.name === name && each.ms === ms);
+    const known = windows.find(
+      (each) => each.name === name && each.ms === ms && each.percent === percent,
+    );
     if (known !== undefined) return known;
-    const window = { name, ms, slot: windows.length };
+    const window = { name, ms, slot: windows.length, ...(percent && { percent }) };
     windows.push(window);
     return window;
   }
 
   /** Compiles a window over an expression. It has one value for each instance, even inside a function over series. */
   #overSteps(node: Expression & { readonly kind: 'window' }, reads: Reads | null): Term {
-    const { ms, name } = node;
+    const { ms, name, percent } = node;
     if (reads !== null) reads.isShared = false;
     this.#enclosingMs += ms;
     const of = this.#term(node.of, null);
     this.#enclosingMs -= ms;
-    return { kind: 'overSteps', slot: this.#stepWindows++, of, window: { name, ms, slot: 0 } };
+    const window = { name, ms, slot: 0, ...(percent && { percent }) };
+    return { kind: 'overSteps', slot: this.#stepWindows++, of, window };
   }
 
   #aggregate(node: Expression & { readonly kind: 'aggregate' }, outer: Reads | null): Term {
-    const { name, position } = node;
+    const { name, percent, position } = node;
+    const written = percent === undefined ? name : 'percentile';
     const reads: Reads = { inputs: new Set(), isShared: true };
     const of = this.#term(node.of, reads);
     const [first] = reads.inputs;
     const [input = first, second] = [...reads.inputs].filter((i) => this.#inputs[i]?.hasWildcards);
     if (input === undefined) {
-      throw new Mistake(`${name} has no series to run over`, position, 'name an input inside it');
+      throw new Mistake(
+        `${written} has no series to run over`,
+        position,
+        'name an input inside it',
+      );
     }
     if (second !== undefined) {
       const hint = `write ${name}(a) and ${name}(b) apart, or pair the series with a <capture>`;
-      throw new Mistake(`${name} has two inputs with wildcards`, position, hint);
+      throw new Mistake(`${written} has two inputs with wildcards`, position, hint);
     }
     if (outer !== null && !reads.isShared) outer.isShared = false;
-    const slot = this.#aggregates.push({ name, input, of, isShared: reads.isShared }) - 1;
+    const slot =
+      this.#aggregates.push({
+        name,
+        input,
+        of,
+        isShared: reads.isShared,
+        ...(percent && { percent }),
+      }) - 1;
     return { kind: 'aggregate', slot, isTotal: name === 'sum' || name === 'count' };
   }
 

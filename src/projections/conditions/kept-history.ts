@@ -1,6 +1,6 @@
 /**
  * Decides what an edited expression check keeps from before the edit: the start time of each `held`, and its windows
- * over expressions. The windows over series are kept by `conversion.ts`.
+ * over expressions. The windows over series are kept by `windows/conversion.ts`.
  *
  * Expressions are compared by their meaning, so their spelling and the names of their inputs do not matter.
  */
@@ -11,7 +11,7 @@ import { TIME_FUNCTIONS_MAX } from './expression.ts';
 import type { Term } from './formula.ts';
 import { needsFullWindow, type Window } from '../windows/samples.ts';
 import { EMPTY_STEP_WINDOW } from '../windows/layout.ts';
-import { canFill } from '../legacy/conversion.ts';
+import { canFill } from '../windows/conversion.ts';
 
 /** What a check computes, in a form in which two checks can be compared. */
 export interface Meaning {
@@ -28,6 +28,10 @@ export interface Meaning {
 export const PLAIN_MEANING: Meaning = { key: 'series;', holds: [], windows: [], stepWindows: [] };
 
 const meanings = new WeakMap<CompiledExpressionCheck, Meaning>();
+
+function nameOf({ name, percent }: Pick<Window, 'name' | 'percent'>): string {
+  return name + (percent ?? '');
+}
 
 export function meaningOf(compiled: CompiledExpressionCheck): Meaning {
   const known = meanings.get(compiled);
@@ -51,10 +55,10 @@ export function meaningOf(compiled: CompiledExpressionCheck): Meaning {
       case 'binary':
         return `(${keyOf(term.left)}${term.operator}${keyOf(term.right)})`;
       case 'window':
-        return `${term.window.name}(${inputKey(term.input)},${term.window.ms})`;
+        return `${nameOf(term.window)}(${inputKey(term.input)},${term.window.ms})`;
       case 'overSteps':
         return (stepWindows[term.slot] =
-          `${term.window.name}(${keyOf(term.of)},${term.window.ms})`);
+          `${nameOf(term.window)}(${keyOf(term.of)},${term.window.ms})`);
       case 'missing':
         return `missing(${inputKey(term.input)},${term.ms})`;
       case 'held': {
@@ -64,7 +68,7 @@ export function meaningOf(compiled: CompiledExpressionCheck): Meaning {
       }
       case 'aggregate': {
         const aggregate = aggregates[term.slot];
-        return aggregate === undefined ? '' : `${aggregate.name}(${keyOf(aggregate.of)})`;
+        return aggregate === undefined ? '' : `${nameOf(aggregate)}(${keyOf(aggregate.of)})`;
       }
       case 'default':
         return `default(${keyOf(term.of)},${term.value})`;

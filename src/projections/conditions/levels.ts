@@ -26,6 +26,7 @@ import type { Instance, LevelAlert } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import { continuedAnnotations } from './composites.ts';
+import { withBreachStep } from './breach-steps.ts';
 import type { Evaluation } from './evaluation.ts';
 import { DOUBTS, type FormulaResult } from './formula-result.ts';
 import { EVALUATION_MARGIN_MS } from './instance-timers.ts';
@@ -70,7 +71,8 @@ export const QUIET: Omit<LevelAlert, 'level'> = {
 
 /**
  * Evaluates an instance, fires or resolves its alerts, and returns its new row, or the same row if nothing changed. The
- * time of the next evaluation is recorded in `evaluation.changesAt`.
+ * time of the next evaluation is recorded in `evaluation.changesAt`. With `isPast`, the result is only counted, because
+ * the evaluation of a newer step follows.
  */
 export function evaluateInstance<Row extends Instance>(
   tx: Transaction,
@@ -78,6 +80,7 @@ export function evaluateInstance<Row extends Instance>(
   instance: Row,
   evaluation: Evaluation,
   occasion: Occasion,
+  isPast = false,
 ): Row {
   const { check, formula } = subject.compiled;
   const now = listeningTime(tx.facts, tx.at);
@@ -99,7 +102,8 @@ export function evaluateInstance<Row extends Instance>(
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
-    if (hasValue && evaluation.isOpen(check, level, before)) result = NaN;
+    const isOpen = hasValue && evaluation.openCause(check, level, before) !== null;
+    if (isOpen) result = NaN;
     if (!hasValue && evaluation.isWithoutData(hadValue)) {
       result = resultWithoutData(check, level);
       if (!Number.isNaN(result) && evaluation.awaitsSenders()) result = NaN;
@@ -109,10 +113,19 @@ export function evaluateInstance<Row extends Instance>(
     if (!Number.isNaN(result)) {
       alert = withResult(check, alert, result === 1, hasValue ? occasion : 'no data', now);
     }
-    alert = advancePhase(tx, subject, alert, Number.isNaN(value) ? null : value, now);
+    const { hasMissed, onStep } = evaluation;
+    // A breach of `missing` or of `no_data` has no points, so its `for` counts listening time.
+    const isCounted = onStep !== null && !hasMissed && (hasValue || Number.isNaN(result));
+    if (onStep !== null || alert.breachStep !== undefined)
+      alert = withBreachStep(check, alert, isCounted ? evaluation : null, result === 1, now);
+    // A step that changes nothing does not change the value of an alert either.
+    const shown = Number.isNaN(value) || (isOpen && onStep !== null) ? null : value;
+    if (!isPast) alert = advancePhase(tx, subject, alert, shown, now);
+    else if (shown !== null && alert.phase !== 'firing') alert = { ...alert, value: shown };
     if (alert.phase === 'deferred') evaluation.hasCome(now + DEFERRED_RETRY_MS);
     evaluation.hasCome(dueAt(check, alert));
-    const isQuiet = alert.phase === 'clear' && alert.recent === 0 && alert.coolsUntil <= now;
+    const isQuiet =
+      alert.phase === 'clear' && !alert.isInBreach && alert.recent === 0 && alert.coolsUntil <= now;
     if (alert !== before || isQuiet) alerts = withLevel(alerts, level, isQuiet ? [] : [alert]);
   }
   // A firing alert keeps its `held` times while there is no value. Otherwise the first reading after a silence would
@@ -198,7 +211,8 @@ function evaluatePresumed(
   const { doubts, value, when } = found;
   const result = resultOfLevel(check, before.level, value, when, before);
   let alert = before;
-  if (!Number.isNaN(result) && evaluation.isOpen(check, before.level, before)) return [alert];
+  if (!Number.isNaN(result) && evaluation.openCause(check, before.level, before) !== null)
+    return [alert];
   if (Number.isNaN(result)) {
     if (check.noData === 'resolve') alert = withResult(check, alert, false, 'no data', now);
   } else if (
@@ -305,17 +319,18 @@ function dueAt({ forMs, keepFiringMs }: ExpressionCheck, alert: LevelAlert): num
   const { changedAt, coolsUntil, isInBreach, phase } = alert;
   if (phase === 'firing')
     return isInBreach ? Infinity : Math.max(changedAt + keepFiringMs, coolsUntil);
+  if (alert.breachStep !== undefined) return Infinity;
   if (isInBreach) return Math.max(changedAt + forMs, coolsUntil);
   return coolsUntil === 0 ? Infinity : coolsUntil;
 }
 
 /**
- * Returns the log time at which a pending alert fires if its breach lasts. Returns null if that depends on further
- * readings or on free capacity.
+ * Returns the log time at which a pending alert fires if its breach lasts. With steps, that is an estimate. Returns null
+ * if the time depends on further readings or on free capacity.
  */
 export function firesAtOf(facts: Facts, check: ExpressionCheck, alert: LevelAlert): number | null {
-  if (alert.phase === 'deferred' || !alert.isInBreach) return null;
-  return dueAt(check, alert) + gapsSince(facts, 0);
+  if (alert.phase === 'deferred' || !alert.isInBreach || alert.isOverdue === true) return null;
+  return Math.max(alert.changedAt + check.forMs, alert.coolsUntil) + gapsSince(facts, 0);
 }
 
 /** Moves a level to its next phase if that is due, updates its alert, and returns its new row. */

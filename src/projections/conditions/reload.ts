@@ -61,7 +61,7 @@ import {
   takesDifferences,
   type Samples,
 } from '../windows/samples.ts';
-import { samplesFor } from '../legacy/conversion.ts';
+import { samplesFor } from '../windows/conversion.ts';
 
 export class ConditionsReload {
   readonly #tx: Transaction;
@@ -344,7 +344,7 @@ export class ConditionsReload {
    * levels.
    */
   #continued<Row extends Instance>(subject: Subject, fresh: Row, earlier: Instance = fresh): Row {
-    const { hadValue, held, lastStep, startedAt, stepWindows } = earlier;
+    const { filledWindows, hadValue, held, lastStep, progress, startedAt, stepWindows } = earlier;
     const { levels } = subject.compiled.check;
     const alerts: LevelAlert[] = [];
     let { missingFrom } = earlier;
@@ -366,6 +366,8 @@ export class ConditionsReload {
       held,
       alerts,
       ...(stepWindows && { stepWindows }),
+      ...(filledWindows && { filledWindows }),
+      ...(progress && { progress }),
       ...(lastStep !== undefined && { lastStep }),
     };
     return missingFrom === undefined ? row : { ...row, missingFrom };

@@ -1,15 +1,13 @@
 /**
  * Maintains tracks. A series has one track for each input of an expression check that matches it, and the track holds
- * the series' recent points.
- *
- * A check with a single pattern is evaluated at each reading. A reading of a named input only marks its instance, which
- * is evaluated at the end of the entry.
+ * the series' recent points. The engine (`engine.ts`) stores the points and evaluates the instances.
  */
 
 import { emptySamples } from '../legacy/buckets.ts';
 import { endAlert } from '../life-cycle/life-cycle.ts';
 import { hasRule } from '../rules.ts';
 import { seriesName } from '../series/series-ids.ts';
+import type { Steps } from '../store/steps.ts';
 import { visitRows } from '../store/visited.ts';
 import { newInstance, type Instance, type Track } from '../tables/conditions.ts';
 import { listeningTime } from '../time/gaps.ts';
@@ -76,6 +74,19 @@ export function trackReading(
 
 /** Handles the timer of the instance of a single pattern. */
 export function trackDue(tx: Transaction, checkId: number, id: number): void {
+  evaluateTrack(tx, checkId, id, true);
+}
+
+/** Evaluates the instances of single patterns that the readings of this entry have marked. */
+export function* evaluateMarkedTracks(tx: Transaction): Steps<void> {
+  for (const key of tx.tracksToEvaluate) {
+    const [checkId = 0, id = 0] = key.split(':').map(Number);
+    evaluateTrack(tx, checkId, id, false);
+    yield* tx.yieldWithTimers('foldTimers');
+  }
+}
+
+function evaluateTrack(tx: Transaction, checkId: number, id: number, isDue: boolean): void {
   const tracks = tx.rowAt('tracks', id) ?? [];
   const position = tracks.findIndex((each) => each.checkId === checkId);
   const track = tracks[position];
@@ -87,7 +98,7 @@ export function trackDue(tx: Transaction, checkId: number, id: number): void {
     compiled,
     id,
     samples,
-    { ...track.instance, wakeAt: 0 },
+    isDue ? { ...track.instance, wakeAt: 0 } : track.instance,
     'timer',
   );
   tx.setRow('tracks', id, tracks.with(position, { checkId, input, samples, instance }));

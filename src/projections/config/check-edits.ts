@@ -89,6 +89,8 @@ function breachKeyOf(compiled: AnyCheck): string {
     check.levels.map(({ threshold }) => threshold && conditionMeaning(threshold)),
     check.staleAfterMs,
     check.noData,
+    check.stepMs,
+    check.delayMs,
   ]);
 }
 

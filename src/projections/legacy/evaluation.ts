@@ -63,6 +63,7 @@ const SERIES_PER_YIELD = 2_048;
 const NOTHING_HELD: readonly number[] = [];
 
 export class LegacyEvaluation implements Evaluation {
+  readonly onStep = null;
   changesAt = Infinity;
   hasMissed = false;
   /** The samples of each input, or undefined for an input without a series. */
@@ -220,8 +221,10 @@ export class LegacyEvaluation implements Evaluation {
     return (this.#result = this.positions?.mixesSteps(this) === true ? leftOpen(result) : result);
   }
 
-  isOpen(check: ExpressionCheck, level: number, before: LevelAlert | undefined): boolean {
-    return this.#result !== null && isOpenResult(check, level, this.#result, before);
+  openCause(check: ExpressionCheck, level: number, before: LevelAlert | undefined): 'young' | null {
+    return this.#result !== null && isOpenResult(check, level, this.#result, before)
+      ? 'young'
+      : null;
   }
 
   isWithoutData(hadValue: boolean): boolean {

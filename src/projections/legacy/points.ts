@@ -27,20 +27,11 @@ import {
   STEP,
 } from './header.ts';
 import type { Point, Retention } from '../windows/point.ts';
+import { NEVER, READ_AT, READ_AT_LOG_TIME, READING, type Samples } from '../windows/samples.ts';
 import {
-  NEVER,
-  READ_AT,
-  READ_AT_LOG_TIME,
-  READING,
-  takesDifferences,
-  type Samples,
-  type Window,
-} from '../windows/samples.ts';
-import {
-  addSummary,
   dropSummariesBefore,
-  hasFallAround,
   shiftSummaries,
+  summarize,
   summariesLengthMax,
 } from '../windows/summaries.ts';
 
@@ -273,22 +264,4 @@ function prune(samples: number[], retention: Retention, isOldestLate: boolean): 
     }
     dropSummariesBefore(samples, window, ownEdge, next);
   }
-}
-
-/**
- * Adds a point to the summaries of a window. `fall` is the point's value if the counter was reset after it, and
- * otherwise 0. It is null for a late point, whose neighbours are unknown.
- */
-function summarize(
-  samples: number[],
-  window: Window,
-  time: number,
-  amount: number,
-  fall: number | null,
-): void {
-  const isRate = window.name === 'rate';
-  // Drop a late point next to a counter reset, because it would make that reset count twice.
-  if (isRate && fall === null && hasFallAround(samples, window, time)) return;
-  const weight = isRate ? (fall ?? 0) : takesDifferences(window) ? 0 : 1;
-  addSummary(samples, window, { first: time, last: time, amount, weight });
 }

@@ -43,8 +43,8 @@ export interface Instance {
   /** Whether the instance's condition has ever produced a value. */
   readonly hadValue: boolean;
   /**
-   * A flat list of pairs, one for each `held()` and series whose expression is currently true: a key, and the listening
-   * time since which it has been true.
+   * A flat list of pairs, one for each `held()` and series whose expression is currently true: a key, and the time
+   * since which it has been true. That is the end of a step if the check has steps, and otherwise a listening time.
    */
   readonly held: readonly number[];
   /** The state of the alerts, sorted by level. */
@@ -57,12 +57,30 @@ export interface Instance {
   readonly presumed?: readonly LevelAlert[];
   /** The samples of each window over an expression. Absent until one of these windows has a point. */
   readonly stepWindows?: readonly (readonly number[])[];
-  /**
-   * The timestamp of the last series step that was evaluated. Present only if the check evaluates named inputs one step
-   * at a time.
-   */
+  /** The same windows with the points that series owed. Present only while they differ from `stepWindows`. */
+  readonly filledWindows?: readonly (readonly number[])[];
+  /** Absent if the check has no steps. Also absent in an instance with one series and no alert, which derives it. */
+  readonly progress?: Progress;
+  /** Reducer version 9 only: the timestamp of the last step that a check with named inputs has counted. */
   readonly lastStep?: number;
 }
+
+/** How far the steps of an instance have come. A step is named by its end, in the senders' time. */
+export interface Progress {
+  /** The newest closed step, or 0 if no series has had a point. */
+  readonly closed: number;
+  /** The time of the newest point at the first evaluation, or 0 if the instance was never young or is no longer. */
+  readonly born: number;
+  /** The listening time of the last reading that led to a step with a value. */
+  readonly valuedAt: number;
+  /** The last step that `N of M` has counted. */
+  readonly counted?: number;
+  /** Present while some series are behind, with the oldest wait first. */
+  readonly waits?: readonly Wait[];
+}
+
+/** A step that has not closed, and the listening time at which the first series reached that step. */
+export type Wait = readonly [step: number, since: number];
 
 export interface NamedInstance extends Instance {
   readonly checkId: number;
@@ -83,8 +101,8 @@ export interface NamedInstance extends Instance {
    */
   readonly judgedAt: number;
   /**
-   * The timestamp of the oldest point that has arrived since the last evaluation. Present only if the check is
-   * evaluated one series step at a time.
+   * Reducer version 9 only: the timestamp of the oldest point that has arrived since the last evaluation, if the check
+   * counts steps.
    */
   readonly changedFrom?: number;
 }
@@ -106,6 +124,10 @@ export interface LevelAlert {
   readonly coolsUntil: number;
   /** For `for: N of M`, a bit mask of which recent readings were in breach. The lowest bit is the newest reading. */
   readonly recent: number;
+  /** Present while a check with steps waits for `for`: the end of the first step in breach, in the senders' time. */
+  readonly breachStep?: number;
+  /** Present if `for` has passed on Tocsin's clock but not in steps, because the series are silent or late. */
+  readonly isOverdue?: true;
   /** The newest value; 0 if there never was one. */
   readonly value: number;
 }

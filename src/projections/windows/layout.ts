@@ -13,7 +13,8 @@ import { NEVER, type Samples, type Window } from './samples.ts';
  * negative here.
  */
 const POINTS_AT = 3;
-/** The position of the first section. Each engine has its own use for that section, and for the numbers before it. */
+/** Each engine has its own use for the numbers from `HEADER` on, and for the first section. */
+export const HEADER = 4;
 export const FIRST_SECTION = 11;
 
 /** An offset in a window's section. It holds the point time from which the window has seen all points. */

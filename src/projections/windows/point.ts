@@ -27,6 +27,6 @@ export interface Retention {
   readonly windows: readonly Window[];
   /** How far back the input's windows reach, including the windows over expressions that enclose them. */
   readonly keepMs: number;
-  /** Whether the input may be evaluated at an earlier step than its newest, because it waits for other series. */
+  /** Whether the check has several series in an instance, or counts steps, so that the input keeps earlier points. */
   readonly isStepped: boolean;
 }

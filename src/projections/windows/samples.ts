@@ -2,7 +2,7 @@
  * Samples are what a check keeps of one series for one of its inputs.
  *
  * They are a flat list of numbers, because each reading copies them. The list has one of two forms. From reducer
- * version 9 on, it holds points by their own time (`points.ts`). In earlier versions it holds buckets by arrival
+ * version 9 on, it holds points by their own time (`layout.ts`). In earlier versions it holds buckets by arrival
  * (`legacy/buckets.ts`). Both forms begin with the same three numbers.
  */
 
@@ -13,6 +13,8 @@ export type Samples = readonly number[];
 export interface Window {
   readonly name: WindowFunction;
   readonly ms: number;
+  /** Present in a `percentile`, which has the name `median` because it keeps the same points. */
+  readonly percent?: number;
   /** The index of this window among the windows of its input. */
   readonly slot: number;
 }

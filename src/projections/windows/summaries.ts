@@ -96,7 +96,7 @@ function insert(samples: number[], section: number, window: Window, summary: Sum
 }
 
 /** Whether the summary of a `rate` that covers `time` contains a counter reset. That reset may lie after `time`. */
-export function hasFallAround(samples: Samples, window: Window, time: number): boolean {
+function hasFallAround(samples: Samples, window: Window, time: number): boolean {
   return (summariesOf(samples, window).findLast(({ first }) => first <= time)?.weight ?? 0) !== 0;
 }
 
@@ -127,4 +127,22 @@ export function shiftSummaries(samples: number[], window: Window, ms: number): v
     samples[at + FIRST] = (samples[at + FIRST] as number) + ms;
     if (length > LAST) samples[at + LAST] = (samples[at + LAST] as number) + ms;
   }
+}
+
+/**
+ * Adds a point to the summaries of a window. `fall` is the point's value if the counter was reset after it, and
+ * otherwise 0. It is null for a late point, whose neighbours are unknown.
+ */
+export function summarize(
+  samples: number[],
+  window: Window,
+  time: number,
+  amount: number,
+  fall: number | null,
+): void {
+  const isRate = window.name === 'rate';
+  // Drop a late point next to a counter reset, because it would make that reset count twice.
+  if (isRate && fall === null && hasFallAround(samples, window, time)) return;
+  const weight = isRate ? (fall ?? 0) : takesDifferences(window) ? 0 : 1;
+  addSummary(samples, window, { first: time, last: time, amount, weight });
 }

@@ -38,6 +38,12 @@ function feed(desk: Desk, ...values: readonly number[]): Desk {
   return desk;
 }
 
+/** The same readings of several series, each ten seconds. */
+function feedAll(desk: Desk, values: Record<string, number>, times: number): Desk {
+  for (let i = 0; i < times; i++) desk.readings(values).wait('10s');
+  return desk;
+}
+
 describe('windows', () => {
   it('judge a young window on what it has, and end no alert while they only shrink', () => {
     const desk = feed(deskWith({ value: 'avg(series, 100s)', above: 50 }), 100, 20);
@@ -56,7 +62,7 @@ describe('windows', () => {
 
   it('count an empty window as 0', () => {
     const desk = feed(deskWith({ value: 'count(series, 100s)', below: 1 }), 1).at('5:00');
-    expect(alertsOf(desk)).toEqual([`3:20 firing ${A}`]);
+    expect(alertsOf(desk)).toEqual([`5:00 firing ${A}`]);
   });
 });
 
@@ -69,62 +75,65 @@ describe('named inputs', () => {
   };
 
   it('give an alert for each value of the captures, with its newest value', () => {
-    const desk = deskWith(ratio).readings({
+    const values = {
       'web.eu.a.errors': 4,
       'web.eu.b.errors': 6,
       'web.us.a.errors': 1,
       'requests;dc=eu;host=a': 100,
       'requests;dc=us;host=a': 100,
-    });
-    desk.at('0:00.200').reading('web.eu.a.errors', 14).at('0:00.999');
+    };
+    const desk = feedAll(deskWith(ratio), values, 5);
     expect(valuesOf(desk)).toEqual([0.1]);
-    expect(valuesOf(desk.at('0:01'))).toEqual([0.2]);
-    expect(alertsOf(desk)).toEqual(['0:00 firing Ratio(eu)']);
+    expect(valuesOf(feedAll(desk, { ...values, 'web.eu.a.errors': 14 }, 1))).toEqual([0.2]);
+    expect(alertsOf(desk)).toEqual(['0:30 firing Ratio(eu)']);
   });
 
   it('end an instance with its last series', () => {
-    const desk = deskWith(ratio).readings({ 'web.eu.a.errors': 9, 'requests;dc=eu;host=a': 10 });
-    desk.at('1:00').forgets('web.eu.a.errors').at('2:00').forgets('requests;dc=eu;host=a');
+    const desk = feedAll(deskWith(ratio), { 'web.eu.a.errors': 9, 'requests;dc=eu;host=a': 10 }, 5);
+    desk.at('1:00').forgets('requests;dc=eu;host=a').at('2:00').forgets('web.eu.a.errors');
     expect(alertsOf(desk).at(-1)).toBe('2:00 resolved Ratio(eu): series forgotten');
     expect(desk.state.instances.size).toBe(1);
   });
 
-  it('let an input without captures serve every instance', () => {
-    const desk = deskWith({
-      series: { used: 'disk.<host>', limit: 'limit' },
-      value: 'used / limit',
-      above: 1,
-    });
-    desk.readings({ 'disk.a': 5, 'disk.b': 8 }).at('0:10').reading('limit', 6);
-    expect(alertsOf(desk)).toEqual(['0:10 firing HighCpu(b)']);
+  it('let an input without captures, or with some of them, serve several instances', () => {
+    for (const limit of ['a.limit', '<host>.limit']) {
+      const desk = deskWith({
+        series: { used: '<host>.<disk>.used', limit },
+        value: 'used / limit',
+        above: 1,
+      });
+      desk.readings({ 'a.x.used': 5, 'a.y.used': 8 }).at('0:01').reading('a.limit', 6).at('0:02');
+      expect(alertsOf(desk)).toEqual(['0:01 firing HighCpu(y,a)']);
+    }
   });
 
   it('are judged together once a second where they share a function over many series', () => {
     const series = { cpu: '<host>.cpu', all: '*.load' };
     const desk = deskWith({ series, value: 'cpu / avg(all)', above: 2 });
-    const loads = Array.from({ length: 1_500 }, (_, i) => [`h${i}.load`, 1]);
-    desk.at('0:01').readings(Object.fromEntries(loads)).at('0:01.100').reading('h1.load', 1);
-    desk.at('0:01.200').reading('a.cpu', 3).at('0:01.300').reading('b.cpu', 3).at('0:05');
-    expect(alertsOf(desk)).toEqual(['0:02 firing HighCpu(a)', '0:02 firing HighCpu(b)']);
+    const loads = Object.fromEntries(Array.from({ length: 1_500 }, (_, i) => [`h${i}.load`, 1]));
+    feedAll(desk, { ...loads, 'a.cpu': 1, 'b.cpu': 1 }, 5)
+      .readings(loads)
+      .at('0:50.100')
+      .reading('h1.load', 1);
+    desk.at('0:50.200').reading('a.cpu', 3).at('0:50.300').reading('b.cpu', 3).at('0:55');
+    expect(alertsOf(desk)).toEqual(['0:51 firing HighCpu(a)', '0:51 firing HighCpu(b)']);
   });
 
-  it('leave stale series out of a count', () => {
+  it('count a series for as long as a written stale_after keeps its value', () => {
     const desk = deskWith({
       series: { cpu: '*.cpu' },
       value: 'count(cpu)',
       below: 2,
       staleAfter: '1m',
     });
-    desk.at('0:10').readings({ 'a.cpu': 1, 'b.cpu': 1 }).at('0:50').reading('a.cpu', 1).at('1:30');
-    expect(desk.timeline('firing', 'resolved').map((line) => line.split(' ', 2).join(' '))).toEqual(
-      ['1:10.001 firing'],
-    );
+    feedAll(feedAll(desk, { 'a.cpu': 1, 'b.cpu': 1 }, 5), { 'a.cpu': 1 }, 12);
+    expect(alertsOf(desk)).toEqual([expect.stringMatching(/^2:05 firing/)]);
   });
 
   it('hold each series apart inside a function over series', () => {
     const desk = deskWith({ series: { cpu: '*.cpu' }, when: 'max(held(cpu > 90, 1m))' });
-    desk.reading('a.cpu', 95).at('0:30').readings({ 'a.cpu': 1, 'b.cpu': 95 }).at('3:00');
-    expect(alertsOf(desk)).toEqual([expect.stringMatching(/^1:30 firing/)]);
+    feedAll(feedAll(desk, { 'a.cpu': 95, 'b.cpu': 1 }, 5), { 'a.cpu': 1, 'b.cpu': 95 }, 12);
+    expect(alertsOf(desk)).toEqual([expect.stringMatching(/^1:50 firing/)]);
   });
 
   it.each([
@@ -132,11 +141,12 @@ describe('named inputs', () => {
     ['an input without captures', 'b.*.*'],
   ])('hold a series of %s from its start, also with the id of a forgotten one', (_, b) => {
     const desk = deskWith({ series: { a: 'a.<k>', b }, value: 'sum(held(b > a, 1m))', above: 0 });
-    desk.at('0:01').readings({ 'a.x': 0, 'b.x.kept': 1, 'b.x.old': 1 });
+    const kept = { 'a.x': 0, 'b.x.kept': 1 };
+    feedAll(desk, { ...kept, 'b.x.old': 1 }, 4);
     // No evaluation lies between the end of one series and the start of the next.
-    desk.at('0:30').readings({ 'a.x': 0, 'b.x.kept': 1 }).forgets('b.x.old').reading('b.x.new', 1);
-    expect(valuesOf(desk.at('1:30'))).toEqual([1]);
-    expect(valuesOf(desk.at('1:31'))).toEqual([2]);
+    desk.readings(kept).forgets('b.x.old').reading('b.x.new', 1).wait('10s');
+    expect(valuesOf(feedAll(desk, { ...kept, 'b.x.new': 1 }, 5))).toEqual([1]);
+    expect(valuesOf(feedAll(desk, { ...kept, 'b.x.new': 1 }, 2))).toEqual([2]);
   });
 });
 
@@ -250,7 +260,7 @@ describe('a reload', () => {
       .reading(CPU, 1)
       .at('1:00');
     desk.config(configWith({ value: 'count(series, 30s)', below: 1 })).at('20:00');
-    expect(alertsOf(desk)).toEqual([`1:30 firing ${A}`]);
+    expect(alertsOf(desk)).toEqual([`5:00 firing ${A}`]);
   });
 
   it('removes all rows of a removed check, and resolves its alerts', () => {

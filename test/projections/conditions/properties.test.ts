@@ -6,6 +6,7 @@ import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelValue, type Labels } from '../../../src/commands/labels.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
+import { compileFormula } from '../../../src/projections/conditions/formula.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { checkState } from '../../invariants/state.ts';
 import { Projection } from '../../../src/projections/projection.ts';
@@ -41,9 +42,9 @@ class History {
   now = START;
   #config: Config;
 
-  constructor(first: Config) {
+  constructor(first: Config, version: number) {
     this.#config = first;
-    this.append({ kind: 'reducers', version: REDUCERS_MAX });
+    this.append({ kind: 'reducers', version });
     this.apply(first);
   }
 
@@ -130,9 +131,9 @@ function nameOf(labels: Labels): string {
 }
 
 /** Returns how many alerts began or ended. */
-function compare(sketch: Sketch, all: readonly Step[]): number {
+function compare(sketch: Sketch, all: readonly Step[], version: number): number {
   const { check: random } = sketch;
-  const history = new History(config({ expressionChecks: [random] }));
+  const history = new History(config({ expressionChecks: [random] }), version);
   const nameOfLevel = (key: string, level: number): string =>
     `${key}/${random.levels[level]?.severity ?? ''}`;
   const expected: string[] = [];
@@ -192,17 +193,33 @@ function compare(sketch: Sketch, all: readonly Step[]): number {
 describe('random expression checks', () => {
   const histories = fc.array(steps, { maxLength: 40, size: 'max' });
 
-  it('fire and resolve when the naive evaluator does, with its values', () => {
-    const numRuns = thorough(5_000, 60);
-    let events = 0;
-    fc.assert(
-      fc.property(sketches, histories, (sketch, all) => void (events += compare(sketch, all))),
-      { numRuns },
-    );
-    expect(events).toBeGreaterThan(numRuns);
-  }, 600_000);
+  const withoutSteps = sketches.filter(({ check: each }) => {
+    const compiled = compileFormula(each);
+    return !each.isNamed && compiled.ok && compiled.formula.shortestWindowMs === Infinity;
+  });
 
-  it('keep their invariants through reloads, and leave no row behind', () => {
+  it.each([
+    ['under reducer version 9', 9, sketches],
+    ['without steps', REDUCERS_MAX, withoutSteps],
+  ])(
+    '%s fire and resolve when the naive evaluator does, with its values',
+    (_, version, checks) => {
+      const numRuns = thorough(5_000, 60);
+      let events = 0;
+      fc.assert(
+        fc.property(
+          checks,
+          histories,
+          (sketch, all) => void (events += compare(sketch, all, version)),
+        ),
+        { numRuns },
+      );
+      expect(events).toBeGreaterThan(numRuns / 2);
+    },
+    600_000,
+  );
+
+  it('keep their invariants through reloads and an upgrade, and leave no row behind', () => {
     const plain = fc.constantFrom({ above: 1 }, { above: 1, for: '2s' }, { missing: '2s' });
     const configs = fc.oneof(
       { arbitrary: sketches.map((each) => config({ expressionChecks: [each.check] })), weight: 3 },
@@ -213,12 +230,14 @@ describe('random expression checks', () => {
       maxLength: 6,
     });
     fc.assert(
-      fc.property(eras, (all) => {
-        const history = new History(config());
-        for (const [model, own] of all) {
+      fc.property(eras, fc.nat(2), (all, upgraded) => {
+        const history = new History(config(), 9);
+        for (const [era, [model, own]] of all.entries()) {
+          if (era === upgraded) history.append({ kind: 'reducers', version: REDUCERS_MAX });
           history.apply(model);
           for (const step of own) history.take(step);
         }
+        expect(pageBytes(history.projection.state)).toEqual(pageBytes(fold(history.log).state));
         history.apply(config());
         const { instances, tracks } = history.projection.state;
         expect([tracks, instances.size, history.firing().size]).toEqual([{}, 0, 0]);

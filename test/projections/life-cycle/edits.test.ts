@@ -67,8 +67,11 @@ describe('an edit that leaves a check in breach', () => {
   it('keeps the time that a pending alert has waited', () => {
     for (const kind of ['', ", value: 'max(series, 10m)'"]) {
       const desk = new Desk({ config: checks(`${LOAD}, above: 5, for: 5m`) }).readings(HIGH);
-      desk.at('3:00').config(checks(`${LOAD}, above: 5, for: 5m, severity: page${kind}`));
-      expect(desk.at('9:00').timeline('firing')).toEqual(['5:00 firing Load(a.load,page)']);
+      feed(desk, HIGH, 18).config(checks(`${LOAD}, above: 5, for: 5m, severity: page${kind}`));
+      expect(feed(desk, HIGH, 24).timeline('firing')).toEqual([
+        // A window counts steps, so it may take one more point.
+        `${kind === '' ? '5:00' : '5:10'} firing Load(a.load,page)`,
+      ]);
     }
   });
 
@@ -137,9 +140,9 @@ describe('an edit that leaves a check in breach', () => {
     const total = (pattern: string) =>
       checks(`name: T, series: {x: '${pattern}'}, value: sum(x), above: 5`);
     const desk = new Desk({ config: total('a.*') }).readings({ 'a.x': 9, 'b.x': 1, 'b.y': 8 });
-    desk.wait('1m').config(total('b.*')).wait('5s').reading('b.x', 1).wait('1m').reading('b.y', 8);
-    expect(resolutions(desk.wait('1m'))).toEqual([]);
-    expect(resolutions(desk.reading('b.y', 0).wait('1m'))).toHaveLength(1);
+    feed(desk.wait('1m').config(total('b.*')), { 'b.x': 1 }, 6);
+    expect(resolutions(feed(desk, { 'b.x': 1, 'b.y': 8 }, 6))).toEqual([]);
+    expect(resolutions(feed(desk, { 'b.x': 1, 'b.y': 0 }, 6))).toHaveLength(1);
   });
 
   it('recovers without a new input that cannot change the result', () => {
@@ -181,7 +184,7 @@ describe('an edit that leaves a check in breach', () => {
         ),
       );
       expect(resolutions(feed(feed(desk, HIGH, 3), { ...HIGH, 'new.x': 9 }, 3))).toEqual([]);
-      expect(resolutions(feed(desk, LOW, 2))).toHaveLength(2);
+      expect(resolutions(feed(desk, { ...LOW, 'new.x': 9 }, 3))).toHaveLength(2);
     },
   );
 
@@ -269,9 +272,11 @@ describe('the windows of an edited check', () => {
 
   it('keep the time of a held that stays', () => {
     const held = (when: string) => checks(`${LOAD}, when: '${when}'`);
-    const desk = new Desk({ config: held('held(series > 5, 5m)') }).readings(HIGH).at('4:00');
-    desk.config(held('max(series, 1h) > 0 && held((series>5), 5m)')).at('6:00');
-    expect(desk.timeline('firing')).toEqual(['5:00 firing Load(a.load)']);
+    const desk = new Desk({ config: held('held(series > 5, 5m)') }).readings(HIGH);
+    feed(desk, HIGH, 24).config(held('max(series, 1h) > 0 && held((series>5), 5m)'));
+    feed(desk, HIGH, 12);
+    // The edited check counts steps, and the step that ends at 5:00 closes with the point of 4:50.
+    expect(desk.timeline('firing')).toEqual(['4:50 firing Load(a.load)']);
   });
 });
 

@@ -17,6 +17,7 @@ import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfConditions } from '../warnings/conditions.ts';
 import type { GivenCheck } from './fields.ts';
+import { reviewSteps } from './steps.ts';
 
 /** Returns the expression check and its formula, or undefined after reporting its problems to `reader`. */
 export function readExpressionCheck(
@@ -51,6 +52,9 @@ export function readExpressionCheck(
     labels: read.labels,
     annotations: read.annotations,
     ...(read.exclude && { exclude: read.exclude }),
+    ...(given.step !== undefined && { stepMs: given.step }),
+    ...(given.delay !== undefined && { delayMs: given.delay }),
+    ...(given.stale_after === STALE_AFTER_MS && { keepsLastValue: true }),
   };
   const misuses = [...misusesOf(given, check)];
   for (const [at, message, hint] of misuses) reader.problem([...path, ...at], message, hint);
@@ -70,6 +74,7 @@ export function readExpressionCheck(
     return undefined;
   }
   reviewFormula(reader, check, compiled.formula, path);
+  reviewSteps(reader, given, compiled.formula, path);
   warnOfConditions(reader, check, compiled.formula, path);
   return { check, formula: compiled.formula };
 }

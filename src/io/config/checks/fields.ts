@@ -103,6 +103,8 @@ export function checkFields(labels: LabelFields) {
     for: maybe(forField),
     keep_firing_for: maybe(span),
     cooldown: maybe(span),
+    step: maybe(span),
+    delay: maybe(span),
     stale_after: maybe(span),
     no_data: maybe(noData),
     severity: maybe(text(LIMITS.labelValue)),

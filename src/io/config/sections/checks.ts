@@ -18,6 +18,7 @@ import { checkFields, type GivenCheck } from '../checks/fields.ts';
 import { checkPatternSyntax } from '../checks/pattern-syntax.ts';
 import { readExclude } from '../checks/patterns.ts';
 import { readLevels } from '../checks/thresholds.ts';
+import { reviewSteps } from '../checks/steps.ts';
 import type { Reader } from '../reader.ts';
 import { polledTargetsOf, warnOfShortPolls } from '../warnings/graphite-monitors.ts';
 import { checkAnnotations } from './templates.ts';
@@ -61,6 +62,7 @@ export function readChecks(
     const condition = levels[0]?.severity === null ? levels[0].threshold : null;
     let captures: readonly string[] = ['series'];
     if (typeof series === 'string' && condition !== null && isPlain(given)) {
+      reviewSteps(reader, given, null, path);
       const { stale_after: staleAfterMs = STALE_AFTER_MS } = given;
       const check = { name, series, condition, forMs, labels, annotations, ...excluded };
       checks.push(staleAfterMs === STALE_AFTER_MS ? check : { ...check, staleAfterMs });

@@ -44,7 +44,7 @@ import { rowAt } from '../../../projections/store/pages.ts';
 import { firstOf, type Steps } from '../../../projections/store/steps.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
-import { timeOrNull } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
 import { levelReason, reasonsOf, type LevelContext } from './level-reasons.ts';
 import { seriesIdIn } from './series-search.ts';
@@ -139,6 +139,19 @@ export class Evaluator {
       const samples = evaluation.samples[input];
       return samples !== undefined && evaluation.isHeldBack(samples) ? name : [];
     });
+    const lacking = formula.inputs.flatMap(({ hasWildcards, name, windows }, input) => {
+      const isPlain = !hasWildcards && windows.length === 0;
+      const lacksValue = isPlain
+        ? Number.isNaN(evaluation.valueOf({ kind: 'input', input }))
+        : evaluation.onStep?.hasPoint === false;
+      return lacksValue ? name : [];
+    });
+    const { onStep } = evaluation;
+    const step = onStep && {
+      endsAt: timeText(onStep.end),
+      durationMs: onStep.stepMs,
+      waitsFor: onStep.awaited.map((input) => formula.inputs[input]?.name ?? ''),
+    };
     const roots = [
       ...(check.value === null ? [] : [formula.value]),
       ...(formula.when === null ? [] : [formula.when]),
@@ -157,7 +170,9 @@ export class Evaluator {
         value,
         when,
         heldInputs,
-        isOpen: evaluation.isOpen(
+        lacking,
+        step,
+        openCause: evaluation.openCause(
           check,
           level,
           instance.alerts.find((alert) => alert.level === level),
@@ -186,6 +201,7 @@ export class Evaluator {
       readAt: times.sort().at(-1) ?? null,
       when: formula.when === null || Number.isNaN(when) ? null : when !== 0,
       terms: Array.from(terms, ([term, result]) => ({ text: term, value: result })),
+      ...(step && { step }),
       inputs,
       levels,
     };
@@ -221,7 +237,7 @@ export class Evaluator {
         isStale: hasReading && !this.#isFresh(compiled, samples),
         windows: input.windows.map((window) => ({
           text: termText(formula, { kind: 'window', input: index, window }),
-          value: numberOrNull(evaluation.valueOfWindow(samples, window)),
+          value: numberOrNull(evaluation.valueOfWindow(samples, window, index)),
         })),
       };
     });
@@ -235,7 +251,10 @@ export class Evaluator {
     { compiled, instance }: InstanceView,
     level: number,
     verdict: InstanceStatus,
-    results: Pick<LevelContext, 'inputs' | 'value' | 'when' | 'heldInputs' | 'isOpen'>,
+    results: Pick<
+      LevelContext,
+      'inputs' | 'value' | 'when' | 'heldInputs' | 'lacking' | 'openCause' | 'step'
+    >,
   ): LevelContext {
     return {
       check: compiled.check,

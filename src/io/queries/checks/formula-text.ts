@@ -3,6 +3,7 @@
 import type { Condition } from '../../../commands/config/config.ts';
 import type { Operator } from '../../../projections/conditions/expression.ts';
 import type { Formula, Term } from '../../../projections/conditions/formula.ts';
+import type { Window } from '../../../projections/windows/samples.ts';
 import type { Limits } from '../../api/evaluations.ts';
 import { numberText } from '../../lib/text/evaluation-text.ts';
 import { durationText } from '../../lib/time/durations.ts';
@@ -40,9 +41,9 @@ export function termText(formula: Formula, term: Term, binding = 0): string {
       return own < binding ? `(${text})` : text;
     }
     case 'window':
-      return `${term.window.name}(${nameOf(term.input)}, ${durationText(term.window.ms)})`;
+      return callText(term.window, nameOf(term.input), durationText(term.window.ms));
     case 'overSteps':
-      return `${term.window.name}(${termText(formula, term.of)}, ${durationText(term.window.ms)})`;
+      return callText(term.window, termText(formula, term.of), durationText(term.window.ms));
     case 'abs':
       return `abs(${termText(formula, term.of)})`;
     case 'missing':
@@ -53,9 +54,18 @@ export function termText(formula: Formula, term: Term, binding = 0): string {
       return `default(${termText(formula, term.of)}, ${term.value})`;
     case 'aggregate': {
       const aggregate = formula.aggregates[term.slot];
-      return aggregate === undefined ? '' : `${aggregate.name}(${termText(formula, aggregate.of)})`;
+      return aggregate === undefined ? '' : callText(aggregate, termText(formula, aggregate.of));
     }
   }
+}
+
+function callText(
+  { name, percent }: Pick<Window, 'name' | 'percent'>,
+  of: string,
+  ...duration: readonly string[]
+): string {
+  const parts = [of, ...(percent === undefined ? [] : [percent]), ...duration];
+  return `${percent === undefined ? name : 'percentile'}(${parts.join(', ')})`;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Explains in words why the alert of one level of an expression check fires, waits, or does not fire. */
 
 import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
+import type { OpenCause } from '../../../projections/conditions/evaluation.ts';
 import { resultOfLevel } from '../../../projections/conditions/levels.ts';
 import { inBreach } from '../../../projections/match/checks.ts';
 import type { LevelAlert } from '../../../projections/tables/conditions.ts';
@@ -22,8 +23,11 @@ export interface LevelContext {
   readonly value: number;
   readonly when: number;
   readonly inputs: EvaluationAnswer['inputs'];
-  /** Whether data that has yet to arrive could change the result. */
-  readonly isOpen: boolean;
+  /** Why the result neither fires nor resolves an alert; null if it counts. */
+  readonly openCause: OpenCause | null;
+  readonly step: NonNullable<EvaluationAnswer['step']> | null;
+  /** The names of the inputs that have no value in the step, although an expression reads their value. */
+  readonly lacking: readonly string[];
   /** The names of the inputs whose newest point waits for the other points of its step. */
   readonly heldInputs: readonly string[];
   /** The current listening time. Adding `gapsMs` to a listening time gives log time. */
@@ -33,6 +37,16 @@ export interface LevelContext {
   /** A sentence that says since when the instance has not been evaluated; null if it has been evaluated. */
   readonly notEvaluated: string | null;
 }
+
+const OPEN_TEXTS: Readonly<Record<OpenCause, string>> = {
+  young: 'the instance is young: a window is not full yet, or more series may still report',
+  'lost point':
+    'a series lacks a point that was due, and with that point the result would be different',
+  'no point': 'no series has a point in this step, so the step changes nothing',
+  'step not over':
+    'the step is not over, so more points or a new series may still add to the total',
+  dropped: 'a series has sent so many newer points that it no longer has the points of this step',
+};
 
 /** Returns whether the condition has no value, in which case the check's `no_data` setting applies. */
 function hasNoValue({ alert, check, level, value, when }: LevelContext): boolean {
@@ -69,7 +83,7 @@ export function reasonsOf(context: LevelContext): string {
 
 /** Explains why the result neither fires nor resolves an alert, although it appears that it should. */
 function waitTexts(context: LevelContext): readonly string[] {
-  const { alert, check, heldInputs, isOpen, level, value, when } = context;
+  const { alert, check, heldInputs, level, openCause, step, value, when } = context;
   const texts: string[] = [];
   const result = resultOfLevel(check, level, value, when, alert);
   if (Number.isNaN(result) && alert?.phase === 'firing' && check.noData === 'keep') {
@@ -77,12 +91,11 @@ function waitTexts(context: LevelContext): readonly string[] {
       'the alert goes on until the condition has a value again. If no data means no problem, write default(…, 0) or no_data: resolve',
     );
   }
-  if (isOpen && result === Number(alert?.isInBreach !== true)) {
-    texts.push(
-      'but a sum, count or delta is still incomplete, because its window is not full or the instance is younger than stale_after',
-    );
-  }
-  if (heldInputs.length > 0)
+  if (openCause !== null && result === Number(alert?.isInBreach !== true))
+    texts.push(`but ${OPEN_TEXTS[openCause]}`);
+  if (step !== null && step.waitsFor.length > 0)
+    texts.push(`the next step waits for points of ${step.waitsFor.join(' and ')}`);
+  else if (step === null && heldInputs.length > 0)
     texts.push(
       `the newest point of ${heldInputs.join(' and ')} waits for the other points of its step`,
     );
@@ -102,6 +115,7 @@ function inheritedText({ alert, check, level, value, when }: LevelContext): read
 function waitingLevelText({ alert, check, gapsMs, limit }: LevelContext): string {
   if (alert?.phase === 'deferred') return waitingText(null, limit);
   if (alert?.isInBreach !== true) return 'pending';
+  if (alert.isOverdue === true) return 'pending until a further step in breach completes `for`';
   const firesAt = Math.max(alert.changedAt + check.forMs, alert.coolsUntil) + gapsMs;
   return waitingText(timeText(firesAt), null);
 }
@@ -120,13 +134,16 @@ function conditionText(context: LevelContext): string {
   return when === 0 ? `${breach}, but ${ofWhen}` : breach;
 }
 
-function noValueText({ check, inputs }: LevelContext): string {
+function noValueText({ check, inputs, lacking, step }: LevelContext): string {
   const causes = inputs.flatMap(({ name, readings, series }) => {
     if (series === 0) return `${name} has no series`;
     // The readings are sorted newest first.
     const [newest] = readings;
     if (newest?.readAt === null) return `${name} has had no reading`;
-    return newest?.isStale === true ? staleText(name, check.staleAfterMs) : [];
+    if (newest?.isStale === true) return staleText(name, check.staleAfterMs);
+    return step !== null && lacking.includes(name)
+      ? `${name} has no point in the step that ends at ${step.endsAt}`
+      : [];
   });
   const thin = inputs.flatMap(({ readings }) =>
     (readings[0]?.windows ?? []).flatMap(({ text, value }) => (value === null ? text : [])),
@@ -138,7 +155,7 @@ function noValueText({ check, inputs }: LevelContext): string {
   return `no value, because ${causes.length === 0 ? other : causes.join(' and ')}`;
 }
 
-function policyTexts({ alert, check, gapsMs, now }: LevelContext): readonly string[] {
+function policyTexts({ alert, check, gapsMs, now, step }: LevelContext): readonly string[] {
   if (alert === undefined) return [];
   const { changedAt, coolsUntil, isInBreach, phase, recent } = alert;
   const texts: string[] = [];
@@ -146,7 +163,7 @@ function policyTexts({ alert, check, gapsMs, now }: LevelContext): readonly stri
     const count = recent.toString(2).replaceAll('0', '').length;
     const { count: needed, readings } = check.among;
     texts.push(
-      `${count} of the last ${readings} ${check.isNamed ? 'steps' : 'readings'} in breach, and it takes ${needed}`,
+      `${count} of the last ${readings} ${check.isNamed || step !== null ? 'steps' : 'readings'} in breach, and it takes ${needed}`,
     );
   }
   if (phase === 'firing' && !isInBreach && check.keepFiringMs > 0) {

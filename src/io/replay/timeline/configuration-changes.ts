@@ -265,6 +265,8 @@ function keysOf(check: AnyCheck): object {
     for: among === null ? durationText(forMs) : `${among.count} of ${among.readings}`,
     keepFiringForMs: own?.keepFiringMs ?? 0,
     cooldownMs: own?.cooldownMs ?? 0,
+    step: own?.stepMs === undefined ? undefined : durationText(own.stepMs),
+    delay: own?.delayMs === undefined ? undefined : durationText(own.delayMs),
     staleAfterMs: check.staleAfterMs ?? STALE_AFTER_MS,
     noData: own?.noData ?? 'keep',
     labels,

@@ -4,7 +4,10 @@
  */
 
 import type { Condition } from '../../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
+import {
+  STALE_AFTER_MS,
+  type ExpressionCheck,
+} from '../../../../commands/config/expression-checks.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';
@@ -53,6 +56,7 @@ function expressionKeysOf(check: ExpressionCheck, context: Context): object {
         inputs.map(({ name, pattern }) => [inputName(name), patterns.glob(pattern, 'input')]),
       )
     : patterns.glob(inputs[0]?.pattern ?? '');
+  const staleAfter = { stale_after: durationText(check.staleAfterMs) };
   // A new field of a check does not compile until it is written here.
   const keys: Record<Exclude<keyof ExpressionCheck, 'name' | 'labels' | 'exclude'>, object> = {
     inputs: { series },
@@ -64,7 +68,10 @@ function expressionKeysOf(check: ExpressionCheck, context: Context): object {
     among: among === null ? {} : { for: `${among.count} of ${among.readings}` },
     keepFiringMs: { keep_firing_for: durationText(check.keepFiringMs) },
     cooldownMs: { cooldown: durationText(check.cooldownMs) },
-    staleAfterMs: { stale_after: durationText(check.staleAfterMs) },
+    staleAfterMs: check.staleAfterMs === STALE_AFTER_MS ? {} : staleAfter,
+    keepsLastValue: check.keepsLastValue === true ? staleAfter : {},
+    stepMs: check.stepMs === undefined ? {} : { step: durationText(check.stepMs) },
+    delayMs: check.delayMs === undefined ? {} : { delay: durationText(check.delayMs) },
     noData: { no_data: check.noData },
     annotations: {},
   };

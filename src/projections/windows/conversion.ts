@@ -5,25 +5,19 @@
  * which it is complete.
  */
 
-import { withPointTimes } from './buckets-to-points.ts';
+import { withPointTimes } from '../legacy/buckets-to-points.ts';
 import {
   emptyPoints,
   endOfSection,
+  FIRST_SECTION,
+  HEADER,
   pointsAt,
   sectionOf,
   SINCE,
   spliceSection,
-} from '../windows/layout.ts';
-import { HOLES, STEP } from './header.ts';
-import {
-  NEVER,
-  READ_AT,
-  READ_AT_LOG_TIME,
-  READING,
-  type Samples,
-  type Window,
-} from '../windows/samples.ts';
-import { addSummary, summariesOf } from '../windows/summaries.ts';
+} from './layout.ts';
+import { NEVER, READ_AT, READ_AT_LOG_TIME, READING, type Samples, type Window } from './samples.ts';
+import { addSummary, summariesOf } from './summaries.ts';
 
 /** The samples of a series, together with the windows for which they were kept. */
 export interface WindowedSamples {
@@ -42,8 +36,14 @@ export function samplesFor(windows: readonly Window[], known: readonly WindowedS
   const base = sources[0]?.samples;
   if (base === undefined || base[READ_AT] === NEVER) return samples;
   for (const at of [READ_AT, READING, READ_AT_LOG_TIME]) samples[at] = base[at] as number;
-  for (let at = STEP; at < HOLES; at++) samples[at] = base[at] as number;
-  spliceSection(samples, HOLES, HOLES + 1, 0, ...base.slice(HOLES + 1, endOfSection(base, HOLES)));
+  for (let at = HEADER; at < FIRST_SECTION; at++) samples[at] = base[at] as number;
+  spliceSection(
+    samples,
+    FIRST_SECTION,
+    FIRST_SECTION + 1,
+    0,
+    ...base.slice(FIRST_SECTION + 1, endOfSection(base, FIRST_SECTION)),
+  );
   const oldest = base[pointsAt(base)] as number;
   for (const window of windows) {
     const [source] = sources

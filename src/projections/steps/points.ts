@@ -1,0 +1,228 @@
+/**
+ * Inserts a point into the samples of a series, at its own time, and learns the interval of the series.
+ *
+ * `windows/layout.ts` describes the samples. The constants below are positions in their header.
+ */
+
+import {
+  emptyPoints,
+  endOfPointsUntil,
+  newestTime,
+  POINTS_MAX,
+  pointsAt,
+  sectionOf,
+  SINCE,
+  SUMMARIES,
+} from '../windows/layout.ts';
+import type { Point } from '../windows/point.ts';
+import {
+  NEVER,
+  READ_AT,
+  READ_AT_LOG_TIME,
+  READING,
+  takesDifferences,
+  type Samples,
+  type Window,
+} from '../windows/samples.ts';
+import { dropSummariesBefore, summarize } from '../windows/summaries.ts';
+import { addOwed, dropOwedBefore, IN_A_ROW, INTERVAL, splitOwed } from './owed.ts';
+
+/** Holds how well the recent gaps between points agree with the interval. */
+export const VOTES = 5;
+/** Holds the newest timestamp as its sender wrote it, before jitter was removed. */
+export const STAMP = 6;
+/** Holds the time that the points of the last arrival span, or 0 if the last arrival was a single point. */
+export const BATCH_MS = 7;
+/** Holds 1 if a poll delivered the last point. */
+export const IS_POLLED = 8;
+/** Holds the listening time since which every arriving point was older than the newest point, or 0. */
+const OLDER_SINCE = 9;
+
+/** An interval is known once this many gaps have agreed. It then survives one lost point, or one early point. */
+export const VOTES_KNOWN = 3;
+const VOTES_MAX = 6;
+
+export const SECOND_MS = 1_000;
+export const MINUTE_MS = 60_000;
+/** A longer gap between two points teaches nothing about the interval, and a series further behind is not waited for. */
+export const FAR_MS = 10 * MINUTE_MS;
+/** A timestamp this close to the time at which its point was due counts as that time. */
+export const JITTER_MS = 2 * SECOND_MS;
+const BATCH_MS_MAX = 2 * MINUTE_MS;
+/** The fewest points to keep, so that a check that an edit adds has some points to start from. */
+const POINTS_MIN = 4;
+
+/** Returns the interval of a series, or 0 while it is unknown. */
+export function knownInterval(samples: Samples): number {
+  return (samples[VOTES] as number) >= VOTES_KNOWN ? (samples[INTERVAL] as number) : 0;
+}
+
+/** Whether the last point that arrived is older than the newest point. */
+export function isLate(samples: Samples): boolean {
+  return samples[OLDER_SINCE] !== 0;
+}
+
+/** Rounds a gap between two points to 5 seconds, and a gap under 5 seconds to a second. */
+export function roundedInterval(gapMs: number): number {
+  const unitMs = gapMs < 5 * SECOND_MS ? SECOND_MS : 5 * SECOND_MS;
+  return Math.max(unitMs, unitMs * Math.round(gapMs / unitMs));
+}
+
+/**
+ * Returns the samples with the point added, or `before` itself if a poll repeats a known point. `closed` is the end of
+ * the earliest step that may still be evaluated. Points that no such step needs are dropped.
+ */
+export function withPoint(
+  before: Samples,
+  windows: readonly Window[],
+  point: Point,
+  closed: number,
+): Samples {
+  const from = Math.min(closed, newestTime(before));
+  const edge = from - longestMs(windows);
+  if (point.replaces && isKnown(before, windows, point, edge)) return before;
+  const samples = isClockSetBack(before, point) ? emptyPoints(windows) : before.slice();
+  const newest = newestTime(samples);
+  const time = timeOf(samples, point, newest);
+  // Adding 0 turns minus zero into zero, which snapshots cannot tell apart.
+  const value = point.value + 0;
+  const end = endOfPointsUntil(samples, time);
+  // `rate` and `delta` need the last point before their window. A plain input needs the last point before the step.
+  const lastBefore = windows.some(takesDifferences) ? edge : from;
+  if (end === pointsAt(samples)) noteOldest(samples, windows, time);
+  if (point.replaces && end > pointsAt(samples) && samples[end - 2] === time)
+    samples[end - 1] = value;
+  else if (end === samples.length && isOldestUnused(samples, POINTS_MIN, edge, lastBefore))
+    shiftIn(samples, time, value);
+  else samples.splice(end, 0, time, value);
+  if (time < newest) splitOwed(samples, time, value);
+  noteArrival(samples, point, time - newest);
+  while (isOldestUnused(samples, POINTS_MIN + 1, edge, lastBefore))
+    samples.splice(pointsAt(samples), 2);
+  prune(samples, windows, from, time);
+  dropOwedBefore(samples, edge);
+  // An array that has changed its length keeps unused capacity, so copy it.
+  return samples.length === before.length ? samples : samples.slice();
+}
+
+function longestMs(windows: readonly Window[]): number {
+  let longest = 0;
+  for (const { ms } of windows) longest = Math.max(longest, ms);
+  return longest;
+}
+
+/** Whether the samples have this point, or may have dropped it. After a failover, the new poller sends all points again. */
+function isKnown(
+  samples: Samples,
+  windows: readonly Window[],
+  { time, value }: Point,
+  edge: number,
+): boolean {
+  const end = endOfPointsUntil(samples, time);
+  if (end > pointsAt(samples)) return samples[end - 2] === time && samples[end - 1] === value;
+  return time < edge || windows.some((each) => samples[sectionOf(samples, each)] !== SUMMARIES);
+}
+
+/** Whether only older points have arrived for two intervals, and for at least a minute. */
+function isClockSetBack(samples: Samples, { now, replaces, time }: Point): boolean {
+  const since = samples[OLDER_SINCE] as number;
+  if (since === 0 || replaces || time >= newestTime(samples)) return false;
+  return now - since >= Math.max(2 * (samples[INTERVAL] as number), MINUTE_MS);
+}
+
+/** Returns the time at which a point counts. If the point is the newest, learns from the gap before it. */
+function timeOf(samples: number[], { replaces, time, value }: Point, newest: number): number {
+  const gapMs = time - (samples[STAMP] as number);
+  samples[STAMP] = Math.max(time, samples[STAMP] as number);
+  if (newest === 0) return time;
+  const [formerMs, inARow] = [samples[INTERVAL] as number, samples[IN_A_ROW] as number];
+  if (gapMs > 0) learn(samples, gapMs);
+  const intervalMs = samples[INTERVAL] as number;
+  const due = newest + Math.round((time - newest) / intervalMs) * intervalMs;
+  const isDue =
+    !replaces &&
+    (samples[VOTES] as number) > 1 &&
+    Math.abs(time - due) <= Math.min(JITTER_MS, 0.4 * intervalMs);
+  const own = isDue ? due : time;
+  if (inARow >= 3 && own - newest > formerMs) addOwed(samples, newest, own, value);
+  return own;
+}
+
+/** Counts a gap as a vote for or against the interval. The interval is the gap that most of the recent points share. */
+function learn(samples: number[], gapMs: number): void {
+  const [intervalMs, votes] = [samples[INTERVAL] as number, samples[VOTES] as number];
+  const rounded = roundedInterval(gapMs);
+  const toleranceMs = Math.max(Math.min(3 * SECOND_MS, 0.4 * intervalMs), 0.2 * intervalMs);
+  if (Math.abs(gapMs - intervalMs) <= toleranceMs) {
+    samples[IN_A_ROW] = Math.min(3, (samples[IN_A_ROW] as number) + 1);
+    // A gap that is nearly the interval never makes the interval unknown. Several such gaps correct the interval.
+    if (rounded !== intervalMs && votes > VOTES_KNOWN) samples[VOTES] = votes - 1;
+    else if (rounded !== intervalMs && votes === VOTES_KNOWN) samples[INTERVAL] = rounded;
+    else [samples[INTERVAL], samples[VOTES]] = [rounded, Math.min(VOTES_MAX, votes + 1)];
+    return;
+  }
+  if (gapMs > intervalMs) samples[IN_A_ROW] = 1;
+  if (gapMs > FAR_MS) return;
+  // A lost point explains a longer gap, so only a shorter gap is strong evidence.
+  samples[VOTES] = votes - (gapMs < intervalMs ? 2 : 1);
+  if ((samples[VOTES] as number) > 0) return;
+  [samples[INTERVAL], samples[VOTES], samples[IN_A_ROW]] = [rounded, 1, 2];
+}
+
+/** Records in each window that it has seen all points from `time` on. */
+function noteOldest(samples: number[], windows: readonly Window[], time: number): void {
+  for (const window of windows) {
+    const since = sectionOf(samples, window) + SINCE;
+    samples[since] = samples[READ_AT] === NEVER ? time : Math.min(samples[since] as number, time);
+  }
+}
+
+/** `aheadMs` is how much later the point is than the newest point before it. */
+function noteArrival(samples: number[], point: Point, aheadMs: number): void {
+  const { logTime, now, replaces } = point;
+  const isInBatch = samples[READ_AT] !== NEVER && now - (samples[READ_AT] as number) < SECOND_MS;
+  const batchMs = (samples[BATCH_MS] as number) + Math.max(0, aheadMs);
+  samples[BATCH_MS] = isInBatch ? Math.min(batchMs, BATCH_MS_MAX) : 0;
+  samples[OLDER_SINCE] = aheadMs >= 0 ? 0 : (samples[OLDER_SINCE] as number) || now;
+  samples[IS_POLLED] = Number(replaces);
+  samples[READING] = samples[samples.length - 1] as number;
+  samples[READ_AT] = now;
+  samples[READ_AT_LOG_TIME] = logTime;
+}
+
+/** Whether there are `count` points or more, the oldest lies before `edge`, and the next lies before `lastBefore`. */
+function isOldestUnused(
+  samples: Samples,
+  count: number,
+  edge: number,
+  lastBefore: number,
+): boolean {
+  const first = pointsAt(samples);
+  if (samples.length - first < 2 * count) return false;
+  return (samples[first] as number) < edge && (samples[first + 2] as number) < lastBefore;
+}
+
+/** Drops the oldest point and appends a point, without changing the length. Nearly all readings do this. */
+function shiftIn(samples: number[], time: number, value: number): void {
+  const last = samples.length - 2;
+  for (let at = pointsAt(samples); at < last; at++) samples[at] = samples[at + 2] as number;
+  samples[last] = time;
+  samples[last + 1] = value;
+}
+
+/** Moves the oldest point into the summaries if there are too many points, and drops the summaries that are too old. */
+function prune(samples: number[], windows: readonly Window[], from: number, added: number): void {
+  const first = pointsAt(samples);
+  if (samples.length - first > 2 * POINTS_MAX) {
+    const [time = 0, value = 0] = samples.splice(first, 2);
+    const [next, nextValue] = [samples[first] as number, samples[first + 1] as number];
+    const fall = time === added ? null : nextValue < value ? value : 0;
+    for (const window of windows) {
+      if (next >= from - window.ms) summarize(samples, window, time, value, fall);
+    }
+  }
+  // No step before the oldest point can be evaluated, so the summaries stay bounded however long a batch is.
+  const oldest = samples[pointsAt(samples)] as number;
+  for (const window of windows)
+    dropSummariesBefore(samples, window, Math.max(from, oldest) - window.ms - 1, oldest);
+}

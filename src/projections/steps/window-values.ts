@@ -1,0 +1,133 @@
+/** Computes the value of a window of duration D that ends at T. The window holds the points with T − D ≤ time < T. */
+
+import {
+  endOfPointsUntil,
+  newestTime,
+  pointsAt,
+  sectionOf,
+  SINCE,
+  SUMMARIES,
+} from '../windows/layout.ts';
+import { accumulate, medianOf, resultOf, type Samples, type Window } from '../windows/samples.ts';
+import { summariesOf, type Summary } from '../windows/summaries.ts';
+import type { Owed } from './owed.ts';
+import { knownInterval, SECOND_MS } from './points.ts';
+
+const NONE: readonly never[] = [];
+
+/** Returns a statistic of the points of a window and of the `owed` points, or NaN if there are no points. */
+export function statisticOf(
+  samples: Samples,
+  window: Window,
+  end: number,
+  owed: readonly Owed[] = NONE,
+): number {
+  const { ms, name } = window;
+  const edge = end - ms;
+  if (name === 'median') return percentileOfWindow(samples, window, end, owed);
+  let total = 0;
+  let weight = 0;
+  for (const { amount, first, last, weight: all } of summariesIn(samples, window)) {
+    if (last < edge) continue;
+    // If the window begins inside a summary, assume that the summary's points are evenly spaced.
+    const inside =
+      first >= edge ? all : 1 + Math.floor(((last - edge) * (all - 1)) / (last - first));
+    const isWhole = inside === all || name === 'min' || name === 'max';
+    total = accumulate(name, total, weight, isWhole ? amount : (amount * inside) / all);
+    weight += inside;
+  }
+  for (let at = pointsAt(samples); at < samples.length && (samples[at] as number) < end; at += 2) {
+    if ((samples[at] as number) >= edge)
+      total = accumulate(name, total, weight++, samples[at + 1] as number);
+  }
+  for (const [count, value] of owed) {
+    total = accumulate(
+      name,
+      total,
+      weight,
+      name === 'min' || name === 'max' ? value : count * value,
+    );
+    weight += count;
+  }
+  return weight === 0 ? NaN : resultOf(name, total, weight);
+}
+
+/**
+ * Returns why a total over time may be too small: the window reaches back to before the first point, or the series may
+ * send more points in a step that is not over. Returns null if the total is complete.
+ */
+export function growthOfWindow(
+  samples: Samples,
+  window: Window,
+  end: number,
+  isOver: boolean,
+): 'young' | 'step not over' | null {
+  const intervalMs = knownInterval(samples);
+  // A `delta` also needs the point before its window.
+  const since = samples[sectionOf(samples, window) + SINCE] as number;
+  if (since - (window.name === 'delta' ? 0 : intervalMs) >= end - window.ms) return 'young';
+  return !isOver && newestTime(samples) + intervalMs < end ? 'step not over' : null;
+}
+
+function summariesIn(samples: Samples, window: Window): readonly Summary[] {
+  return samples[sectionOf(samples, window)] === SUMMARIES ? NONE : summariesOf(samples, window);
+}
+
+/** Returns `rate` or `delta` of the points of a window and the point before it, or NaN if there are not two points. */
+export function changeOf(samples: Samples, window: Window, end: number): number {
+  const isRate = window.name === 'rate';
+  const edge = end - window.ms;
+  const newest = endOfPointsUntil(samples, end - 1) - 2;
+  if (newest < pointsAt(samples)) return NaN;
+  let [time, value, rise] = [samples[newest] as number, samples[newest + 1] as number, 0];
+  /** `falls` is the sum of the values after which the counter was reset, between the two points. */
+  const goBack = (earlierTime: number, earlier: number, falls: number): void => {
+    rise += isRate && value + falls < earlier ? value : value + falls - earlier;
+    [time, value] = [earlierTime, earlier];
+  };
+  for (let at = newest - 2; at >= pointsAt(samples) && time >= edge; at -= 2)
+    goBack(samples[at] as number, samples[at + 1] as number, 0);
+  for (const { amount, first, weight } of summariesIn(samples, window).toReversed()) {
+    if (time >= edge) goBack(first, amount, weight);
+  }
+  const spanMs = (samples[newest] as number) - time;
+  // A `delta` counts only the share of the change that falls into its window.
+  const result = (rise / spanMs) * (isRate ? SECOND_MS : Math.min(spanMs, window.ms));
+  return Number.isFinite(result) ? (isRate || spanMs > window.ms ? result : rise) + 0 : NaN;
+}
+
+function percentileOfWindow(
+  samples: Samples,
+  window: Window,
+  end: number,
+  owed: readonly Owed[],
+): number {
+  const edge = end - window.ms;
+  const all = [...owed];
+  for (const { amount, first, weight } of summariesIn(samples, window)) {
+    if (first >= edge) all.push([weight, amount]);
+  }
+  for (let at = pointsAt(samples); at < samples.length && (samples[at] as number) < end; at += 2) {
+    if ((samples[at] as number) >= edge) all.push([1, samples[at + 1] as number]);
+  }
+  all.sort((a, b) => a[1] - b[1]);
+  const count = all.reduce((sum, [weight]) => sum + weight, 0);
+  return percentileOf(count, window.percent, (rank) => {
+    let passed = 0;
+    return all.find(([weight]) => (passed += weight) > rank)?.[1];
+  });
+}
+
+/**
+ * Returns a percentile of `count` sorted values, or their median if `percent` is undefined. As in Graphite, a percentile
+ * is one of the values: the value at the rank `percent` × (`count` + 1) / 100, rounded up.
+ */
+export function percentileOf(
+  count: number,
+  percent: number | undefined,
+  valueAt: (rank: number) => number | undefined,
+): number {
+  if (percent === undefined || count === 0) return medianOf(count, valueAt);
+  const rank = Math.ceil((percent / 100) * (count + 1));
+  return valueAt(Math.max(0, Math.min(count, rank) - 1)) ?? NaN;
+}
