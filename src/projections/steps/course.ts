@@ -184,10 +184,7 @@ export function* evaluationOn(
     return shared.get(key) ?? shared.set(key, new Map()).get(key);
   };
   const evaluation = yield* new StepEvaluation(context).prepare(sharedOf(false));
-  // A composite alert changes its formula before its result is computed, so it gets its second evaluation in any case.
-  const isComposite = compiled.check.isNamed && !traitsOf(compiled).usesSteps;
-  if (isComposite ? compiled.formula.windowMs === 0 : !mayChange(compiled, instance, evaluation))
-    return evaluation;
+  if (!mayChange(compiled, instance, evaluation)) return evaluation;
   const filled = yield* new StepEvaluation(context, true).prepare(sharedOf(true));
   filled.resultOf(compiled.formula);
   evaluation.hasCome(
@@ -203,7 +200,8 @@ function mayChange(
   evaluation: StepEvaluation,
 ): boolean {
   const { check, formula } = compiled;
-  if (!traitsOf(compiled).usesSteps) return false;
+  // Without steps, only a window that is not full leaves a result open.
+  if (!traitsOf(compiled).usesSteps) return formula.windowMs > 0;
   const { value, when } = evaluation.resultOf(formula);
   if (formula.stepWindows > 0 || presumed !== undefined) return true;
   return check.levels.some((_, level) => {

@@ -127,7 +127,7 @@ function evaluateReading(
 ): Instance {
   const { check, formula, quiet } = compiled;
   const { alerts, wakeAt } = instance;
-  const isQuiet = quiet !== null && point.value >= quiet.low && point.value <= quiet.high;
+  const isQuiet = quiet?.window === null && point.value >= quiet.low && point.value <= quiet.high;
   if (isQuiet && isCalm(instance) && (wakeAt !== 0 || !quiet.needsValue)) return instance;
   // The point is already known. A poll repeats its newest point after any older points, so evaluate that point now.
   if (samples === before)
@@ -142,7 +142,7 @@ function evaluateReading(
   }
   // A late point can start a breach, but it never ends one. A point that is older than all kept points is ignored.
   const counts =
-    formula.holds === 0 &&
+    formula.holds + formula.windowMs === 0 &&
     check.among === null &&
     point.time >= (samples[pointsAt(samples)] as number);
   const isEvaluated = counts && !alerts.some(({ isInBreach }) => isInBreach);

@@ -11,7 +11,7 @@ import { MINUTE_MS } from './points.ts';
 export interface Traits {
   /**
    * Whether the check is evaluated once for each step. Otherwise it is evaluated at each reading: it has one pattern and
-   * no window, or it is a composite alert of Hosted Graphite's API, whose criteria are independent of each other.
+   * no window, or it is an alert of Hosted Graphite's API, whose clients expect a result for each reading.
    */
   readonly usesSteps: boolean;
   /** Whether the check has one input, and no wildcard that an instance would combine. */
@@ -75,7 +75,7 @@ function deriveTraits({ check, formula }: CompiledExpressionCheck): Traits {
   const isWritten = staleAfterMs !== STALE_AFTER_MS || check.keepsLastValue === true;
   const hasWindow = formula.shortestWindowMs !== Infinity;
   return {
-    usesSteps: isNamed ? labelValue(annotations, ID_ANNOTATION) === '' : hasWindow,
+    usesSteps: (isNamed || hasWindow) && labelValue(annotations, ID_ANNOTATION) === '',
     hasOneSeries: formula.inputs.length === 1 && formula.inputs[0]?.hasWildcards === false,
     stepMsMax: Math.min(
       formula.shortestWindowMs,
