@@ -19,11 +19,12 @@ import {
   type Feed,
 } from './compiled-checks.ts';
 import type { Input } from './formula.ts';
-import { samplesLengthMax } from '../legacy/points.ts';
+import { samplesLengthMax } from '../windows/point.ts';
 import { emptyPoints } from '../windows/layout.ts';
 
-/** The most bytes that one window over an expression uses. */
+/** The most bytes that one window over an expression uses, together with its filled twin. */
 const STEP_WINDOW_BYTES =
+  2 *
   Float64Array.BYTES_PER_ELEMENT *
   samplesLengthMax({ windows: [{ name: 'median', ms: 1, slot: 0 }], keepMs: 1, isStepped: false });
 

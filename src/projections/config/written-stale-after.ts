@@ -28,6 +28,9 @@ function changeWithout(change: DefinitionChange): DefinitionChange {
   return { ...change, definition: { ...definition, model } };
 }
 
-function checkWithout({ keepsLastValue: _, ...check }: ExpressionCheck): ExpressionCheck {
+function checkWithout({
+  keepsLastValue: _keepsLastValue,
+  ...check
+}: ExpressionCheck): ExpressionCheck {
   return check;
 }

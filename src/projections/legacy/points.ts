@@ -10,6 +10,7 @@ import {
   endOfPointsUntil,
   newestTime,
   POINTS_MAX,
+  POINTS_MIN,
   pointsAt,
   sectionOf,
   SINCE,
@@ -20,7 +21,6 @@ import {
   BURST_AT,
   CLOCK,
   CLOCKS,
-  HOLES,
   LIVE_POINTS,
   OLDER_SINCE,
   POLL_MS,
@@ -28,15 +28,7 @@ import {
 } from './header.ts';
 import type { Point, Retention } from '../windows/point.ts';
 import { NEVER, READ_AT, READ_AT_LOG_TIME, READING, type Samples } from '../windows/samples.ts';
-import {
-  dropSummariesBefore,
-  shiftSummaries,
-  summarize,
-  summariesLengthMax,
-} from '../windows/summaries.ts';
-
-/** The fewest points to keep. Four points give three intervals, whose median ignores one irregular interval. */
-const POINTS_MIN = 4;
+import { dropSummariesBefore, shiftSummaries, summarize } from '../windows/summaries.ts';
 
 /** The longest wait for the other points of a step. Also the shortest time after which a clock counts as set back. */
 const MINUTE_MS = 60_000;
@@ -97,13 +89,6 @@ export function withPoint(before: Samples, retention: Retention, point: Point): 
   prune(samples, retention, isOldest);
   // Return a copy, because an array that has grown keeps unused capacity.
   return samples.slice();
-}
-
-/** Returns the greatest length that the samples of a series can reach, not counting holes. */
-export function samplesLengthMax({ isStepped, keepMs, windows }: Retention): number {
-  const points = isStepped || keepMs > 0 ? POINTS_MAX : POINTS_MIN;
-  const summaries = windows.reduce((sum, each) => sum + SUMMARIES + summariesLengthMax(each), 0);
-  return HOLES + 1 + summaries + 2 * points;
 }
 
 /** Returns how long this series waits for the other points of a step, once it has its own point. */

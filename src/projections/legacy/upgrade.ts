@@ -62,7 +62,7 @@ export function* upgradeConditions(tx: Transaction): Steps<void> {
 
 /** `front` holds the newest point of the instance. It converts the start of each `held` to the senders' time. */
 function upgradedInstance<Row extends Instance>(
-  { lastStep: _, ...row }: Row,
+  { lastStep: _lastStep, ...row }: Row,
   front: Samples | undefined,
 ): Row {
   const newest = front === undefined ? 0 : newestTime(front);

@@ -9,6 +9,7 @@ import {
   endOfPointsUntil,
   newestTime,
   POINTS_MAX,
+  POINTS_MIN,
   pointsAt,
   sectionOf,
   SINCE,
@@ -49,8 +50,6 @@ export const FAR_MS = 10 * MINUTE_MS;
 /** A timestamp this close to the time at which its point was due counts as that time. */
 export const JITTER_MS = 2 * SECOND_MS;
 const BATCH_MS_MAX = 2 * MINUTE_MS;
-/** The fewest points to keep, so that a check that an edit adds has some points to start from. */
-const POINTS_MIN = 4;
 
 /** Returns the interval of a series, or 0 while it is unknown. */
 export function knownInterval(samples: Samples): number {
@@ -165,7 +164,7 @@ function learn(samples: number[], gapMs: number): void {
   if (gapMs > FAR_MS) return;
   // A lost point explains a longer gap, so only a shorter gap is strong evidence.
   samples[VOTES] = votes - (gapMs < intervalMs ? 2 : 1);
-  if ((samples[VOTES] as number) > 0) return;
+  if (samples[VOTES] > 0) return;
   [samples[INTERVAL], samples[VOTES], samples[IN_A_ROW]] = [rounded, 1, 2];
 }
 

@@ -29,6 +29,9 @@ export const SUMMARIES = 3;
  */
 export const POINTS_MAX = 68;
 
+/** The fewest points that samples keep. They give three intervals, and a check that an edit adds starts with them. */
+export const POINTS_MIN = 4;
+
 export function emptyPoints(windows: readonly Window[]): number[] {
   const samples = [
     NEVER,

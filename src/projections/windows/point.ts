@@ -1,6 +1,8 @@
 /** Describes a point on its way into the samples of a series, and how much history these samples must keep. */
 
+import { FIRST_SECTION, POINTS_MAX, POINTS_MIN, SUMMARIES } from './layout.ts';
 import type { Window } from './samples.ts';
+import { summariesLengthMax } from './summaries.ts';
 
 export interface Point {
   /** The point time, in epoch milliseconds on the sender's clock. */
@@ -29,4 +31,11 @@ export interface Retention {
   readonly keepMs: number;
   /** Whether the check has several series in an instance, or counts steps, so that the input keeps earlier points. */
   readonly isStepped: boolean;
+}
+
+/** Returns the greatest length that the samples of a series can reach, not counting the first section. */
+export function samplesLengthMax({ isStepped, keepMs, windows }: Retention): number {
+  const points = isStepped || keepMs > 0 ? POINTS_MAX : POINTS_MIN;
+  const summaries = windows.reduce((sum, each) => sum + SUMMARIES + summariesLengthMax(each), 0);
+  return FIRST_SECTION + 1 + summaries + 2 * points;
 }

@@ -18,7 +18,6 @@ import type { Monitor } from '../../../commands/config/config.ts';
 import { expressionChecksOf, type Feed } from '../../../projections/conditions/compiled-checks.ts';
 import { asOnePart } from '../../../projections/match/one-part.ts';
 import { hasRule } from '../../../projections/rules.ts';
-import { lagMsMax } from '../../../projections/legacy/points.ts';
 import type { State } from '../../../projections/state.ts';
 import { secretsOfUrl } from '../../http-client/url-secrets.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
@@ -104,13 +103,16 @@ function withSeriesPrefix(rendered: Rendered, prefix: string | undefined): Rende
 const NO_POINTS =
   'Graphite returns no points to evaluate: check the targets, and that from spans three steps or more';
 
+/** How far one input of a check is assumed to lag behind another input. */
+const LAG_MS = 60_000;
+
 /**
  * Returns how much of a series' history the checks need: their longest window. A check with several inputs needs a
  * little more, so that it can go back to the step of an input that lags.
  */
 export function neededHistoryMs(state: State, series: string): number {
   const needsMs = ([{ formula }]: Feed): number =>
-    formula.windowMs + (formula.inputs.length > 1 ? lagMsMax(0) : 0);
+    formula.windowMs + (formula.inputs.length > 1 ? LAG_MS : 0);
   return Math.max(0, ...expressionChecksOf(state).feedsOf(series).map(needsMs));
 }
 

@@ -142,7 +142,7 @@ function noValueText({ check, inputs, lacking, step }: LevelContext): string {
     if (newest?.readAt === null) return `${name} has had no reading`;
     if (newest?.isStale === true) return staleText(name, check.staleAfterMs);
     return step !== null && lacking.includes(name)
-      ? `${name} has no point in the step that ends at ${step.endsAt}`
+      ? `${name} has no point in the step that ends at ${step.endsAt} (to keep its last value, write stale_after)`
       : [];
   });
   const thin = inputs.flatMap(({ readings }) =>
