@@ -84,13 +84,17 @@ describe('the timeline', () => {
   });
 
   test('names the keys that a reload changes, also where a check becomes plain', async () => {
-    const desk = deskWith(FILE).at('0:10').readings({ 'shop.a.node1.failed': 9, 'orders;dc=a': 9 });
+    const desk = deskWith(FILE);
+    for (let i = 1; i <= 6; i++) {
+      const failed = i < 6 ? 0 : 9;
+      desk.wait('10s').readings({ 'shop.a.node1.failed': failed, 'orders;dc=a': 9 });
+    }
     const changed = FILE.replace('ErrorRatio', 'Ratio')
       .replace('critical: 16', 'critical: 20')
       .replace('2 of 3', '5s');
-    const folder = await recorded(reloaded(desk.at('0:15'), changed));
+    const folder = await recorded(reloaded(desk.at('1:15'), changed));
 
-    const { text } = await ask(replayCommand, folder, '--from', at('00:12'), '-o', 'jsonl');
+    const { text } = await ask(replayCommand, folder, '--from', at('01:12'), '-o', 'jsonl');
 
     expect(text).toContain('check Slow: for 2 of 3 → 5s');
     expect(text).toContain(
@@ -111,9 +115,9 @@ describe('tocsin explain', () => {
     expect(lines[3]).toContain('21.000 s after it began = 20.000 for + 1.000 group wait');
     expect(lines.slice(5)).toEqual([
       ' | when it fired:',
-      ' | failed: shop.lisbon.node1.failed = 9 at 01:10',
-      ' | failed: shop.lisbon.node2.failed = 1 at 01:10',
-      ' | served: orders;dc=lisbon = 100 at 01:10',
+      ' | failed: shop.lisbon.node1.failed = 9 at 01:20',
+      ' | failed: shop.lisbon.node2.failed = 1 at 01:20',
+      ' | served: orders;dc=lisbon = 100 at 01:20',
       ' | sum(failed) = 10',
       ' | avg(served, 10s) = 100',
       ' | sum(failed) / avg(served, 10s) = 0.1',

@@ -150,6 +150,9 @@ const CHECKS = {
       series: { cpu: 'servers.<host>.cpu', load: 'servers.*.load' },
       value: 'cpu - default(min(load), 0)',
       above: 50,
+      // The readings have no interval, and come one by one.
+      step: '1m',
+      staleAfter: '5m',
     }),
   ),
 };

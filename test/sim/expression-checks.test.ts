@@ -24,9 +24,32 @@ const SKETCHES: readonly ExpressionSketch[] = [
     value: 'cpu / avg(all)',
     above: 1,
     for: '4s',
+    // The simulated senders have no interval. Without this key, the instances would be young for the whole run.
+    staleAfter: '10s',
   },
   { name: 'Any', series: { all }, when: 'max(held(all > 90, 3s))' },
 ];
+
+/** These checks need reducer version 10. */
+const STEP_SKETCHES: readonly ExpressionSketch[] = [
+  { name: 'Total', series: { all }, value: 'sum(all)', above: 90, step: '2s', delay: '3s' },
+  // The simulated senders are irregular, so steps close with log time too.
+  {
+    name: 'Few',
+    series: { all },
+    value: 'count(all)',
+    below: 3,
+    step: '1s',
+    delay: '1s',
+    for: '2s',
+  },
+  { name: 'Spread', series: { all }, value: 'percentile(all, 90)', above: 50, step: '3s' },
+  { name: 'Tail', value: 'percentile(series, 95, 10s)', above: 90, delay: '2s' },
+  { name: 'Smoothed', series: { all }, value: 'avg(max(all), 6s)', above: 50, step: '2s' },
+];
+
+/** The index of the simulated build whose newest reducer version is 9. */
+const LAST_BUILD_WITHOUT_STEPS = 9;
 
 const SEEDS = thorough(
   Array.from({ length: 40 }, (_, i) => i + 1),
@@ -47,7 +70,10 @@ test.for(SEEDS)(
     const { coverage, problem } = await simulate(
       {
         seed,
-        config: { ...CONFIG, expressionChecks: SKETCHES.map(expressionCheck) },
+        config: {
+          ...CONFIG,
+          expressionChecks: [...SKETCHES, ...STEP_SKETCHES].map(expressionCheck),
+        },
         founder: NEWEST_BUILD,
         members: 3,
         faultyMs: 60_000,
@@ -63,9 +89,26 @@ test.for(SEEDS)(
   },
 );
 
+test.for(SEEDS)('seed %i, through the switch to steps', { timeout: 600_000 }, async (seed) => {
+  const { problem } = await simulate(
+    {
+      seed,
+      config: { ...CONFIG, expressionChecks: SKETCHES.map(expressionCheck) },
+      founder: LAST_BUILD_WITHOUT_STEPS,
+      members: 3,
+      faultyMs: thorough(60_000, 20_000),
+      actionsPerTenSeconds: 1 + (seed % 7),
+      clientPauseMsMax: 3_000,
+    },
+    { digest: nodeDigest, localTimeIn },
+  );
+
+  expect(problem).toBeNull();
+});
+
 // Not in each: the simulated heap is tight, so all breaches of a check may end while they are deferred.
 test('each check has fired in most of those runs', () => {
-  const rare = SKETCHES.filter(
+  const rare = [...SKETCHES, ...STEP_SKETCHES].filter(
     ({ name }) => 2 * covered.filter((run) => run.has(`${name} fired`)).length <= covered.length,
   );
   expect(rare).toEqual([]);
