@@ -1,6 +1,7 @@
 /** Folds the points of a life through the real projection, and records when the alert of its check begins and ends. */
 
 import type { Command } from '../../src/commands/command.ts';
+import type { Config } from '../../src/commands/config/config.ts';
 import { timesField } from '../../src/commands/input/observe.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
@@ -36,7 +37,15 @@ export interface Run {
 const START = Date.parse('2026-01-05T00:00:00Z');
 const msOf = (seconds: number): number => START + Math.round(seconds * 1_000);
 
-export function pagesOf({ arrivals, check, end, outages = [], upgradeAt }: Run): Page[] {
+export function pagesOf(run: Run): Page[] {
+  return pagesUnder(config({ expressionChecks: [expressionCheck(run.check)] }), run);
+}
+
+/** Returns the pages of all checks of a configuration. */
+export function pagesUnder(
+  model: Config,
+  { arrivals, end, outages = [], upgradeAt }: Omit<Run, 'check'>,
+): Page[] {
   const projection = new Projection(INITIAL_STATE);
   const pages: Page[] = [];
   let [index, now] = [0, msOf(Math.min(arrivals[0]?.at ?? 0, upgradeAt ?? Infinity) - 1)];
@@ -52,7 +61,6 @@ export function pagesOf({ arrivals, check, end, outages = [], upgradeAt }: Run):
     }
     now = msOf(seconds);
   };
-  const model = config({ expressionChecks: [expressionCheck(check)] });
   append(
     { kind: 'reducers', version: upgradeAt === undefined ? REDUCERS_MAX : 9 },
     { kind: 'config', origin: 'life', source: '', externalUrl: null, config: model },
