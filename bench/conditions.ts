@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- conditions [--series=100000] [--only=speed|pauses|reload]` measures the cost of expression checks
+ * `npm run bench -- conditions [--series=100000] [--only=speed|former|pauses|reload]` measures the cost of expression checks
  * in the fold.
  *
  * It measures processor time for each reading, heap for each series, and the longest time between two yields to the
@@ -65,9 +65,9 @@ class History {
   readonly #startsAt = this.at;
 
   /** Null is a plain check. */
-  constructor(sketch: ExpressionSketch | null, series: number) {
+  constructor(sketch: ExpressionSketch | null, series: number, version = REDUCERS_MAX) {
     this.series = series;
-    longestPiece(this.fold({ kind: 'reducers', version: REDUCERS_MAX }));
+    longestPiece(this.fold({ kind: 'reducers', version }));
     longestPiece(this.reload(sketch));
   }
 
@@ -163,6 +163,7 @@ class History {
 freezeStates(false);
 for (const [name, measure] of Object.entries({
   speed: measureSpeed,
+  former: compareWithFormer,
   pauses: measurePauses,
   reload: measureReload,
 })) {
@@ -204,6 +205,40 @@ function measureSpeed(): void {
   report('a window of 60 points: bytes a series', long.bytes, 'at most', 2_000);
   report('cost of a reading with ten times the series', many.ns / few.ns, 'at most', 1.5);
   report('cost of a reading with a capture, against one pattern', each.ns / many.ns, 'at most', 3);
+}
+
+/** Compares steps with the engine of reducer version 9, which is the code of release bbe85f4c. */
+function compareWithFormer(): void {
+  console.log(`${'FIGURE, RELATIVE TO REDUCER VERSION 9'.padEnd(66)}MEASURED   TARGET`);
+  const cases = {
+    'one window': WINDOW,
+    'an expression over a window': { ...WINDOW, value: 'avg(series, 1m) + 1' },
+    'an instance for each series': EACH,
+    'one instance': ALL,
+  };
+  for (const [name, sketch] of Object.entries(cases)) {
+    const [former, own] = [filled(sketch, 9), filled(sketch, REDUCERS_MAX)];
+    // The two take turns, and the best round of each counts.
+    let [formerNs, ownNs] = [Infinity, Infinity];
+    for (let round = 0; round < 5; round++) {
+      formerNs = Math.min(formerNs, former.history.nsPerReading(3 * SERIES));
+      ownNs = Math.min(ownNs, own.history.nsPerReading(3 * SERIES));
+    }
+    report(`${name}: readings a second`, formerNs / ownNs, 'at least', 1.5);
+    report(`${name}: bytes a series`, own.bytes / former.bytes, 'at most', 1);
+  }
+}
+
+/** Returns a history whose windows are full, and the bytes that each of its series takes. */
+function filled(
+  sketch: ExpressionSketch,
+  version: number,
+): { readonly history: History; readonly bytes: number } {
+  const before = heapBytes();
+  const history = new History(sketch, SERIES, version);
+  runToCompletion(history.create());
+  runToCompletion(history.read(2 * FILLING_STEPS));
+  return { history, bytes: (heapBytes() - before) / SERIES };
 }
 
 function report(

@@ -1,6 +1,7 @@
 /** Counts `for` in closed steps. A pending alert has a `breachStep` until a step in breach completes `for`. */
 
 import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
+import { withFields } from '../store/with-fields.ts';
 import type { LevelAlert } from '../tables/conditions.ts';
 import type { Evaluation } from './evaluation.ts';
 
@@ -12,17 +13,27 @@ export function withBreachStep(
   isBreach: boolean,
   now: number,
 ): LevelAlert {
-  const { breachStep, isOverdue: wasOverdue = false, ...alert } = before;
-  const { changedAt, isInBreach, phase } = alert;
+  const { breachStep, changedAt, isInBreach, phase } = before;
   const hasLasted = phase === 'firing' || (breachStep === undefined && changedAt + forMs <= now);
   if (evaluation === null || evaluation.onStep === null || !isInBreach || hasLasted)
-    return breachStep === undefined ? before : alert;
+    return breachStep === undefined ? before : withoutBreachStep(before);
   const { end, stepMs } = evaluation.onStep;
   // A breach from before an edit or an upgrade keeps the time that it has lasted.
   const first = Math.min(end, breachStep ?? end - (now - changedAt));
   if (isBreach && end - first >= forMs)
-    return { ...alert, changedAt: Math.min(changedAt, now - forMs) };
+    return { ...withoutBreachStep(before), changedAt: Math.min(changedAt, now - forMs) };
   const isOverdue = evaluation.hasCome(changedAt + forMs + 2 * stepMs);
-  if (first === breachStep && isOverdue === wasOverdue) return before;
-  return { ...alert, breachStep: first, ...(isOverdue && { isOverdue }) };
+  if (first === breachStep && isOverdue === (before.isOverdue === true)) return before;
+  return withFields(withoutBreachStep(before), {
+    breachStep: first,
+    ...(isOverdue && { isOverdue }),
+  });
+}
+
+function withoutBreachStep({
+  breachStep: _step,
+  isOverdue: _isOverdue,
+  ...alert
+}: LevelAlert): LevelAlert {
+  return alert;
 }

@@ -5,7 +5,7 @@
  * that begins and ends within one batch notifies nobody.
  */
 
-import { isSameData } from '../conditions/compiled-checks.ts';
+import { isSameData, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import {
   alertOfLevel,
   evaluateInstance,
@@ -16,7 +16,8 @@ import {
 import { endAlert } from '../life-cycle/life-cycle.ts';
 import type { Steps } from '../store/steps.ts';
 import { visitRows } from '../store/visited.ts';
-import type { Instance, Progress } from '../tables/conditions.ts';
+import { withFields } from '../store/with-fields.ts';
+import { newInstance, type Instance, type Progress, type Wait } from '../tables/conditions.ts';
 import type { Transaction } from '../transaction.ts';
 import { closesInSilenceAt, reachedBy, stepEndAt } from './closing.ts';
 import {
@@ -46,14 +47,15 @@ export function* advance<Row extends Instance>(
   const { compiled, inputs } = sources;
   const course = yield* courseOf(sources, before);
   if (course === null) return yield* evaluateWithoutSteps(tx, subject, sources, before, occasion);
-  const { closed, front, pace, waits } = course;
+  const { closed, closing, front, pace, progress } = course;
   const { stepMs } = pace;
-  let row = withProgress(course.isRewound ? rewound(before, closed) : before, course.progress);
-  let end = course.progress.closed;
+  const { hasOneSeries } = traitsOf(compiled);
+  let row = withProgress(course.isRewound ? rewound(before, closed) : before, progress);
+  let end = progress.closed;
   // The last step is evaluated again first, because a late point may have changed it.
   if (
     closed > end &&
-    (traitsOf(compiled).hasOneSeries || course.progress.closed !== before.progress?.closed)
+    (end !== before.progress?.closed || (hasOneSeries && compiled.check.stepMs === undefined))
   )
     end = stepEndAt(end, stepMs) + stepMs;
   end =
@@ -63,24 +65,21 @@ export function* advance<Row extends Instance>(
     const step = yield* stepOf(sources, course, end);
     const evaluation = yield* evaluationOn(sources, row, step);
     if (occasion === 'start') row = evaluateInstance(tx, subject, row, evaluation, occasion);
-    else row = evaluateStep(tx, subject, row, evaluation, course, end);
+    else row = evaluateStep(tx, subject, row, evaluation, course);
     if (end === closed) {
-      const { waits: _, ...progress } = row.progress ?? course.progress;
-      row = withProgress(row, { ...progress, closed, ...(waits.length > 0 && { waits }) });
-      if (!step.isOver && evaluation.filled !== null)
-        evaluation.hasCome(overAt(compiled, front, end));
+      row = withProgress(row, progressAfter(row.progress ?? progress, closed, closing.waits));
       const deadline = Math.min(
         evaluation.changesAt,
-        course.changesAt,
+        closing.changesAt,
         silenceDeadline(sources, row, course),
       );
-      const [only] = inputs[0]?.all.length === 1 && isCalm(row) ? inputs[0].all : [];
-      const isDerivable =
-        traitsOf(compiled).hasOneSeries &&
+      const only = hasOneSeries && inputs[0]?.all.length === 1 ? inputs[0].latest : undefined;
+      const isImplied =
         only !== undefined &&
+        isCalm(row) &&
         row.progress?.valuedAt === front.heardAt &&
-        reachedBy(compiled, only[1])[0] === closed;
-      return [isDerivable ? withProgress(row, undefined) : row, deadline];
+        reachedBy(compiled, only)[0] === closed;
+      return [isImplied ? withoutProgress(row) : row, deadline];
     }
     // Steps without points all have the same value, so only the first and the last of them are evaluated.
     const isSkipping =
@@ -89,6 +88,20 @@ export function* advance<Row extends Instance>(
     end = Math.min(closed, Math.max(last, stepEndAt(end, stepMs) + stepMs));
     yield;
   }
+}
+
+function progressAfter(
+  { born, counted, valuedAt }: Progress,
+  closed: number,
+  waits: readonly Wait[],
+): Progress {
+  return {
+    closed,
+    born,
+    valuedAt,
+    ...(counted !== undefined && { counted }),
+    ...(waits.length > 0 && { waits }),
+  };
 }
 
 /** Moves an instance back to the step `closed`. `for` and `held` keep the time that they have lasted. */
@@ -132,24 +145,31 @@ export function isCalm({ alerts, hadValue, presumed }: Instance): boolean {
   return hadValue && alerts.length === 0 && presumed === undefined;
 }
 
+/** Whether silence could start a breach. A total that only has an upper threshold can only recover in silence. */
+export function needsTimerWhenCalm(compiled: CompiledExpressionCheck): boolean {
+  const { check, quiet } = compiled;
+  return check.noData === 'fire' || (traitsOf(compiled).noticesSilence && quiet?.low !== -Infinity);
+}
+
 function evaluateStep<Row extends Instance>(
   tx: Transaction,
   subject: Subject,
   before: Row,
   evaluation: StepEvaluation,
   { closed, front, progress: first }: Course,
-  end: number,
 ): Row {
   const { check, formula } = subject.compiled;
   const { value, when } = evaluation.resultOf(formula);
+  const end = evaluation.onStep?.end ?? closed;
   let progress = before.progress ?? first;
   const occasion = progress.counted === end ? 'revision' : 'reading';
-  for (const level of check.levels.keys()) {
+  for (let level = 0; level < check.levels.length; level++) {
     const alert = before.alerts.find((each) => each.level === level);
     if (Number.isNaN(resultOfLevel(check, level, value, when, alert))) continue;
-    progress = { ...progress, valuedAt: front.heardAt };
-    if (check.among !== null && evaluation.openCause(check, level, alert) === null)
-      progress = { ...progress, counted: end };
+    if (progress.valuedAt !== front.heardAt) progress = { ...progress, valuedAt: front.heardAt };
+    const cause = evaluation.openCause(check, level, alert);
+    if (cause === 'step not over') evaluation.hasCome(overAt(subject.compiled, front, end));
+    if (cause === null && check.among !== null) progress = withFields(progress, { counted: end });
   }
   // With `keep_firing_for`, a breach that is over still deserves its alert.
   const isPast = end < closed && check.keepFiringMs === 0;
@@ -175,12 +195,11 @@ function silenceDeadline(
   row: Instance,
   { closed, front, pace }: Course,
 ): number {
-  const { check, formula, quiet } = compiled;
+  const { check, formula } = compiled;
   const { keepsValueMs, noticesSilence } = traitsOf(compiled);
-  // A total that only has an upper threshold can only recover in silence.
   const matters =
     isCalm(row) && row.held.length === 0
-      ? check.noData === 'fire' || (noticesSilence && quiet?.low !== -Infinity)
+      ? needsTimerWhenCalm(compiled)
       : check.noData !== 'keep' || noticesSilence || keepsValueMs > 0;
   // After this long, all windows are empty, and every count of steps is complete.
   const countedMs = check.forMs + (3 + (check.among?.readings ?? 0)) * pace.stepMs;
@@ -191,11 +210,16 @@ function silenceDeadline(
   return Math.max(now + 1, closesInSilenceAt(compiled, front, pace, next, gaps));
 }
 
-export function withProgress<Row extends Instance>(row: Row, progress: Progress | undefined): Row {
-  if (progress !== undefined)
-    return isSameData(progress, row.progress) ? row : { ...row, progress };
-  const { progress: _, ...rest } = row;
-  return rest as Row;
+export function withProgress<Row extends Instance>(row: Row, progress: Progress): Row {
+  if (row.progress === progress) return row;
+  return row.progress === undefined
+    ? (withFields<Instance>(row, { progress }) as Row)
+    : { ...row, progress };
+}
+
+function withoutProgress<Row extends Instance>({ progress: _progress, ...row }: Row): Row {
+  // A copy that begins with this literal has a compact shape, which all such rows share.
+  return Object.assign(newInstance(row.startedAt), row) as Instance as Row;
 }
 
 function withWindows<Row extends Instance>(
@@ -204,5 +228,6 @@ function withWindows<Row extends Instance>(
   filledWindows: Instance['stepWindows'],
 ): Row {
   const differs = filledWindows !== undefined && !isSameData(filledWindows, stepWindows);
-  return { ...row, ...(stepWindows && { stepWindows }), ...(differs && { filledWindows }) } as Row;
+  const windows = { ...(stepWindows && { stepWindows }), ...(differs && { filledWindows }) };
+  return Object.assign({}, row, windows) as Instance as Row;
 }

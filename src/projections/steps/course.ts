@@ -35,7 +35,10 @@ export interface Sources {
 }
 
 /** Where the steps of an instance stand. */
-export interface Course extends Closing {
+export interface Course {
+  readonly closing: Closing;
+  /** The end of the newest closed step. */
+  readonly closed: number;
   readonly front: Front;
   readonly pace: Pace;
   /** The progress before this evaluation. Its step is the last step that was evaluated, or precedes the first. */
@@ -74,7 +77,7 @@ export function* courseOf(
     // The first series to report may have a slow clock. So youth counts from the newest of the first points.
     const isFirstRound = front.newest - before.born < FAR_MS && !inputs.some(hasSecondPoint);
     const progress = isFirstRound ? { ...before, born: front.newest } : before;
-    return { ...closing, front, pace, progress, isRewound };
+    return { closing, closed: closing.closed, front, pace, progress, isRewound };
   }
   const { hadValue, progress: marker, startedAt } = instance;
   const valuedAt = front.heardAt;
@@ -101,7 +104,7 @@ export function* courseOf(
     progress = { closed: stepEndAt(oldest, pace.stepMs), born: front.newest, valuedAt };
   }
   return {
-    ...closing,
+    closing,
     closed: Math.max(closing.closed, progress.closed),
     front,
     pace,
@@ -143,6 +146,7 @@ export function* stepOf(
     progress: { born },
   } = course;
   const { keepsValueMs } = traitsOf(compiled);
+  const awaited: number[] = [];
   let [hasPoint, isEmpty, isDropped, isJoined, next] = [false, true, false, false, Infinity];
   for (const [i, input] of inputs.entries()) {
     const found = yield* input.surroundings(pace, end, keepsValueMs);
@@ -151,23 +155,19 @@ export function* stepOf(
     isDropped ||= found.isDropped;
     isJoined ||= found.hasNewSeries && input.knownMs !== Infinity && inputs.length > 1;
     next = Math.min(next, found.next);
+    if (course.closing.waits.length > 0 && input.rear < stepEndAt(front.newest, pace.stepMs))
+      awaited.push(i);
   }
   const isUnpaired =
     inputs.length > 1 &&
     sendersTime(front, now) - born < PAIRING_MS &&
     !inputs.some(hasSecondPoint) &&
     inputs.some(({ rear }) => rear < front.newest - JITTER_MS);
-  const awaited = inputs.flatMap((input, i) =>
-    end === course.closed &&
-    course.waits.length > 0 &&
-    input.rear < stepEndAt(front.newest, pace.stepMs)
-      ? i
-      : [],
-  );
   const isOver = end < course.closed || overAt(compiled, front, end) <= now;
   let cause: Step['cause'] = isJoined && !isOver ? 'step not over' : null;
   if (isUnpaired || isDropped) cause = isDropped ? 'dropped' : 'young';
-  return { ...pace, end, born, isOver, hasPoint, isEmpty, cause, next, awaited };
+  const { delayMs, isWritten, stepMs } = pace;
+  return { stepMs, isWritten, delayMs, end, born, isOver, hasPoint, isEmpty, cause, next, awaited };
 }
 
 /** Evaluates an instance on one step, and a second time if the result would change anything. */
@@ -208,7 +208,10 @@ function mayChange(
     const alert = alerts.find((each) => each.level === level);
     const result = resultOfLevel(check, level, value, when, alert);
     if (alert === undefined) return result === 1;
-    return !(result === 1 && alert.isInBreach && alert.phase === 'firing' && check.among === null);
+    if (result !== 1 || !alert.isInBreach || check.among !== null) return true;
+    // A breach that goes on changes its alert only by completing `for`.
+    const lastedMs = (evaluation.onStep?.end ?? Infinity) - (alert.breachStep ?? -Infinity);
+    return alert.phase !== 'firing' && lastedMs >= check.forMs;
   });
 }
 

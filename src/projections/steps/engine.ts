@@ -28,14 +28,14 @@ import { listeningTime, type Resumptions } from '../time/gaps.ts';
 import type { Transaction } from '../transaction.ts';
 import { newestTime, pointsAt } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
-import { NEVER, READ_AT, READING, takesDifferences, type Samples } from '../windows/samples.ts';
+import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
 import { advance, isCalm, withProgress } from './advance.ts';
+import { staysCalm } from './calm.ts';
 import { reachedBy } from './closing.ts';
 import { evaluationOn, newestEvaluation, type Sources } from './course.ts';
 import { InputSeries } from './input-series.ts';
 import { isLate, withPoint } from './points.ts';
 import { traitsOf } from './traits.ts';
-import { changeOf, statisticOf } from './window-values.ts';
 
 export const STEP_ENGINE: Engine = {
   withReading,
@@ -92,26 +92,6 @@ function withReading(
   if (marked !== row) tx.put('instances', instance, marked as NamedInstance);
   tx.instancesToEvaluate.set(instance, 'reading');
   return { checkId, input, samples, instance };
-}
-
-/** Whether the evaluation of an instance with one series can be skipped, because it would change nothing. */
-function staysCalm(
-  compiled: CompiledExpressionCheck,
-  row: Instance,
-  samples: Samples,
-  closed: number,
-): boolean {
-  const { quiet } = compiled;
-  if (quiet === null || !isCalm(row)) return false;
-  const { high, low, needsValue, window } = quiet;
-  if (row.wakeAt === 0 && (needsValue || (traitsOf(compiled).noticesSilence && low !== -Infinity)))
-    return false;
-  const [end, stepMs] = reachedBy(compiled, samples);
-  if (end !== closed && end !== closed + stepMs) return false;
-  let value = newestTime(samples) < end ? (samples[READING] as number) : NaN;
-  if (window !== null)
-    value = (takesDifferences(window) ? changeOf : statisticOf)(samples, window, end);
-  return value >= low && value <= high;
 }
 
 /** Evaluates a check without steps, after a point has changed the samples of its series from `before` to `samples`. */

@@ -88,11 +88,14 @@ export function withPoint(
   const end = endOfPointsUntil(samples, time);
   // `rate` and `delta` need the last point before their window. A plain input needs the last point before the step.
   const lastBefore = windows.some(takesDifferences) ? edge : from;
+  const isShifted =
+    end === samples.length &&
+    time > newest &&
+    isOldestUnused(samples, POINTS_MIN, edge, lastBefore);
   if (end === pointsAt(samples)) noteOldest(samples, windows, time);
   if (point.replaces && end > pointsAt(samples) && samples[end - 2] === time)
     samples[end - 1] = value;
-  else if (end === samples.length && isOldestUnused(samples, POINTS_MIN, edge, lastBefore))
-    shiftIn(samples, time, value);
+  else if (isShifted) shiftIn(samples, time, value);
   else samples.splice(end, 0, time, value);
   if (time < newest) splitOwed(samples, time, value);
   noteArrival(samples, point, time - newest);
@@ -101,7 +104,7 @@ export function withPoint(
   prune(samples, windows, from, time);
   dropOwedBefore(samples, edge);
   // An array that has changed its length keeps unused capacity, so copy it.
-  return samples.length === before.length ? samples : samples.slice();
+  return isShifted && samples.length === before.length ? samples : samples.slice();
 }
 
 function longestMs(windows: readonly Window[]): number {
