@@ -214,6 +214,11 @@ function compareWithFormer(): void {
     'one window': WINDOW,
     'an expression over a window': { ...WINDOW, value: 'avg(series, 1m) + 1' },
     'an instance for each series': EACH,
+    'two inputs for each instance': {
+      series: { a: EACH.series.cpu, b: EACH.series.cpu },
+      value: 'a / b',
+      above: 90,
+    },
     'one instance': ALL,
   };
   for (const [name, sketch] of Object.entries(cases)) {

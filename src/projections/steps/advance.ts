@@ -106,6 +106,7 @@ function progressAfter(
 
 /** Moves an instance back to the step `closed`. `for` and `held` keep the time that they have lasted. */
 function rewound<Row extends Instance>(row: Row, closed: number): Row {
+  if (row.held.length + row.alerts.length === 0) return withWindows(row, undefined, undefined);
   const ms = closed - (row.progress?.closed ?? closed);
   const held = row.held.map((each, i) => (i % 2 === 0 ? each : each + ms));
   const alerts = row.alerts.map((each) =>

@@ -77,7 +77,8 @@ export function withPoint(
   point: Point,
   closed: number,
 ): Samples {
-  const from = Math.min(closed, newestTime(before));
+  // Steps that have closed in silence begin again at the newest point, if the missing points turn up.
+  const from = closed > newestTime(before) + MINUTE_MS ? newestTime(before) : closed;
   const edge = from - longestMs(windows);
   if (point.replaces && isKnown(before, windows, point, edge)) return before;
   const samples = isClockSetBack(before, point) ? emptyPoints(windows) : before.slice();
