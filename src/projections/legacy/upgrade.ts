@@ -3,9 +3,12 @@
  * alerts keep their phase. The new engine only sets its timers, so the switch alone starts or ends no alert.
  */
 
+import { definitionKey } from '../../commands/config/definitions.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { checkWithId, expressionChecksOf } from '../conditions/compiled-checks.ts';
 import type { Input } from '../conditions/formula.ts';
 import { rowsIn, seriesOfInputs } from '../conditions/instance-series.ts';
+import { changeChecks } from '../definitions/changed-checks.ts';
 import { STEP_ENGINE } from '../steps/engine.ts';
 import { addOwed, IN_A_ROW, INTERVAL } from '../steps/owed.ts';
 import { FAR_MS, IS_POLLED, roundedInterval, STAMP, VOTES, VOTES_KNOWN } from '../steps/points.ts';
@@ -20,6 +23,7 @@ import { HOLES, POLL_MS, STEP } from './header.ts';
 
 /** `tx` must already have the new reducer version. */
 export function* upgradeConditions(tx: Transaction): Steps<void> {
+  yield* markWrittenStaleAfter(tx);
   const checks = expressionChecksOf(tx);
   if (checks.byId.size === 0) return;
   for (const row of tx.rowsAmong('tracks', null)) {
@@ -57,6 +61,37 @@ export function* upgradeConditions(tx: Transaction): Steps<void> {
     }
     tx.put('instances', key, upgradedInstance(row, front));
     if (!tx.instancesToEvaluate.has(key)) tx.instancesToEvaluate.set(key, 'start');
+  }
+}
+
+/**
+ * Marks the checks of the API whose text has `stale_after: 10m`, so that their inputs go on keeping their last values.
+ * Earlier versions do not store that mark. Checks of the file get it when the members apply their file after the switch.
+ */
+function* markWrittenStaleAfter(tx: Transaction): Steps<void> {
+  const last = tx.config;
+  const before = last?.command.config.expressionChecks;
+  if (last === null || before === undefined) return;
+  const expressionChecks: ExpressionCheck[] = [];
+  for (const check of before) {
+    const text = tx.get('definitions', definitionKey('checks', check.name))?.text;
+    const isWritten = check.staleAfterMs === STALE_AFTER_MS && hasStaleAfter(text);
+    yield void expressionChecks.push(isWritten ? { ...check, keepsLastValue: true } : check);
+  }
+  if (expressionChecks.every((check, i) => check === before[i])) return;
+  const config = { ...last.command.config, expressionChecks };
+  // No name counts as edited, so all rows and timers stay.
+  yield* changeChecks(tx, { ...last, command: { ...last.command, config } }, new Set());
+}
+
+/** Whether the JSON text of a definition gives `stale_after` a value. `text` is undefined for a check of the file. */
+function hasStaleAfter(text: string | undefined): boolean {
+  if (text?.includes('"stale_after"') !== true) return false;
+  try {
+    return ((JSON.parse(text) as { readonly stale_after?: unknown }).stale_after ?? null) !== null;
+  } catch {
+    // The fold must not fail on a text that no member would have written.
+    return false;
   }
 }
 
