@@ -13,6 +13,7 @@ import {
 } from '../../projections/conditions/compiled-checks.ts';
 import { instancesOf, type InstanceView } from '../../projections/conditions/views.ts';
 import type { State } from '../../projections/state.ts';
+import { traitsOf } from '../../projections/steps/traits.ts';
 import { rowAt } from '../../projections/store/pages.ts';
 
 /**
@@ -54,9 +55,9 @@ function isRelevant(
   );
 }
 
-/** Returns whether a check compares this series with other inputs by their timestamps. */
+/** Returns whether a check puts the points of this series into steps, by their timestamps. */
 export function isAlignedIn(state: State, series: string): boolean {
   return expressionChecksOf(state)
     .feedsOf(series)
-    .some(([{ formula }]) => formula.inputs.length > 1);
+    .some(([compiled]) => compiled.formula.inputs.length > 1 || traitsOf(compiled).usesSteps);
 }

@@ -42,7 +42,7 @@ export interface Incident {
   readonly definitions: readonly Put[];
   /** The readings by series name. Each list begins with the last reading before the range, if there is one. */
   readonly series: ReadonlyMap<string, readonly Reading[]>;
-  /** The series that a check compares with other inputs by their timestamps. */
+  /** The series whose points a check puts into steps, by their timestamps. */
   readonly aligned: ReadonlySet<string>;
   readonly alerts: readonly RecordedAlert[];
   readonly pings: readonly { readonly at: number; readonly ping: Ping }[];

@@ -48,8 +48,14 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
     .sort(([a], [b]) => compareStrings(a, b))
     .map(([each, readings]) => {
       const ownMs = usualDelayMs(readings, intervalMs);
-      const shiftMs = aligned.has(each) ? alignedShiftMs : ownMs;
-      return placeReadings(each, readings, { startAt, endMs, intervalMs }, { ownMs, shiftMs });
+      const isAligned = aligned.has(each);
+      const shiftMs = isAligned ? alignedShiftMs : ownMs;
+      return placeReadings(
+        each,
+        readings,
+        { startAt, endMs, intervalMs },
+        { isAligned, ownMs, shiftMs },
+      );
     });
   return {
     name,
@@ -99,16 +105,24 @@ function usualDelayMs(readings: readonly Reading[], intervalMs: number): number 
   return Math.trunc((delays[delays.length >>> 1] ?? 0) / intervalMs) * intervalMs;
 }
 
+interface Placement {
+  /** Whether a check puts the points of the series into steps of its own. */
+  readonly isAligned: boolean;
+  /** The usual delay of the series. */
+  readonly ownMs: number;
+  /** The time that is added to each timestamp. */
+  readonly shiftMs: number;
+}
+
 /**
  * Puts each reading of a series at the step of its timestamp. If two readings fall on one step, the later reading wins.
- * A reading that arrived late or out of order becomes an item of `points` instead. `ownMs` is the usual delay of the
- * series, and `shiftMs` is added to its timestamps.
+ * A reading that arrived late or out of order becomes an item of `points` instead.
  */
 function placeReadings(
   name: string,
   readings: readonly Reading[],
   { endMs, intervalMs, startAt }: Pick<PipelineTest, 'endMs' | 'intervalMs' | 'startAt'>,
-  { ownMs, shiftMs }: { readonly ownMs: number; readonly shiftMs: number },
+  { isAligned, ownMs, shiftMs }: Placement,
 ): { readonly name: string; readonly samples: Samples; readonly points: readonly TestPoint[] } {
   const steps = Math.floor(endMs / intervalMs) + 1;
   const samples = Array.from({ length: steps }, (): number | null => null);
@@ -117,7 +131,11 @@ function placeReadings(
   for (const { at, replaces, time, value } of readings) {
     // A reading without a timestamp is placed at its arrival.
     const sinceStartMs = time === at ? at - startAt : time + shiftMs - startAt;
-    const step = Math.min(steps - 1, Math.ceil(sinceStartMs / intervalMs));
+    // The steps of a check end at multiples of the interval, so an aligned reading must not move across such a time.
+    const ownStep = isAligned
+      ? Math.floor((sinceStartMs + (startAt % intervalMs)) / intervalMs)
+      : Math.ceil(sinceStartMs / intervalMs);
+    const step = Math.min(steps - 1, ownStep);
     const isOnTime = time > newestTime && at - time - ownMs <= LATE_STEPS * intervalMs;
     if (time === at || (isOnTime && step >= 0)) {
       samples[step] = value;
