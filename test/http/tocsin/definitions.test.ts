@@ -56,21 +56,30 @@ const RATIO = `
     for: 1m
 `;
 
-/** In `eu` a fifth of the requests fail, `us` has too few requests, and `ap` has no total. */
+/** The points of round `n`. In `eu` a fifth of the requests fail, `us` has too few requests, and `ap` has no total. */
+const counters = (n: number) => [
+  `web.eu.a.errors ${10 * n}`,
+  `web.eu.b.errors ${10 * n}`,
+  `requests;dc=eu ${100 * n}`,
+  `web.us.a.errors ${n}`,
+  `requests;dc=us ${2 * n}`,
+  `web.ap.a.errors ${n}`,
+];
+
+/** Sends the counters of the rounds `first` to `last`, 10 s apart. */
+async function sendRounds(desk: Desk, first: number, last: number): Promise<void> {
+  for (let n = first; n <= last; n++) {
+    if (n > 0) pass(desk, 9);
+    await send(desk, ...counters(n));
+    // An instance is evaluated at most once a second.
+    pass(desk, 1);
+  }
+}
+
+/** The instances are no longer young, and `eu` is pending. */
 async function ratioDesk(): Promise<Desk> {
   const desk = await deskWith(`checks:${RATIO}`);
-  const counters = (n: number) => [
-    `web.eu.a.errors ${10 * n}`,
-    `web.eu.b.errors ${10 * n}`,
-    `requests;dc=eu ${100 * n}`,
-    `web.us.a.errors ${n}`,
-    `requests;dc=us ${2 * n}`,
-    `web.ap.a.errors ${n}`,
-  ];
-  await send(desk, ...counters(0));
-  pass(desk, 10);
-  await send(desk, ...counters(1));
-  pass(desk, 1);
+  await sendRounds(desk, 0, 3);
   return desk;
 }
 
@@ -255,7 +264,7 @@ describe('series and instances', () => {
       ...Array.from({ length: 2_500 }, (_, i) => `${nameOf(2_499 - i)} ${i === 7 ? 95 : 1}`),
     );
     pass(desk, 60);
-    await send(desk, `${nameOf(1)} 999`, 'other 1');
+    await send(desk, `${nameOf(1)} 999`, `${nameOf(2_492)} 95`, 'other 1');
     for (const check of ['Plain', 'Window']) {
       const { count, instances: first } = await instances(desk, `${check}&limit=4`);
       expect([count, ...first.map(({ name, state }) => `${name} ${state}`)]).toEqual([
@@ -295,19 +304,19 @@ describe('series and instances', () => {
     const desk = await ratioDesk();
     const { instances: all } = await instances(desk, 'ErrorRatio');
     expect(all.map(({ name, text }) => `${name}: ${text}`)).toEqual([
-      `dc=eu: pending, fires at ${new Date(NOON + 70_000).toISOString()} if the breach lasts: 0.2 is above 0.05`,
+      `dc=eu: pending, fires at ${new Date(NOON + 91_000).toISOString()} if the breach lasts: 0.2 is above 0.05`,
       'dc=ap: does not fire: no value, because total has no series (no_data: keep)',
       'dc=us: does not fire: 0.5 is above 0.05, but `rate(total, 5m) > 1` is false',
     ]);
-    pass(desk, 60);
+    await sendRounds(desk, 4, 9);
     const { alerts, checks } = await explained(desk, 'alertname=ErrorRatio');
     const origin = alerts[0]?.origin;
     expect(origin).toMatchObject({ kind: 'expression', series: '', limits: { high: 0.05 } });
-    const at = new Date(NOON + 10_000).toISOString();
+    const at = new Date(NOON + 90_000).toISOString();
     expect(origin?.evaluation && evaluationLines(origin.evaluation)).toEqual([
-      `errors: web.eu.a.errors = 10 at ${at}, rate(errors, 5m) = 1`,
-      `errors: web.eu.b.errors = 10 at ${at}, rate(errors, 5m) = 1`,
-      `total: requests;dc=eu = 100 at ${at}`,
+      `errors: web.eu.a.errors = 90 at ${at}, rate(errors, 5m) = 1`,
+      `errors: web.eu.b.errors = 90 at ${at}, rate(errors, 5m) = 1`,
+      `total: requests;dc=eu = 900 at ${at}`,
       'sum(rate(errors, 5m)) = 2',
       'rate(total, 5m) = 10',
       'sum(rate(errors, 5m)) / rate(total, 5m) = 0.2',
@@ -359,7 +368,7 @@ describe('pending alerts', () => {
     const before = desk.node.view().state;
     await send(desk, 'web.ap.a.errors 5');
     expect(stateChanges(before, desk.node.view().state).pending).toBe(false);
-    pass(desk, 60);
+    await sendRounds(desk, 4, 9);
     expect(stateChanges(before, desk.node.view().state).pending).toBe(true);
   });
 

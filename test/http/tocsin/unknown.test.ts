@@ -79,6 +79,7 @@ describe.each([
     'series: {y: h.<host>.cpu}, value: (y)',
   ],
 ])('an instance of %s', (_, keys, respelled) => {
+  const hasSteps = keys.includes('<host>');
   const above = (limit: number, more = ''): string => checks(`${keys}, above: ${limit}${more}`);
 
   it('is not evaluated from an edit until its own next reading', async () => {
@@ -133,7 +134,8 @@ describe.each([
     ['4s', 4, ', stale_after: 4s'],
     ['2h', 7_200, ', stale_after: 2h'],
   ])('has no value when its series stops for longer than %s', async (text, seconds, more) => {
-    const desk = await deskWith(above(95, more));
+    // Named inputs keep their last value only if `stale_after` is written.
+    const desk = await deskWith(above(95, hasSteps ? `, stale_after: ${text}` : more));
     await send(desk, 'h.a.cpu 1', 'h.b.cpu 1');
     pass(desk, seconds - 2);
     expect(await states(desk)).toEqual(['ok', 'ok']);
@@ -148,9 +150,26 @@ describe.each([
     await send(desk, 'h.a.cpu 99');
     apply(desk, above(89, ', for: 1m'));
     expect(await states(desk)).toEqual(['pending']);
+    // With steps, `for` counts only steps that have a value.
+    for (let i = 0; hasSteps && i < 7; i++) {
+      pass(desk, 8);
+      await send(desk, 'h.a.cpu 99');
+    }
     pass(desk, 3_600);
     expect(await states(desk)).toEqual(['firing']);
   });
+});
+
+it('an instance of named inputs has no value once its steps close in silence', async () => {
+  const desk = await deskWith(checks("series: {x: 'h.<host>.cpu'}, value: x, above: 95"));
+  await send(desk, 'h.a.cpu 1');
+  pass(desk, 290);
+  expect(await states(desk)).toEqual(['ok']);
+  pass(desk, 10);
+  expect(await states(desk)).toEqual(['no-value']);
+  expect(await reasons(desk)).toEqual([
+    expect.stringMatching(/x has no point in the step.*write stale_after/),
+  ]);
 });
 
 describe('a check', () => {
