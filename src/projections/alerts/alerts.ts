@@ -181,9 +181,9 @@ function mergePush(tx: Transaction, before: Alert | undefined, pushed: Alert): A
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
   const { awaitedBy, continuedIn, formerOrigins, others, replaces } = before;
-  const { dip, expiredAck, hasPausedEscalation } = before;
+  const { dip, expiredAck, hasPausedEscalation, hasReturned } = before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
-  if ((link ?? dip ?? expiredAck ?? hasPausedEscalation) === undefined) return row;
+  if ((link ?? dip ?? expiredAck ?? hasPausedEscalation ?? hasReturned) === undefined) return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
@@ -193,6 +193,7 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(dip !== undefined && row.resolved && { dip }),
     ...(expiredAck !== undefined && !isNewOccurrence && { expiredAck }),
     ...(hasPausedEscalation !== undefined && { hasPausedEscalation }),
+    ...(hasReturned !== undefined && !isNewOccurrence && { hasReturned }),
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),
   };

@@ -1,9 +1,10 @@
 /**
  * Handles the on-call effects of an alert that begins to fire: it may wake a paused escalation, restore an
  * acknowledgement that was suspended while the alert was briefly resolved, or apply an Unacknowledge or Escalate that a
- * person gave during that dip. A hold may also acknowledge the alert.
+ * person gave during that dip. A hold may also acknowledge the alert. A return is recorded in the alert's row.
  */
 
+import { hasRule } from '../rules.ts';
 import type { Alert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import { markExpiredAck, restoreAck } from './acks.ts';
@@ -17,6 +18,7 @@ import { holdAlert } from './held-alerts.ts';
  */
 export function afterFiring(tx: Transaction, key: string, before: Alert | undefined): void {
   if (before?.dip === undefined && tx.config?.command.config.escalations === undefined) return;
+  markReturn(tx, key, before);
   const alert = tx.get('alerts', key);
   if (alert === undefined) return;
   const ack = suspendedAck(before?.dip, tx.at);
@@ -44,4 +46,11 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   // During an edit, the alert's groups are not final, and a successor inherits its acknowledgement instead.
   else if (isInHoldingGroup && handBack === undefined && tx.begunAlerts === null)
     holdAlert(tx, key, alert);
+}
+
+/** Records that an alert has returned, so that its page can say so. An alert that an edit had replaced never resolved. */
+function markReturn(tx: Transaction, key: string, before: Alert | undefined): void {
+  if (before?.resolved !== true || before.replacedBy !== undefined) return;
+  const alert = hasRule(tx, 'returnMarks') ? tx.get('alerts', key) : undefined;
+  if (alert !== undefined) tx.put('alerts', key, { ...alert, hasReturned: true });
 }

@@ -35,10 +35,12 @@ export interface Downgrade {
   readonly to: string;
 }
 
-/** No alert is in two of these lists. */
+/** Apart from `returned`, no alert is in two of these lists. */
 export interface Sections {
   /** The firing alerts with which the message begins. */
   readonly leading: readonly NotifiedAlert[];
+  /** The alerts of `leading` that are news to the integration, and had resolved shortly before they fired. */
+  readonly returned: readonly NotifiedAlert[];
   readonly downgrades: readonly Downgrade[];
   /** The other firing alerts that nobody has acknowledged. */
   readonly open: readonly NotifiedAlert[];
@@ -97,7 +99,22 @@ export function* sectionsOf(
   const unlessLeading = (list: NotifiedAlert[]): NotifiedAlert[] => (list === leading ? [] : list);
   const rest = (lists: ByNews): readonly NotifiedAlert[] =>
     unlessLeading(lists.news).concat(unlessLeading(lists.known));
-  return { leading, downgrades, open: rest(open), acknowledged: rest(owned), ...ended };
+  const returned = leading === known ? [] : yield* returnsAmong(delivery, leading);
+  return { leading, returned, downgrades, open: rest(open), acknowledged: rest(owned), ...ended };
+}
+
+function* returnsAmong(
+  { state }: Summarized,
+  alerts: readonly NotifiedAlert[],
+): Steps<readonly NotifiedAlert[]> {
+  const returned: NotifiedAlert[] = [];
+  for (const alert of alerts) {
+    yield;
+    const row = state && get(state().alerts, alert.fingerprint);
+    // The edit or preview of an earlier message must not mention a later return.
+    if (row?.hasReturned === true && row.startsAt <= alert.startsAt) returned.push(alert);
+  }
+  return returned;
 }
 
 type Ending = 'resolved' | 'expired' | 'edited' | 'forgotten';

@@ -22,6 +22,8 @@ export interface Story {
   /** What the message is about. `update` means that some alerts have ended while other alerts still fire. */
   readonly topic: 'firing' | 'downgraded' | 'update' | 'resolved' | 'expired' | 'ended';
   readonly leading: Listing;
+  /** The alerts of `leading` that have returned after a short resolution. */
+  readonly returned: Listing;
   /** The names of the people who have acknowledged the alerts of the topic. Empty if nobody has. */
   readonly owners: string;
   /** In the notice of an acknowledgement or a take-over, its comment. Otherwise empty. */
@@ -97,6 +99,7 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     phrases,
     topic: leading.count > 0 ? 'firing' : downgraded.count > 0 ? 'downgraded' : end,
     owners: owners.has('') ? '' : namesText([...owners.keys()]),
+    returned: yield* listingOf(sections.returned),
     comment: commentOf(delivery, authors),
     fall: fallText(sections.downgrades),
     acknowledged,
@@ -290,6 +293,16 @@ export function ownerLines({ notification, owners, requester }: Story): readonly
   return [`${hasIt} No page for it until ${until}.`];
 }
 
+/** Returns the sentence that says which alerts of the headline have returned, unless somebody already has them. */
+function returnLines(
+  { leading, owners, phrases, returned }: Story,
+  max: number,
+): readonly string[] {
+  if (returned.count === 0 || owners !== '') return [];
+  if (returned.count < leading.count) return [`Firing again: ${phrases.places(returned, max)}.`];
+  return [returned.count === 1 ? 'The alert has returned.' : 'The alerts have returned.'];
+}
+
 /** Returns the sentence that says who had the alerts whose acknowledgement has expired, if there are such alerts. */
 function expiredAckLines({ expiredAcks, phrases }: Story, max: number): readonly string[] {
   if (expiredAcks === undefined) return [];
@@ -329,6 +342,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const unrecovered = unrecoveredLines(story, max);
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
   return [
+    ...returnLines(story, max),
     ...(isAboutFiring ? expiredAckLines(story, max) : []),
     ...noDataLines(story, max),
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
