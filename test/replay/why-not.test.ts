@@ -128,7 +128,7 @@ describe('`explain` and the API', () => {
 
   test.each<readonly [string, () => Desk]>([
     ['web-pager has no integrations', () => withPager('').at('2:00')],
-    ['withheld: resolved before anyone was told', () => breached().at('0:11')],
+    ['withheld: resolved before this integration was told', () => breached().at('0:11')],
     ['attempts failed', () => failing(silenced('0:20')).at('2:00')],
   ])('`explain` says of a resolved alert: %s', async (words, deskOf) => {
     const { line, stage } = await whyNot(deskOf().reading(SERIES, 1).wait('2m'));

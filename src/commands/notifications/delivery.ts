@@ -130,6 +130,16 @@ export const UNREADABLE_DETAIL = 'answered what is no HTTP';
  */
 export const OWN_FAULT_STATUS = 2;
 
+/** Returns the `detail` of the outcome that a new leader records for an attempt that `node` had begun. */
+export function interruptedDetail(node: string): string {
+  return `node ${node} stopped during the attempt, so the result is unknown`;
+}
+
+/** Whether the `status` of an outcome is a code that the receiver sent. Tocsin's own codes mean nothing to a reader. */
+export function isReceiverStatus(status: number): boolean {
+  return status !== 0 && status !== UNREADABLE_STATUS && status !== OWN_FAULT_STATUS;
+}
+
 /**
  * The `detail` of a `rejected` outcome starts with this phrase if a service accepted the message and then failed to
  * deliver it.

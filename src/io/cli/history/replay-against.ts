@@ -35,7 +35,7 @@ import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
 import { endOf } from '../../replay/recording/range.ts';
 import { openRecording, type Recording } from '../../replay/recording/recording.ts';
-import { alertName } from '../../queries/wording/names.ts';
+import { alertName, readableReason } from '../../queries/wording/names.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
@@ -360,7 +360,7 @@ function whyText(
   const verb = instead.what === 'notify' ? `notified ${group}` : 'withheld';
   const when = until === at ? timeText(at) : `${timeText(at)} to ${timeText(until)}`;
   const alerts = instead.what === 'notify' ? otherAlertsText(notification, instead, labels) : '';
-  return `${other} ${verb} at ${when}: ${reason}${alerts}${mutedText}`;
+  return `${other} ${verb} at ${when}: ${readableReason(reason)}${alerts}${mutedText}`;
 }
 
 /**

@@ -10,6 +10,7 @@
  */
 
 import {
+  interruptedDetail,
   OWN_FAULT_STATUS,
   receiptProblem,
   type Attempt,
@@ -110,7 +111,7 @@ export class Dispatcher {
         try: notification.tries,
         result: 'unknown',
         status: this.#ownFault(),
-        detail: `${notification.node} stopped before it could say`,
+        detail: interruptedDetail(notification.node),
         tookMs: 0,
       }));
   }

@@ -15,7 +15,7 @@ import type { AlertLimit } from '../../../projections/transitions.ts';
 import type { WaitsFor } from '../../api/stories.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { mutedPhrase, causeName } from '../wording/names.ts';
+import { causeName, mutedPhrase, readableReason } from '../wording/names.ts';
 import { waitingText } from '../wording/waiting.ts';
 
 /**
@@ -159,7 +159,7 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
     case 'muted':
       return `${subject} is ${mutedPhrase(blocker.causes)}`;
     case 'withheld':
-      return `withheld: ${blocker.reason}`;
+      return `withheld: ${readableReason(blocker.reason)}`;
     case 'not reached': {
       const { decidesAt, receiver, why } = blocker;
       return `${receiver} was not reached: ${why}${decidesAt === undefined ? '' : ` at ${time(decidesAt)}`}`;

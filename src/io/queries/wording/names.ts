@@ -154,3 +154,13 @@ export function integrationName(integration: string, state: State | null): strin
   const keys = integrations.map((each) => integrationKey(receiver, each));
   return keys.length === 1 && keys[0] === integration ? receiver : integration;
 }
+
+/**
+ * Words the reason of a decision about one integration. The log says `anyone` although other integrations may have been
+ * notified, and a stored reason cannot change.
+ */
+export function readableReason(reason: string): string {
+  return reason === 'resolved before anyone was told'
+    ? 'resolved before this integration was told'
+    : reason;
+}

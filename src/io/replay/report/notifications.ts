@@ -5,6 +5,7 @@
  * While a receiver is down, its group makes a new decision at every tick. These decisions count as one waiting message.
  */
 
+import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
 import { isRepeat, type Message } from '../messages/message.ts';
@@ -112,7 +113,9 @@ export class Notifications {
   onOutcome(event: EventOf<'outcome'>, state: State | null): void {
     const { at, notification, result, status } = event;
     const message = this.#messageOf(event, state);
-    const detail = [status === 0 ? '' : String(status), event.detail].filter(Boolean).join(': ');
+    const detail = [isReceiverStatus(status) ? String(status) : '', event.detail]
+      .filter(Boolean)
+      .join(': ');
     if (++this.#attempts > ATTEMPTS_MAX && message.attempts.length > 1) {
       message.attempts.pop();
       message.moreAttempts = (message.moreAttempts ?? 0) + 1;

@@ -1,12 +1,13 @@
 /** Tracks how far an alert has come towards one integration during one episode. */
 
+import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
 import { isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { BLOCKING_REASONS, withheldBlocker } from '../../queries/why-not/blocker.ts';
-import { integrationName, receiverOf } from '../../queries/wording/names.ts';
+import { integrationName, readableReason, receiverOf } from '../../queries/wording/names.ts';
 import type { StageClock } from './stage-clock.ts';
 import type { Line, LineContent, StoryLines } from './story-lines.ts';
 
@@ -102,7 +103,7 @@ export function noteWithheld(
   const blocker = withheldBlocker(reason, progress.receiver);
   addReceiverLine(lines, progress, event, {
     what: 'held back',
-    text: `not notified: ${reason}`,
+    text: `not notified: ${readableReason(reason)}`,
     blocker,
   });
 }
@@ -115,7 +116,10 @@ export function noteOutcome(
   fingerprint: string,
 ): void {
   const { detail, notification, result, status } = event;
-  const said = [...(status === 0 ? [] : [String(status)]), ...(detail === '' ? [] : [detail])];
+  const said = [
+    ...(isReceiverStatus(status) ? [String(status)] : []),
+    ...(detail === '' ? [] : [detail]),
+  ];
   const answer = said.join(': ') || result;
   const acceptedFor = progress.accepted?.get(notification);
   progress.accepted?.delete(notification);

@@ -19,6 +19,7 @@
 import type { Command } from '../../../commands/command.ts';
 import { splitIntoEntries } from '../../../commands/entry-size.ts';
 import {
+  interruptedDetail,
   OWN_FAULT_STATUS,
   type Attempt,
   type Outcome,
@@ -164,7 +165,7 @@ export class VirtualLeader {
     const orphans = openAttempts(log.state)
       .filter(({ id }) => !this.#leaves({ table: 'openAttempt', key: id, at }))
       .map(({ id, notification }): Outcome => {
-        const detail = `${notification.node} stopped before it could say`;
+        const detail = interruptedDetail(notification.node);
         const result = 'unknown';
         return { ...triedBy(id, notification.tries), result, status, detail, tookMs: 0 };
       });

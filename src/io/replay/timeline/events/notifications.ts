@@ -7,13 +7,22 @@ import {
   type Reason,
   type Verdict,
 } from '../../../../commands/notifications/decisions.ts';
-import { isFinalOutcome, type FinalOutcome } from '../../../../commands/notifications/delivery.ts';
+import {
+  isFinalOutcome,
+  isReceiverStatus,
+  type FinalOutcome,
+} from '../../../../commands/notifications/delivery.ts';
 import { keyOf } from '../../../../projections/notifications/uncertain-deliveries.ts';
 import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { mutedPhrase, contextText, viaText } from '../../../queries/wording/names.ts';
+import {
+  contextText,
+  mutedPhrase,
+  readableReason,
+  viaText,
+} from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 
@@ -58,7 +67,11 @@ export const decision = defineEvent(
         ...(muted.length === 0 ? [] : [`${muted.length} ${mutedPhrase(causes)}`]),
       ];
       // Hide the route's position at the start of the group key. It only serves to make the key unique.
-      return [reason, ...counts, ...(group === '' ? [] : [group.replace(/^\d+ /, '')])].join('; ');
+      return [
+        readableReason(reason),
+        ...counts,
+        ...(group === '' ? [] : [group.replace(/^\d+ /, '')]),
+      ].join('; ');
     },
     concerns: ({ firing, muted, resolved }, alerts) =>
       alerts.hasAny([...firing, ...resolved, ...muted.map(({ fingerprint }) => fingerprint)]),
@@ -254,7 +267,7 @@ export const outcome = defineEvent(
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
     text({ detail, nextTryAt, notification, result, status, tookMs, try: tries }) {
-      const code = status === 0 ? result : `${result} ${status}`;
+      const code = isReceiverStatus(status) ? `${result} ${status}` : result;
       const answer = detail === '' ? code : `${code}: ${detail}`;
       const next = nextTryAt === 0 ? '' : `; next try at ${timeText(nextTryAt)}`;
       return `${answer} (${tookMs} ms, try ${tries} of notification ${notification}${next})`;
