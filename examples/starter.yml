@@ -13,7 +13,7 @@ receivers:
   # then try it with: tocsin check receiver team
   - name: team
     # webhook_configs: [{url: 'https://hooks.example.com/alerts'}]
-    # slack_configs: [{api_url_file: slack-url.txt, channel: '#alerts', send_resolved: true}]
+    # slack_configs: [{api_url_file: slack-url.txt, channel: '#alerts', send_resolved: true, send_acknowledged: true}]
     # pagerduty_configs: [{routing_key_file: pagerduty-key.txt}]
 
 # Checks evaluate the Graphite lines that arrive on port 2003. To send a line from bash:

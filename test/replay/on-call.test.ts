@@ -518,6 +518,12 @@ describe('tocsin test', () => {
       - {to: ben, at: 15m30s}
       - {to: ben, at: 20m30s}
       - {to: ana, at: 45m30s}
+- name: the channel is told who has the alert
+  ${start}
+  alerts: [{at: 0s, ${first}}]
+  people: [{at: 2m, ${ack}}]
+  end: 20m
+  expect: {pages: [{to: team, at: 30s}, {to: team, at: 2m, reason: acknowledged}]}
 - name: a warning
   ${start}
   alerts: [{at: 0s, labels: {alertname: Disk, severity: warning}}]
