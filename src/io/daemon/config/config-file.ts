@@ -61,6 +61,9 @@ const TEMPORARY: readonly string[] = ['busy', 'stopping', 'not-leader', 'indeter
 const HELD_BACK =
   'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
 
+const BLOCKS_START =
+  'the running configuration stays, but this node cannot start again until the file is fixed';
+
 /** How many outcomes of `config` entries are kept for reloads that still wait for their result. */
 const OUTCOMES_KEPT = 16;
 
@@ -283,7 +286,11 @@ export class ConfigFile implements NodeConfiguration {
       message,
     }));
     this.#isStartOpen = false;
-    if (!config.ok) return this.#refuse(config.message);
+    if (!config.ok) {
+      const refusal = this.#refuse(config.message);
+      logger.warn('configuration', { warning: BLOCKS_START });
+      return { ...refusal, message: `${refusal.message}\n${BLOCKS_START}` };
+    }
     // Catch up with the leader first. The state determines which fields every member can read and whether the new
     // groups fit, and a stale state could be wrong about both.
     if (!node.ready()) this.#waiting ??= this.#waitFor(node);
