@@ -151,3 +151,14 @@ test.each(['none', 'false'])('escalation: %s is refused with the way to switch i
     expect.stringContaining("write escalation: ''"),
   ]);
 });
+
+test('a critical alert that gets a policy of low urgency: a warning, unless no policy has high urgency', () => {
+  const quietFor = (matcher: string): string =>
+    file(on(matcher, 'escalation: db')).replace('name: db,', 'name: db, urgency: low,');
+  const slip = quietFor('severity!=warning');
+  expect(warningsOf(slip)).toEqual([
+    expect.stringMatching(/severity="critical" wakes nobody, .* "db" has low urgency/),
+  ]);
+  expect(warningsOf(quietFor('severity=warning'))).toEqual([]);
+  expect(warningsOf(slip.replace('name: ops,', 'name: ops, urgency: low,'))).toEqual([]);
+});

@@ -15,6 +15,7 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
 import type { Delivery, Notifier } from '../../src/io/ports/notifier.ts';
+import { lostPolicyWarnings } from '../../src/io/queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../src/io/queries/on-call/moved-shifts.ts';
 import { movedStepWarnings } from '../../src/io/queries/on-call/moved-steps.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
@@ -235,21 +236,32 @@ export class Week {
     for (const warning of this.#load({ ...this.#setup, steps })) this.#note(`warning: ${warning}`);
   }
 
+  /** Reloads the team's file with one piece of its text replaced. */
+  editsFile(from: string, to: string): void {
+    this.#note(`the file is reloaded with "${to}" in place of "${from}"`);
+    const warnings = this.#load(this.#setup, (text) => text.replaceAll(from, to));
+    for (const warning of warnings) this.#note(`warning: ${warning}`);
+  }
+
   changesSections(sections: string): void {
     this.#note('the file is reloaded with other checks');
     this.#load({ ...this.#setup, sections });
   }
 
-  /** Applies the team's file, and returns the warnings about the shifts and steps that it moves. */
-  #load(setup: Setup): readonly string[] {
+  /** Applies the team's file, and returns the warnings about the shifts, steps and policies that it changes. */
+  #load(setup: Setup, edit = (text: string): string => text): readonly string[] {
     const { clock, node } = this.#desk;
-    const read = readConfig(this.#team.file(setup), { file: 'c.yml', externalUrl: EXTERNAL_URL });
+    const read = readConfig(edit(this.#team.file(setup)), {
+      file: 'c.yml',
+      externalUrl: EXTERNAL_URL,
+    });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     const before = node.view().state;
     node.fold([{ kind: 'config', ...read.command }]);
     if (before.config === null) return [];
     return [
       movedShiftWarnings(before.config.command.config, read.command.config, clock.now()),
+      lostPolicyWarnings(before, node.view().state),
       movedStepWarnings(before, node.view().state, clock.now()),
     ].flatMap((steps) => runToCompletion(steps));
   }

@@ -14,6 +14,7 @@ import type { OnCallSchedule } from '../../commands/on-call/schedules.ts';
 import {
   configOf,
   routeOfGroup,
+  routesOf,
   routesOfAlert,
   routingOf,
   type RouteNode,
@@ -131,4 +132,11 @@ export function hasPerson({ config }: Pick<State, 'config'>, name: string): bool
 /** Whether a configuration has a person of this name. */
 export function isPersonIn(config: Config, name: string): boolean {
   return routingOf(config).receivers.get(name)?.isPerson === true;
+}
+
+/** Returns the policies that a pushed alert gets if its only label is `severity="critical"`. */
+export function policiesOfCriticalAlert(config: Config): readonly EscalationPolicy[] {
+  return routesOf(routingOf(config), ['severity', 'critical'], null).flatMap(
+    ({ route }) => policyOf(config, route.escalation) ?? [],
+  );
 }

@@ -8,7 +8,7 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
+import { directoryOf, policiesOfCriticalAlert } from '../../../projections/on-call/directory.ts';
 import { serves } from '../../../projections/on-call/urgency.ts';
 import type { Path } from '../../schema/tree.ts';
 import { pathText } from '../problems.ts';
@@ -45,6 +45,7 @@ export function warnOfEscalations(
   };
   visit(config.route);
   warnOfUnusedPolicies(reader, config);
+  warnOfQuietCriticalAlerts(reader, config);
   warnOfDoubleEscalations(reader, config, written, sources);
   warnOfSteps(reader, config);
 }
@@ -57,8 +58,8 @@ function silentReceiversOf({ receivers }: Config): ReadonlySet<string> {
 }
 
 /**
- * Warns if no route uses any policy. If only some policies are unused there is no warning, because definitions from the
- * API may use them.
+ * Warns if no route uses any policy. If only some policies are unused there is no warning, because pages by hand or
+ * definitions from the API may use them.
  */
 function warnOfUnusedPolicies(reader: Reader, config: Config): void {
   const [first] = config.escalations ?? [];
@@ -68,6 +69,23 @@ function warnOfUnusedPolicies(reader: Reader, config: Config): void {
     ['escalations'],
     'no route of this file names an escalation, so these escalations start only if a definition of the API names them',
     `write escalation: ${first.name} on the route whose alerts should page`,
+  );
+}
+
+/**
+ * Warns if a critical alert gets only policies of low urgency. A file in which every policy has low urgency is meant to
+ * wake nobody, and gets no warning.
+ */
+function warnOfQuietCriticalAlerts(reader: Reader, config: Config): void {
+  const policies = policiesOfCriticalAlert(config);
+  const [quiet] = policies;
+  const urgent = config.escalations?.find(({ urgency }) => urgency !== 'low');
+  if (quiet === undefined || urgent === undefined) return;
+  if (policies.some(({ urgency }) => urgency !== 'low')) return;
+  reader.warning(
+    ['route'],
+    `an alert with only the label severity="critical" wakes nobody, because its escalation "${quiet.name}" has low urgency`,
+    `check the matchers of the routes, or add a first route for severity="critical" with escalation: ${urgent.name}`,
   );
 }
 

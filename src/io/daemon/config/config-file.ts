@@ -23,6 +23,7 @@ import { runInTurns } from '../../lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
+import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
@@ -253,7 +254,7 @@ export class ConfigFile implements NodeConfiguration {
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Logs and returns the warnings about firing alerts that no longer wake anybody, and about a pager that has moved. */
+  /** Logs and returns the warnings about alerts that no longer wake anybody, and about a pager that has moved. */
   async #warnOfOnCallChanges(
     before: State | undefined,
     after: State,
@@ -268,7 +269,8 @@ export class ConfigFile implements NodeConfiguration {
         ? []
         : await runInTurns(clock, movedShiftWarnings(from, to, now));
     const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
-    const warnings = [...lost, ...moved, ...steps];
+    const unrouted = await runInTurns(clock, lostPolicyWarnings(before, after));
+    const warnings = [...lost, ...unrouted, ...moved, ...steps];
     this.#warn(warnings);
     return warnings;
   }

@@ -39,6 +39,7 @@ import { pathText } from '../../config/problems.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
+import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import type {
   Declined,
@@ -194,7 +195,13 @@ export class DefinitionChanges implements Definitions {
     if (!wasDefined(state, command)) return null;
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
-    return { ...done, warnings: [...lost, ...moved, ...warnings], version: proposed.index, state };
+    const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
+    return {
+      ...done,
+      warnings: [...lost, ...unrouted, ...moved, ...warnings],
+      version: proposed.index,
+      state,
+    };
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {

@@ -1,0 +1,51 @@
+/** Warns of an edit after which future alerts may wake nobody. These warnings do not depend on what fires now. */
+
+import type { Config } from '../../../commands/config/config.ts';
+import { allRoutes, configOf, routingOf } from '../../../projections/match/routing.ts';
+import { directoryOf, policiesOfCriticalAlert } from '../../../projections/on-call/directory.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { listText } from '../../lib/text/message-words.ts';
+import { NAMED_MAX } from './moved-shifts.ts';
+
+/**
+ * Warns if the edit keeps a policy but removes its last route, and if a critical alert no longer gets a policy of high
+ * urgency. A policy that no route used before, such as a policy for pages by hand, causes no warning.
+ */
+export function* lostPolicyWarnings(before: State, after: State): Steps<readonly string[]> {
+  const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
+  if (former.escalations === undefined) return [];
+  const [usedBefore, usedNow] = [yield* usedPolicies(former), yield* usedPolicies(edited)];
+  const { policies } = directoryOf(edited);
+  const unused = [...usedBefore].filter((name) => policies.has(name) && !usedNow.has(name));
+  const warnings: string[] = [];
+  if (unused.length > 0) {
+    const names = unused.slice(0, NAMED_MAX).map((name) => JSON.stringify(name));
+    warnings.push(
+      `after this change, no route uses the ${unused.length === 1 ? 'policy' : 'policies'} ${listText(names, unused.length)} ` +
+        `(hint: if you did not intend this, write "escalation: ${unused[0]}" on the route whose alerts should page)`,
+    );
+  }
+  const lost = pagingPolicyOf(former);
+  if (lost !== undefined && !unused.includes(lost) && pagingPolicyOf(edited) === undefined) {
+    warnings.push(
+      `after this change, an alert with only the label severity="critical" wakes nobody; it had the policy ${JSON.stringify(lost)} ` +
+        '(hint: if you did not intend this, see its route with `tocsin check routes FILE severity=critical`)',
+    );
+  }
+  return warnings;
+}
+
+function* usedPolicies(config: Config): Steps<ReadonlySet<string>> {
+  const names = new Set<string>();
+  for (const { route } of allRoutes(routingOf(config))) {
+    yield;
+    if (route.escalation !== undefined) names.add(route.escalation);
+  }
+  return names;
+}
+
+/** Returns the name of a policy of high urgency that a critical alert gets, or undefined if it gets none. */
+function pagingPolicyOf(config: Config): string | undefined {
+  return policiesOfCriticalAlert(config).find(({ urgency }) => urgency !== 'low')?.name;
+}
