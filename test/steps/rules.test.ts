@@ -291,6 +291,12 @@ describe('a lost point', () => {
     expect(checked.live(150, 300, { a: 1 }).events).toEqual([]);
   });
 
+  it('changes nothing in a total of rates whose window is one step', () => {
+    const checked = new Checked({ series: FLEET, value: 'sum(rate(x, 10s))', below: 1.5 });
+    checked.live(0, 300, (time) => ({ 'a.x': time, ...(time !== 200 && { 'b.x': time }) }));
+    expect([checked.answer.value, checked.events]).toEqual([2, []]);
+  });
+
   it('changes nothing in a window of 360 points, or in a window over an expression', () => {
     const eventsOf = (sketch: ExpressionSketch) =>
       new Checked(sketch).live(0, 3_700, { 'a.x': 1 }).live(3_900, 7_500, { 'a.x': 1 }).events;
@@ -306,6 +312,14 @@ describe('a young instance', () => {
     '!(default(sum(series, 10m), 0) * 2 >= 20)',
   ])('does not fire for `%s` before its window is full', (when) => {
     expect(new Checked({ when }).live(0, 1_200, { a: 1 }, 60).events).toEqual([]);
+  });
+
+  it('whose first points have different stamps waits for a second point, and for at most 90 seconds', () => {
+    const first = () => new Checked(PAIR).live(8, 8, { c: 0 }).live(10, 10, { p: 100 });
+    expect(
+      first().live(18, 18, { c: 100 }).live(20, 20, { p: 200 }).live(28, 28, { c: 200 }).events,
+    ).toEqual([]);
+    expect(first().at(200).events).toEqual(['1:40 firing']);
   });
 
   it('fires at once for a total that has passed its threshold, and otherwise says that it is young', () => {

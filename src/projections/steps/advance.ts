@@ -25,6 +25,7 @@ import {
   evaluationOn,
   NOT_BEGUN,
   overAt,
+  pairedAt,
   stepOf,
   type Course,
   type Sources,
@@ -170,6 +171,7 @@ function evaluateStep<Row extends Instance>(
     if (progress.valuedAt !== front.heardAt) progress = { ...progress, valuedAt: front.heardAt };
     const cause = evaluation.openCause(check, level, alert);
     if (cause === 'step not over') evaluation.hasCome(overAt(subject.compiled, front, end));
+    if (evaluation.onStep?.cause === 'young') evaluation.hasCome(pairedAt(front, progress.born));
     if (cause === null && check.among !== null) progress = withFields(progress, { counted: end });
   }
   // With `keep_firing_for`, a breach that is over still deserves its alert.

@@ -21,7 +21,7 @@ import {
 } from './closing.ts';
 import { StepEvaluation, type AggregateResult, type Step } from './evaluation.ts';
 import type { InputSeries, Pace } from './input-series.ts';
-import { FAR_MS, JITTER_MS, MINUTE_MS } from './points.ts';
+import { FAR_MS, JITTER_MS, MINUTE_MS, SECOND_MS } from './points.ts';
 import { traitsOf } from './traits.ts';
 
 /** The series of an instance at the listening time `now`. */
@@ -50,7 +50,6 @@ export interface Course {
 /** The progress of an instance whose series have had no point. */
 export const NOT_BEGUN: Progress = { closed: 0, born: 0, valuedAt: 0 };
 
-/** How long a new instance waits for a second point, if the first points of its series have different times. */
 const PAIRING_MS = 90_000;
 
 /** Returns null if the check has no steps, or if no series of the instance has had a point. */
@@ -134,6 +133,11 @@ export function overAt(
   return arrivedAt + Math.min(end + JITTER_MS - newest, longestMs);
 }
 
+/** Returns the listening time until which a new instance waits for a second point to show which points belong together. */
+export function pairedAt({ arrivedAt, newest }: Front, born: number): number {
+  return arrivedAt + born + PAIRING_MS - newest;
+}
+
 /** Describes the step that ends at `end`. `next` is the time of the first point after the step. */
 export function* stepOf(
   { compiled, inputs, now }: Sources,
@@ -160,9 +164,9 @@ export function* stepOf(
   }
   const isUnpaired =
     inputs.length > 1 &&
-    sendersTime(front, now) - born < PAIRING_MS &&
+    now < pairedAt(front, born) &&
     !inputs.some(hasSecondPoint) &&
-    inputs.some(({ rear }) => rear < front.newest - JITTER_MS);
+    inputs.some(({ rear }) => rear <= front.newest - SECOND_MS);
   const isOver = end < course.closed || overAt(compiled, front, end) <= now;
   let cause: Step['cause'] = isJoined && !isOver ? 'step not over' : null;
   if (isUnpaired || isDropped) cause = isDropped ? 'dropped' : 'young';

@@ -39,7 +39,13 @@ import { SERIES_PER_YIELD, type InputSeries, type Pace } from './input-series.ts
 import { owedBetween } from './owed.ts';
 import { FAR_MS, MINUTE_MS, withPoint } from './points.ts';
 import { traitsOf, type Traits } from './traits.ts';
-import { changeOf, growthOfWindow, percentileOf, statisticOf } from './window-values.ts';
+import {
+  changeAround,
+  changeOf,
+  growthOfWindow,
+  percentileOf,
+  statisticOf,
+} from './window-values.ts';
 
 export interface Step extends StepInfo, Pace {
   /** The time of the instance's newest point when the instance was first evaluated. */
@@ -332,8 +338,10 @@ export class StepEvaluation implements Evaluation {
           end,
           this.#isFilled && step !== null ? owedBetween(samples, end - ms, end) : undefined,
         );
-      else if (!Number.isNaN(this.#readingOf(input, samples)))
+      else if (!Number.isNaN(this.#readingOf(input, samples, false)))
         value = changeOf(samples, window, end);
+      else if (!Number.isNaN(this.#readingOf(input, samples)))
+        value = changeAround(samples, window, end);
     }
     return Number.isNaN(value) && isZero ? 0 : value;
   }

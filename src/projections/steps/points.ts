@@ -142,10 +142,10 @@ function timeOf(samples: number[], { replaces, time, value }: Point, newest: num
   if (gapMs > 0) learn(samples, gapMs);
   const intervalMs = samples[INTERVAL] as number;
   const due = newest + Math.round((time - newest) / intervalMs) * intervalMs;
+  // A short interval that only one gap suggests may come from points that were swapped.
+  const isTrusted = intervalMs >= 10 * SECOND_MS || (samples[VOTES] as number) > 1;
   const isDue =
-    !replaces &&
-    (samples[VOTES] as number) > 1 &&
-    Math.abs(time - due) <= Math.min(JITTER_MS, 0.4 * intervalMs);
+    !replaces && isTrusted && Math.abs(time - due) <= Math.min(JITTER_MS, 0.4 * intervalMs);
   const own = isDue ? due : time;
   if (inARow >= 3 && own - newest > formerMs) addOwed(samples, newest, own, value);
   return own;

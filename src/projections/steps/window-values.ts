@@ -96,6 +96,12 @@ export function changeOf(samples: Samples, window: Window, end: number): number 
   return Number.isFinite(result) ? (isRate || spanMs > window.ms ? result : rise) + 0 : NaN;
 }
 
+/** Fills in `rate` or `delta` for a step whose point is owed: with the value at the next point, or else at the last. */
+export function changeAround(samples: Samples, window: Window, end: number): number {
+  const time = samples[endOfPointsUntil(samples, end - 1)] ?? newestTime(samples);
+  return changeOf(samples, window, time + 1);
+}
+
 function percentileOfWindow(
   samples: Samples,
   window: Window,

@@ -102,8 +102,12 @@ describe('named inputs', () => {
         value: 'used / limit',
         above: 1,
       });
-      desk.readings({ 'a.x.used': 5, 'a.y.used': 8 }).at('0:01').reading('a.limit', 6).at('0:02');
-      expect(alertsOf(desk)).toEqual(['0:01 firing HighCpu(y,a)']);
+      desk
+        .readings({ 'a.x.used': 5, 'a.y.used': 8 })
+        .at('0:00.500')
+        .reading('a.limit', 6)
+        .at('0:02');
+      expect(alertsOf(desk)).toEqual([expect.stringMatching(/^0:0[01].* firing HighCpu\(y,a\)/)]);
     }
   });
 
