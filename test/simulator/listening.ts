@@ -2,13 +2,17 @@
  * Checks the laws of time in a simulated cluster. It measures by the true simulated time, not by the clock of any host.
  *
  * A law is broken if an alert fires although the cluster has not listened for the whole `for` of its check, or if an
- * entry's time is ahead of the true time.
+ * entry's time is ahead of the true time. A check with steps is exempt from the first law: its `for` counts in the
+ * senders' time, and several steps can close at once.
  */
 
-import { fingerprint, labelValue } from '../../src/commands/labels.ts';
+import { fingerprint, labelValue, type Labels } from '../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
+import { expressionChecksOf } from '../../src/projections/conditions/compiled-checks.ts';
 import { hasRule } from '../../src/projections/rules.ts';
+import type { State } from '../../src/projections/state.ts';
+import { traitsOf } from '../../src/projections/steps/traits.ts';
 
 /**
  * The time without a leader that may count towards `for`. The cluster treats a gap of up to a second as an ordinary
@@ -54,7 +58,11 @@ export class Listening {
   }
 
   /** Called once for each entry, when the first node folds it. */
-  applied({ batch, index, transitions }: AppliedEntry, wallMs: number): void {
+  applied(
+    { batch, index, transitions }: AppliedEntry,
+    wallMs: number,
+    state: State | undefined,
+  ): void {
     this.#stamped(index, batch.at, wallMs);
     for (const transition of transitions) {
       switch (transition.kind) {
@@ -68,6 +76,7 @@ export class Listening {
           this.#pending.delete(`${transition.check.name} ${transition.series}`);
           break;
         case 'alertPending':
+          if (state === undefined || hasSteps(state, transition.labels)) break;
           this.#pending.set(fingerprint(transition.labels), {
             forMs: (transition.firesAt ?? batch.at) - batch.at,
             since: batch.at,
@@ -124,4 +133,11 @@ export class Listening {
       `${index} is of ${at - wallMs} ms ahead`,
     );
   }
+}
+
+/** Whether the alert with these labels belongs to a check that is evaluated once for each step. */
+function hasSteps(state: State, labels: Labels): boolean {
+  const name = labelValue(labels, 'alertname');
+  const compiled = expressionChecksOf(state).all.find(({ check }) => check.name === name);
+  return compiled !== undefined && hasRule(state, 'steps') && traitsOf(compiled).usesSteps;
 }

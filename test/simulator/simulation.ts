@@ -404,7 +404,7 @@ class Simulation implements Witness {
     this.#checker.applied(host, entry);
     if (index > this.#foldedIndex) {
       this.#foldedIndex = index;
-      this.#listening.applied(entry, this.#cluster.wallMs());
+      this.#listening.applied(entry, this.#cluster.wallMs(), host.process?.node.view().state);
       this.#jobs.applied(entry);
       const actors = [this.#senders, this.#rules, this.#editors, this.#pushers];
       for (const each of [...actors, this.#escalations, this.#alerts])
