@@ -1,5 +1,6 @@
 /** Gives the points to the fold, and reads the values of checks as the API shows them. */
 
+import type { EvaluationAnswer } from '../../src/io/api/evaluations.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { instancesOfCheck } from '../../src/io/queries/checks/instances.ts';
 import { checksNamed, type AnyCheck } from '../../src/projections/census/checks.ts';
@@ -29,10 +30,19 @@ export function deliver(desk: Desk, { points, step }: Pick<Delivery, 'points' | 
   desk.wait(`${STEP_SECONDS / 3}s`);
 }
 
-export function valuesOf({ now, state }: Desk, name: string): Values {
+function instancesOf({ now, state }: Desk, name: string): readonly EvaluationAnswer[] {
   const check = checksNamed(state, name)[0] as AnyCheck;
-  const { items } = runToCompletion(
+  return runToCompletion(
     instancesOfCheck(state, check, { text: '', offset: 0, countMax: 100 }, now),
-  );
-  return Object.fromEntries(items.map((instance) => [instance.name, instance.value]));
+  ).items;
+}
+
+export function valuesOf(desk: Desk, name: string): Values {
+  return Object.fromEntries(instancesOf(desk, name).map((each) => [each.name, each.value]));
+}
+
+/** Returns the number of the step to which the value of a check's first instance belongs, if the check has steps. */
+export function closedStepOf(desk: Desk, name: string): number | undefined {
+  const step = instancesOf(desk, name)[0]?.step;
+  return step && (Date.parse(step.endsAt) - Date.parse(STARTS_AT)) / 1_000 / STEP_SECONDS - 1;
 }

@@ -6,7 +6,7 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { globMatches, parseGlob } from '../../src/projections/match/glob.ts';
 import { BASE, warningsOf } from '../config/reading.ts';
 import { readPage } from '../reference/markdown.ts';
-import { deliver, deskWith, valuesOf } from './fold.ts';
+import { closedStepOf, deliver, deskWith, valuesOf } from './fold.ts';
 import { pointsAt } from './points.ts';
 import { renderedByGraphite, rounded, type Rendered } from './real-graphite.ts';
 
@@ -53,6 +53,14 @@ const FURTHER_TARGETS = [
   "movingMax(app.latency,'3min')",
   "aggregate(web.*.*.rps,'median')",
   'offset(minSeries(web.{eu,us}.a.rps),-5)',
+  // Of four series, these ranks are below the first series, exactly at a series, between two, and beyond the last.
+  ...[1, 20, 40, 50, 60, 60.5, 80, 99.9, 100].map(
+    (percent) => `percentileOfSeries(web.*.*.rps,${percent})`,
+  ),
+  // One of these series has holes.
+  'percentileOfSeries(app.*,60)',
+  'averageSeries(transformNull(app.*,-1000))',
+  "percentileOfSeries(seriesByTag('name=cpu','host!='),50)",
 ];
 
 let renderedByTarget: ReadonlyMap<string, Rendered> | undefined;
@@ -73,7 +81,10 @@ function hintedKeys(target: string): object | null {
   );
   const [{ hint } = { hint: '' }] = read.ok ? read.warnings : read.problems;
   const keys = /^write (series: .*?)(?:; |$)/.exec(hint)?.[1];
-  return keys === undefined ? null : (parse(keys.replaceAll(' and ', '\n')) as object);
+  const noted = /; also write (\w+: \w+)/.exec(hint)?.[1] ?? '';
+  return keys === undefined
+    ? null
+    : (parse(`${keys.replaceAll(' and ', '\n')}\n${noted}`) as object);
 }
 
 /** Runs the keys of each case as a check, and compares its values at each step with the values of the target. */
@@ -90,7 +101,12 @@ async function expectValuesOfGraphite(
   for (let step = 0; step < STEPS; step++) {
     deliver(desk, { points: pointsAt(step), step });
     for (const [i, { target }] of cases.entries()) {
-      const expected = numbersOf(Object.values(graphite[i] ?? {}).map((values) => values[step]));
+      // `app.errors` has holes, and a step waits for its missing point.
+      const shown = /app\.(?:errors|\*)/.test(target)
+        ? (closedStepOf(desk, `C${i}`) ?? step)
+        : step;
+      expect(step - shown, `the delay of ${target}`).toBeLessThanOrEqual(4);
+      const expected = numbersOf(Object.values(graphite[i] ?? {}).map((values) => values[shown]));
       // A difference needs two points.
       if (step === 0 && expected.length === 0) continue;
       expect(expected, `Graphite has values for ${target}`).not.toEqual([]);
@@ -113,16 +129,20 @@ it('a hint that is followed gives the values of the target', async () => {
   expect(
     cases.filter(({ keys }) => keys === null).map(({ target }) => target.split('(')[0]),
   ).toEqual(['exclude']);
-  // The hint for `transformNull` says to set `stale_after` a little above the step.
-  const followed = cases.flatMap(({ keys, target }) =>
-    keys === null
-      ? []
-      : {
-          target,
-          keys: target.startsWith('transformNull') ? { ...keys, stale_after: '70s' } : keys,
-        },
-  );
+  const followed = cases.flatMap(({ keys, target }) => (keys === null ? [] : { target, keys }));
   await expectValuesOfGraphite(followed);
+});
+
+it('the hint for transformNull asks for stale_after only if the check has no steps', () => {
+  expect(hintedKeys('transformNull(app.errors)')).toHaveProperty('stale_after');
+  expect(hintedKeys('sumSeries(transformNull(app.*))')).toEqual({
+    series: { a: 'app.*' },
+    value: 'sum(default(a, 0))',
+  });
+  expect(hintedKeys("movingMax(transformNull(app.errors),'5min')")).toEqual({
+    series: 'app.errors',
+    value: 'max(default(series, 0), 5m)',
+  });
 });
 
 it('each poll of the manual gives series that its check matches', async () => {

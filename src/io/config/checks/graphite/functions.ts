@@ -17,6 +17,8 @@ export interface Translating {
   input(selection: Selection): string;
   /** Adds a note that tells the user how the expression differs from the target. */
   note(text: string): void;
+  /** Adds a note that applies only if the check has neither a window nor named inputs, and so has no steps. */
+  noteWithoutSteps(text: string): void;
   /** Records that the target aggregates several series, which a check can only do with named inputs. */
   combinesSeries(): void;
 }
@@ -100,7 +102,7 @@ function ofOneArgument(name: string, inner: string, into: Translating): string |
       into.note(STEP_NOTE);
       return `delta(${inner}, 1m)`;
     case 'keepLastValue':
-      into.note('a series keeps its last value for stale_after, which is 10m unless you set it');
+      into.note('also write stale_after: 10m, or however long a series should keep its last value');
       return inner;
     case 'transformNull':
       return ofTwoArguments(name, inner, { kind: 'number', value: 0 }, into);
@@ -122,10 +124,14 @@ function ofTwoArguments(
   if (name === 'aggregate')
     return second.kind === 'text' ? overSeries(second.text, inner, into) : null;
   if (name === 'transformNull' && second.kind === 'number') {
-    into.note(
-      'default applies once the last point is older than stale_after: set stale_after a little above the step',
+    into.noteWithoutSteps(
+      'also write stale_after: 70s, or a little above the interval of the series: without a window or named inputs, default applies only after stale_after',
     );
     return `default(${inner}, ${second.value})`;
+  }
+  if (name === 'percentileOfSeries' && second.kind === 'number') {
+    into.combinesSeries();
+    return `percentile(${inner}, ${second.value})`;
   }
   if (name !== 'asPercent' && !Object.hasOwn(OPERATORS, name)) return null;
   const other = second.kind === 'number' ? String(second.value) : expressionOf(second, into);

@@ -78,8 +78,7 @@ export function hintForInput(check: Fields, pattern: string): string {
     expressions.set(name, expression);
   }
   if (translation.excludesFromOtherInput()) return SHARED_EXCLUDE_HINT;
-  const keys = keysOf(check, translation, expressions);
-  return keys === null ? fallback : [`write ${keys}`, ...translation.notes].join('; ');
+  return hintWithKeys(check, translation, expressions) ?? fallback;
 }
 
 function textsOf(check: Fields): readonly string[] {
@@ -90,6 +89,7 @@ function textsOf(check: Fields): readonly string[] {
 class Translation {
   readonly inputs = new Map<string, Selection>();
   readonly notes = new Set<string>();
+  readonly notesWithoutSteps = new Set<string>();
   combinesSeries = false;
 
   /**
@@ -106,6 +106,7 @@ class Translation {
         return own;
       },
       note: (note) => void this.notes.add(note),
+      noteWithoutSteps: (note) => void this.notesWithoutSteps.add(note),
       combinesSeries: () => void (this.combinesSeries = true),
     };
     if (calledFunction(text) !== undefined)
@@ -135,8 +136,11 @@ class Translation {
   }
 }
 
-/** Returns the keys that the user must change, as YAML. Returns null if the translated check would be invalid. */
-function keysOf(
+/**
+ * Returns a hint with the keys that the user must change, as YAML, and with the notes. Returns null if the translated
+ * check would be invalid.
+ */
+function hintWithKeys(
   check: Fields,
   translation: Translation,
   expressions: ReadonlyMap<string, string>,
@@ -165,15 +169,18 @@ function keysOf(
   const exclude = [...new Set([...itemsOf(check['exclude']).map(scalarText), ...added])];
   if (check['missing'] !== undefined && (isNamed || value !== '')) return null;
   if (inputs.length > INPUTS_MAX || added.some((each) => globProblem(each) !== null)) return null;
-  if (!compileFormula({ inputs, isNamed, value: value || null, when: when || null }).ok)
-    return null;
+  const compiled = compileFormula({ inputs, isNamed, value: value || null, when: when || null });
+  if (!compiled.ok) return null;
+  const hasSteps = isNamed || compiled.formula.shortestWindowMs !== Infinity;
+  const notes = [...translation.notes, ...(hasSteps ? [] : translation.notesWithoutSteps)];
   const named = inputs.map(({ name, pattern }) => `${name}: ${quoted(pattern)}`);
-  return [
+  const keys = [
     `series: ${isNamed ? `{${named.join(', ')}}` : quoted(inputs[0]?.pattern ?? '')}`,
     ...(added.length === 0 ? [] : [`exclude: [${exclude.map(quoted).join(', ')}]`]),
     ...(value === oldValue ? [] : [`value: ${quoted(value)}`]),
     ...(when === oldWhen ? [] : [`when: ${quoted(when)}`]),
   ].join(' and ');
+  return [`write ${keys}`, ...notes].join('; ');
 }
 
 /** Returns `expression` with the name of each input replaced by that input's translation. */
