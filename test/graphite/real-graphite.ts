@@ -36,15 +36,7 @@ export class RealGraphite {
 
   /** The relay sends a copy of each line to `alsoTo`, given as `HOST:PORT`. */
   static async start(...alsoTo: readonly string[]): Promise<RealGraphite> {
-    const [relayPort = 0, webPort = 0] = await freePorts(2);
-    const url = `http://127.0.0.1:${webPort}`;
-    const carbon = await Carbon.start({ retention: `${STEP_SECONDS}s:1d`, graphiteUrl: url });
-    await startWeb(carbon, webPort);
-    const relayFile = `
-      listen type linemode 127.0.0.1:${relayPort} proto tcp;
-      cluster all forward 127.0.0.1:${carbon.port} ${alsoTo.join(' ')};
-      match ^(app|db|web|cpu) send to all;`;
-    const relay = await startRelay(await written(relayFile), relayPort);
+    const { relay, relayPort, url } = await startGraphite(STEP_SECONDS, 'app|db|web|cpu', alsoTo);
     const sender = connect(relayPort, '127.0.0.1');
     await once(sender, 'connect');
     onTestFinished(() => void sender.destroy());
@@ -70,25 +62,50 @@ export class RealGraphite {
   /** A moving window ends with the point of its step, as it does from Graphite 1.1.9 on. */
   async render(target: string): Promise<Rendered> {
     const isMoving = /^moving[A-Z]/.test(target);
-    // Up to 1.1.8 a window ends before its step, so the next step has the value.
-    const version = isMoving ? await (await fetch(`${this.url}/version`)).text() : '';
-    const first = this.start + (/^1\.1\.[0-8]\b/.test(version.trim()) ? STEP_SECONDS : 0);
-    const query = {
-      target,
-      format: 'json',
-      from: `${first - 1}`,
-      until: `${first + (STEPS - 1) * STEP_SECONDS}`,
-    };
-    const answer = await fetch(`${this.url}/render?${new URLSearchParams(query).toString()}`);
-    if (!answer.ok) throw new Error(`Graphite refuses ${target}: ${await answer.text()}`);
-    const series = (await answer.json()) as {
-      target: string;
-      datapoints: [number | null, number][];
-    }[];
-    return Object.fromEntries(
-      series.map((each) => [each.target, each.datapoints.map(([value]) => value)]),
-    );
+    const first = this.start + (isMoving && (await hasLateWindows(this.url)) ? STEP_SECONDS : 0);
+    return render(this.url, target, first, first + (STEPS - 1) * STEP_SECONDS);
   }
+}
+
+/** Starts the three programs. The relay forwards the series whose names begin with a match of `prefixes`. */
+export async function startGraphite(
+  stepSeconds: number,
+  prefixes: string,
+  alsoTo: readonly string[],
+): Promise<{ relay: ChildProcess; relayPort: number; url: string }> {
+  const [relayPort = 0, webPort = 0] = await freePorts(2);
+  const url = `http://127.0.0.1:${webPort}`;
+  const carbon = await Carbon.start({ retention: `${stepSeconds}s:1d`, graphiteUrl: url });
+  await startWeb(carbon, webPort);
+  const relayFile = `
+    listen type linemode 127.0.0.1:${relayPort} proto tcp;
+    cluster all forward 127.0.0.1:${carbon.port} ${alsoTo.join(' ')};
+    match ^(${prefixes}) send to all;`;
+  return { relay: await startRelay(await written(relayFile), relayPort), relayPort, url };
+}
+
+/** Up to Graphite 1.1.8 a moving window ends before its step, so the next step has the value. */
+export async function hasLateWindows(url: string): Promise<boolean> {
+  return /^1\.1\.[0-8]\b/.test((await (await fetch(`${url}/version`)).text()).trim());
+}
+
+/** Renders the steps that begin from `first` to `last`, both in epoch seconds. */
+export async function render(
+  url: string,
+  target: string,
+  first: number,
+  last: number,
+): Promise<Rendered> {
+  const query = { target, format: 'json', from: `${first - 1}`, until: `${last}` };
+  const answer = await fetch(`${url}/render?${new URLSearchParams(query).toString()}`);
+  if (!answer.ok) throw new Error(`Graphite refuses ${target}: ${await answer.text()}`);
+  const series = (await answer.json()) as {
+    target: string;
+    datapoints: [number | null, number][];
+  }[];
+  return Object.fromEntries(
+    series.map((each) => [each.target, each.datapoints.map(([value]) => value)]),
+  );
 }
 
 async function startWeb(carbon: Carbon, port: number): Promise<void> {
