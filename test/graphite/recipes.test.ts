@@ -204,7 +204,7 @@ describe.each(RECIPES)('the recipe $name', ({ name, yaml }) => {
   });
 });
 
-it('TrafficLow fires about five minutes later than usual if all hosts fall silent', () => {
+it('TrafficLow fires after five minutes if all hosts fall silent', () => {
   const { yaml = '' } = RECIPES.find(({ name }) => name === 'TrafficLow') ?? {};
   const arrivals = [...arrivalsOf(TRAFFIC['TrafficLow'] as Traffic, 'on a calm day')];
 
@@ -213,7 +213,5 @@ it('TrafficLow fires about five minutes later than usual if all hosts fall silen
     end: BAD,
   });
 
-  expect(pages.map(({ at, kind }) => [kind, Math.round((at - 600) / 60)])).toEqual([
-    ['firing', 2 + 5],
-  ]);
+  expect(pages.map(({ at, kind }) => [kind, Math.round((at - 600) / 60)])).toEqual([['firing', 5]]);
 });

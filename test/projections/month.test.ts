@@ -72,6 +72,7 @@ const MODEL = config({
       name: 'Busiest',
       series: { cpu: 'pods.<pod>.cpu', all: 'pods.*.cpu' },
       when: 'held(cpu >= max(all), 90m)',
+      step: '30m',
       staleAfter: '2h',
       noData: 'resolve',
       cooldown: '1h',

@@ -102,7 +102,10 @@ export function evaluateInstance<Row extends Instance>(
     }
     const hasValue = !Number.isNaN(result);
     hadValue ||= hasValue;
-    const isOpen = hasValue && evaluation.openCause(check, level, before) !== null;
+    const cause = hasValue ? evaluation.openCause(check, level, before) : null;
+    // Youth can last an hour. If its steps could not restart `for`, two short breaches would count as one long breach.
+    const restartsFor = cause === 'young' && result === 0 && before?.breachStep !== undefined;
+    const isOpen = cause !== null && !restartsFor;
     if (isOpen) result = NaN;
     if (!hasValue && evaluation.isWithoutData(hadValue)) {
       result = resultWithoutData(check, level);

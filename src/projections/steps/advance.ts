@@ -82,10 +82,10 @@ export function* advance<Row extends Instance>(
         reachedBy(compiled, only)[0] === closed;
       return [isImplied ? withoutProgress(row) : row, deadline];
     }
-    // Steps without points all have the same value, so only the first and the last of them are evaluated.
-    const isSkipping =
-      step.isEmpty && compiled.formula.stepWindows === 0 && compiled.check.among === null;
-    const last = isSkipping ? stepEndAt(Math.min(step.next, closed), stepMs) : 0;
+    // The steps of a gap all have the same value, so only the first and the last of them are evaluated.
+    const isCounted = compiled.formula.stepWindows > 0 || compiled.check.among !== null;
+    const isSkipping = step.isEmpty && step.next !== Infinity && !isCounted;
+    const last = isSkipping ? stepEndAt(step.next, stepMs) : 0;
     end = Math.min(closed, Math.max(last, stepEndAt(end, stepMs) + stepMs));
     yield;
   }

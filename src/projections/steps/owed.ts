@@ -52,7 +52,7 @@ export function splitOwed(samples: number[], time: number, value: number): void 
 }
 
 export function dropOwedBefore(samples: number[], edge: number): void {
-  while (samples[FIRST_SECTION] !== 1 && (samples[FIRST_GAP + TO] as number) <= edge)
+  while (samples[FIRST_SECTION] !== 1 && (samples[FIRST_GAP + TO] as number) < edge)
     spliceSection(samples, FIRST_SECTION, FIRST_GAP, GAP_LENGTH);
 }
 

@@ -146,8 +146,11 @@ function timeOf(samples: number[], { replaces, time, value }: Point, newest: num
   const isTrusted = intervalMs >= 10 * SECOND_MS || (samples[VOTES] as number) > 1;
   const isDue =
     !replaces && isTrusted && Math.abs(time - due) <= Math.min(JITTER_MS, 0.4 * intervalMs);
-  const own = isDue ? due : time;
-  if (inARow >= 3 && own - newest > formerMs) addOwed(samples, newest, own, value);
+  // Stamps that jitter around the end of a step settle on its later side, so that all series of a sender agree.
+  const own = isDue && time - (time % intervalMs) <= due ? due : time;
+  // A series that settles leaves one step without a point, so it owes that point too.
+  const owes = (inARow >= 3 && own - newest > formerMs) || (isDue && own !== due && own > newest);
+  if (owes) addOwed(samples, newest, own, value);
   return own;
 }
 
