@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { evaluationLines } from '../../src/io/lib/text/evaluation-text.ts';
 import { Evaluator } from '../../src/io/queries/checks/evaluations.ts';
 import { instancesOf } from '../../src/projections/conditions/views.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
@@ -127,6 +128,12 @@ describe('a point', () => {
     expect([sum(false), sum(true)]).toEqual([7, 5]);
   });
 
+  it('lands in the same step as the other points of its sender, whichever stamp each series began with', () => {
+    const checked = new Checked({ ...PAIR, for: '2m' }).live(59, 59, { c: 0 });
+    for (let i = 2; i < 20; i++) checked.live(60 * i - (i % 2), 60 * i, counters(60 * i));
+    expect([checked.answer.value, checked.events]).toEqual([5, []]);
+  });
+
   it('that is late changes the newest closed step', () => {
     const checked = new Checked({ value: 'sum(series, 1m)', above: 10 }).live(1, 101, { a: 1 });
     expect(checked.at(103).gets([['a', 9, 85]]).events).toEqual(['1:43 firing']);
@@ -196,6 +203,18 @@ describe('a step closes', () => {
     expect(eventsOf({ 'a.x': 1 }, { delay: '1m' })).toEqual(['3:00 firing']);
     expect(eventsOf({})).toEqual(['6:40 firing']);
     expect(eventsOf({}, { delay: '20s' })).toEqual(['2:30 firing']);
+  });
+
+  it('late if all series are silent, and `explain` says until when, and which series have no point', () => {
+    const checked = new Checked({ series: FLEET, value: 'sum(x)', below: 1 });
+    checked.live(0, 100, { 'a.x': 1, 'b.x': 1 }).live(110, 200, { 'a.x': 1 }).at(260);
+    expect(evaluationLines(checked.answer)).toEqual([
+      expect.stringMatching(/^step: the 10s before .*00:03:30/),
+      expect.stringMatching(/^x: a.x = 1 at \S+$/),
+      expect.stringMatching(/^x: b.x = 1 at .*, no point in the step$/),
+      'sum(x) = 1',
+      expect.stringMatching(/The next step waits until .*00:08:20.*write delay/),
+    ]);
   });
 
   it('only after the next batch of a sender that delivers a minute at a time', () => {
@@ -320,6 +339,13 @@ describe('a young instance', () => {
       first().live(18, 18, { c: 100 }).live(20, 20, { p: 200 }).live(28, 28, { c: 200 }).events,
     ).toEqual([]);
     expect(first().at(200).events).toEqual(['1:40 firing']);
+  });
+
+  it('does not join two short breaches into one that lasts for `for`', () => {
+    const checked = new Checked({ value: 'series + 4 * delta(series, 1h)', below: 0, for: '5m' });
+    const values = (time: number) => ({ a: time % 600 === 300 ? 30 : 50 - time / 1e5 });
+    expect(checked.live(0, 300, values).answer.state).toBe('pending');
+    expect(checked.live(310, 1_200, values).events).toEqual([]);
   });
 
   it('fires at once for a total that has passed its threshold, and otherwise says that it is young', () => {

@@ -33,6 +33,12 @@ const readingSchema = z.object({
   series: z.string(),
   value: value.describe('The newest reading, even if it is stale. Null if none is known.'),
   readAt: optionalTime,
+  isInStep: z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether the series has a value in the newest closed step. Absent if there is no step.',
+    ),
   isStale: z
     .boolean()
     .describe(
@@ -47,6 +53,12 @@ const inputSchema = z.object({
     .describe('The name of the input. It is `series` if the check has a single pattern.'),
   pattern: z.string(),
   series: z.number().describe('How many series this input has in this instance.'),
+  seriesInStep: z
+    .number()
+    .optional()
+    .describe(
+      'How many of the series have a value in the newest closed step. Absent if there is no step.',
+    ),
   readings: z
     .array(readingSchema)
     .readonly()
@@ -101,6 +113,12 @@ export const evaluationSchema = z.object({
     .object({
       endsAt: z.string().describe("The end of the step, in the senders' time."),
       durationMs: z.number(),
+      waitsUntil: z
+        .string()
+        .optional()
+        .describe(
+          'Present if all series are silent: until then, the next step waits for a stalled relay.',
+        ),
       waitsFor: z
         .array(z.string())
         .readonly()

@@ -23,6 +23,8 @@ export interface StepInfo {
   readonly hasPoint: boolean;
   /** The indexes of the inputs for which the next step waits. */
   readonly awaited: readonly number[];
+  /** If all series are silent: the listening time until which the next step waits for a stalled relay. Otherwise null. */
+  readonly stallEndsAt: number | null;
 }
 
 /** Why a result neither fires nor resolves an alert. `dropped` means that a series no longer has the step's points. */

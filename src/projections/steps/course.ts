@@ -11,6 +11,7 @@ import type { Instance, Progress } from '../tables/conditions.ts';
 import type { Resumptions } from '../time/gaps.ts';
 import { READ_AT } from '../windows/samples.ts';
 import {
+  closesInSilenceAt,
   closingOf,
   frontOf,
   paceOf,
@@ -140,7 +141,7 @@ export function pairedAt({ arrivedAt, newest }: Front, born: number): number {
 
 /** Describes the step that ends at `end`. `next` is the time of the first point after the step. */
 export function* stepOf(
-  { compiled, inputs, now }: Sources,
+  { compiled, gaps, inputs, now }: Sources,
   course: Course,
   end: number,
 ): Steps<Step & { readonly next: number }> {
@@ -149,7 +150,7 @@ export function* stepOf(
     pace,
     progress: { born },
   } = course;
-  const { keepsValueMs } = traitsOf(compiled);
+  const { keepsValueMs, noticesSilence } = traitsOf(compiled);
   const awaited: number[] = [];
   let [hasPoint, isEmpty, isDropped, isJoined, next] = [false, true, false, false, Infinity];
   for (const [i, input] of inputs.entries()) {
@@ -171,7 +172,25 @@ export function* stepOf(
   let cause: Step['cause'] = isJoined && !isOver ? 'step not over' : null;
   if (isUnpaired || isDropped) cause = isDropped ? 'dropped' : 'young';
   const { delayMs, isWritten, stepMs } = pace;
-  return { stepMs, isWritten, delayMs, end, born, isOver, hasPoint, isEmpty, cause, next, awaited };
+  const isStalled =
+    noticesSilence && now - front.heardAt > delayMs && end === course.closing.reached;
+  const stallEndsAt = isStalled
+    ? closesInSilenceAt(compiled, front, pace, end + stepMs, gaps)
+    : null;
+  return {
+    stepMs,
+    isWritten,
+    delayMs,
+    end,
+    born,
+    isOver,
+    hasPoint,
+    isEmpty,
+    cause,
+    next,
+    awaited,
+    stallEndsAt,
+  };
 }
 
 /** Evaluates an instance on one step, and a second time if the result would change anything. */

@@ -32,6 +32,9 @@ const MISSING = /^missing\(series, (\d+)ms\)$/;
 /** The significant digits of a value in the sentence. */
 const DIGITS = 4;
 
+/** A longer expression would crowd the rest of an SMS out, so the sentence leaves it out. */
+const EXPRESSION_LENGTH_MAX = 60;
+
 /** Returns null if no check of `config` raises the alert. */
 export function describeBreach(config: Config, alert: CheckAlert): DescribedBreach | null {
   const { annotations, labels, resolved, value } = alert;
@@ -70,7 +73,11 @@ export function describeBreach(config: Config, alert: CheckAlert): DescribedBrea
       threshold,
       threshold.kind === 'outside' ? 'the range ' : 'the threshold ',
     );
-    return { instance, value, text: `Value ${shown} ${resolved ? 'was' : 'is'} ${side}` };
+    const expression = isPlain(check) ? '' : (check.value ?? '').trim().replaceAll(/\s+/g, ' ');
+    // Without its expression, an average or a total would read like a single reading.
+    const isShown = /\W/.test(expression) && expression.length <= EXPRESSION_LENGTH_MAX;
+    const how = isShown ? `, computed as ${expression}` : '';
+    return { instance, value, text: `Value ${shown} ${resolved ? 'was' : 'is'} ${side}${how}` };
   }
   // The value is within the threshold, because of `recover`, `keep_firing_for`, `no_data` or an edit of the check.
   const rest = firesWithoutData

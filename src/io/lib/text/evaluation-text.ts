@@ -1,5 +1,7 @@
 /** Formats the evaluation of a check's instance, and the status of a check, for a terminal. */
 
+import { durationText } from '../time/durations.ts';
+
 interface Valued {
   readonly text: string;
   readonly value: number | null;
@@ -8,15 +10,18 @@ interface Valued {
 /** The fields of the API's evaluation object that are printed. */
 interface Evaluated {
   readonly terms: readonly Valued[];
+  readonly step?: { readonly endsAt: string; readonly durationMs: number } | undefined;
   readonly inputs: readonly {
     readonly name: string;
     readonly pattern: string;
     readonly series: number;
+    readonly seriesInStep?: number | undefined;
     readonly readings: readonly {
       readonly series: string;
       readonly value: number | null;
       readonly readAt: string | null;
       readonly isStale: boolean;
+      readonly isInStep?: boolean | undefined;
       readonly windows: readonly Valued[];
     }[];
   }[];
@@ -71,7 +76,7 @@ export function numbersIn(text: string): readonly number[] {
 }
 
 /** Returns one line for each input reading, each term and each level of an evaluation. */
-export function evaluationLines({ inputs, levels, terms }: Evaluated): readonly string[] {
+export function evaluationLines({ inputs, levels, step, terms }: Evaluated): readonly string[] {
   const shown = new Set(terms.map(({ text }) => text));
   const thresholds = [
     ...levels.flatMap(({ limits }) => Object.values(limits ?? {}).filter((each) => each !== null)),
@@ -79,22 +84,29 @@ export function evaluationLines({ inputs, levels, terms }: Evaluated): readonly 
   ];
   const equation = ({ text, value }: Valued): string =>
     `${text} = ${numberText(value, thresholds)}`;
-  const ofInputs = inputs.flatMap(({ name, pattern, readings, series }) => {
+  const ofInputs = inputs.flatMap(({ name, pattern, readings, series, seriesInStep = series }) => {
     if (series === 0) return [`${name}: no series matches ${pattern}`];
-    const lines = readings.flatMap(({ isStale, readAt, series: each, value, windows }) => {
-      if (value === null) return [];
-      const parts = [equation({ text: each, value }) + (readAt === null ? '' : ` at ${readAt}`)];
-      if (isStale) parts.push('stale');
-      parts.push(...windows.filter(({ text }) => !shown.has(text)).map(equation));
-      return [`${name}: ${parts.join(', ')}`];
-    });
+    const lines = readings.flatMap(
+      ({ isInStep, isStale, readAt, series: each, value, windows }) => {
+        if (value === null) return [];
+        const parts = [equation({ text: each, value }) + (readAt === null ? '' : ` at ${readAt}`)];
+        if (isStale) parts.push('stale');
+        else if (isInStep === false) parts.push('no point in the step');
+        parts.push(...windows.filter(({ text }) => !shown.has(text)).map(equation));
+        return [`${name}: ${parts.join(', ')}`];
+      },
+    );
     const more = series - readings.length;
-    return more === 0 ? lines : [...lines, `${name}: and ${more} more series`];
+    const inStep =
+      seriesInStep === series ? '' : `; ${seriesInStep} of all ${series} have a point in the step`;
+    return more === 0 ? lines : [...lines, `${name}: and ${more} more series${inStep}`];
   });
   const ofLevels = levels.map(({ severity, text }) =>
     severity === null ? text : `${severity}: ${text}`,
   );
-  return [...ofInputs, ...terms.map(equation), ...ofLevels];
+  const ofStep =
+    step === undefined ? [] : [`step: the ${durationText(step.durationMs)} before ${step.endsAt}`];
+  return [...ofStep, ...ofInputs, ...terms.map(equation), ...ofLevels];
 }
 
 interface Unknown {

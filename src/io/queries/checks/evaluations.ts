@@ -151,6 +151,9 @@ export class Evaluator {
       endsAt: timeText(onStep.end),
       durationMs: onStep.stepMs,
       waitsFor: onStep.awaited.map((input) => formula.inputs[input]?.name ?? ''),
+      ...(onStep.stallEndsAt !== null && {
+        waitsUntil: timeText(onStep.stallEndsAt + this.#at - this.#now),
+      }),
     };
     const roots = [
       ...(check.value === null ? [] : [formula.value]),
@@ -228,6 +231,10 @@ export class Evaluator {
       READINGS_MAX,
       ([, a], [, b]) => (b[READ_AT] as number) - (a[READ_AT] as number),
     );
+    const hasPoint = pointTest(evaluation, index);
+    let seriesInStep = 0;
+    for (const each of hasPoint === null ? [] : seriesOf(index))
+      yield void (seriesInStep += Number(hasPoint?.(each)));
     const readings = items.map(([id, samples]) => {
       const hasReading = samples[READ_AT] !== NEVER;
       return {
@@ -235,6 +242,7 @@ export class Evaluator {
         value: hasReading ? (samples[READING] as number) : null,
         readAt: hasReading ? timeOrNull(samples[READ_AT_LOG_TIME] as number) : null,
         isStale: hasReading && !this.#isFresh(compiled, samples),
+        ...(hasPoint && { isInStep: hasPoint([id, samples]) }),
         windows: input.windows.map((window) => ({
           text: termText(formula, { kind: 'window', input: index, window }),
           value: numberOrNull(evaluation.valueOfWindow(samples, window, index)),
@@ -242,7 +250,13 @@ export class Evaluator {
       };
     });
     const pattern = check.inputs[index]?.pattern ?? '';
-    const answer = { name: input.name, pattern, series: count, readings };
+    const answer = {
+      name: input.name,
+      pattern,
+      series: count,
+      ...(hasPoint && { seriesInStep }),
+      readings,
+    };
     if (check.isNamed && input.captures.length === 0) this.#sharedInputs.set(input, answer);
     return answer;
   }
@@ -316,6 +330,19 @@ export function instanceName({
 /** Returns the state that the API shows for a verdict. Both kinds of unknown instance are shown as `no-data`. */
 export function stateOf(verdict: InstanceStatus): InstanceState {
   return isUnknown(verdict) ? 'no-data' : verdict;
+}
+
+/** Returns a test of whether a series of `input` has a value in the evaluated step, or null if there is no step. */
+function pointTest(
+  evaluation: Evaluation,
+  input: number,
+): ((series: readonly [id: number, samples: Samples]) => boolean) | null {
+  if (evaluation.onStep === null) return null;
+  const fork = evaluation.fork();
+  return ([id, samples]) => {
+    fork.select(input, id, samples);
+    return !Number.isNaN(fork.valueOf({ kind: 'input', input }));
+  };
 }
 
 function numberOrNull(value: number): number | null {

@@ -93,6 +93,10 @@ function waitTexts(context: LevelContext): readonly string[] {
   }
   if (openCause !== null && result === Number(alert?.isInBreach !== true))
     texts.push(`but ${OPEN_TEXTS[openCause]}`);
+  if (step?.waitsUntil !== undefined)
+    texts.push(
+      `all series have been silent since this step. The next step waits until ${step.waitsUntil}, in case a relay has stalled (write delay to wait less)`,
+    );
   if (step !== null && step.waitsFor.length > 0)
     texts.push(`the next step waits for points of ${step.waitsFor.join(' and ')}`);
   else if (step === null && heldInputs.length > 0)

@@ -186,7 +186,7 @@ export class Notifications {
 }
 
 const GIVEN_UP: Readonly<Record<EventOf<'replaced'>['cause'], string>> = {
-  'newer decision': 'nothing was left to say',
+  'newer decision': 'its alerts had resolved, or needed no message any more',
   reload: 'the new configuration has no such group for its receiver',
   'group gone': 'its group was gone',
   'alerts dropped': 'all its alerts ended over a day ago',

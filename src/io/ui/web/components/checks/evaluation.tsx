@@ -137,6 +137,7 @@ function Input(
             {own !== undefined && <Sparkline points={own} to={now.peek()} />}
             <span class="soft small">
               {reading.isStale && 'stale, '}
+              {!reading.isStale && reading.isInStep === false && 'no point in the step, '}
               {reading.readAt !== null && <Time at={reading.readAt} />}
             </span>
             <Value of={reading.value} />
