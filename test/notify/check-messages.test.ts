@@ -54,7 +54,7 @@ describe('the sentence about a breach', () => {
     expect(describeBreach(config, each)).toEqual({
       instance: 'dc=eu',
       value: 1 / 3,
-      text: 'Value 0.3333 is above the threshold 0.2',
+      text: 'Value 0.3333 is above the threshold 0.2, computed as bad / all',
     });
   });
 });

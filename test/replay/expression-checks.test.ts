@@ -115,6 +115,7 @@ describe('tocsin explain', () => {
     expect(lines[3]).toContain('21.000 s after it began = 20.000 for + 1.000 group wait');
     expect(lines.slice(5)).toEqual([
       ' | when it fired:',
+      ' | step: the 10s before 01:30',
       ' | failed: shop.lisbon.node1.failed = 9 at 01:20',
       ' | failed: shop.lisbon.node2.failed = 1 at 01:20',
       ' | served: orders;dc=lisbon = 100 at 01:20',
@@ -260,7 +261,7 @@ test('a report has the time that an alert was pending before its range, and the 
   await report({ directory: await recorded(DESK), range, output: 'md' }, { stdout, stderr });
 
   expect(stdout.text).toContain('| ErrorRatio | shopteam | 21s | for 20s, group 1.0s |');
-  expect(stdout.text).toContain('When it last fired: failed: shop.lisbon.node1.failed = 9');
+  expect(stdout.text).toMatch(/When it last fired: step: .*; failed: shop.lisbon.node1.failed = 9/);
 });
 
 describe('tocsin snapshot', () => {

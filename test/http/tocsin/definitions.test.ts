@@ -304,7 +304,7 @@ describe('series and instances', () => {
     const desk = await ratioDesk();
     const { instances: all } = await instances(desk, 'ErrorRatio');
     expect(all.map(({ name, text }) => `${name}: ${text}`)).toEqual([
-      `dc=eu: pending, fires at ${new Date(NOON + 91_000).toISOString()} if the breach lasts: 0.2 is above 0.05`,
+      `dc=eu: pending, fires at ${new Date(NOON + 90_000).toISOString()} if the breach lasts: 0.2 is above 0.05`,
       'dc=ap: does not fire: no value, because total has no series (no_data: keep)',
       'dc=us: does not fire: 0.5 is above 0.05, but `rate(total, 5m) > 1` is false',
     ]);
@@ -314,6 +314,7 @@ describe('series and instances', () => {
     expect(origin).toMatchObject({ kind: 'expression', series: '', limits: { high: 0.05 } });
     const at = new Date(NOON + 90_000).toISOString();
     expect(origin?.evaluation && evaluationLines(origin.evaluation)).toEqual([
+      `step: the 10s before ${new Date(NOON + 100_000).toISOString()}`,
       `errors: web.eu.a.errors = 90 at ${at}, rate(errors, 5m) = 1`,
       `errors: web.eu.b.errors = 90 at ${at}, rate(errors, 5m) = 1`,
       `total: requests;dc=eu = 900 at ${at}`,
