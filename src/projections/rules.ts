@@ -54,6 +54,8 @@ export const RULES = {
   strandedOverrideNotices: { since: 10 },
   /** An alert records whose acknowledgement has expired, so that the next page can say so. */
   expiredAckMarks: { since: 10 },
+  /** The author of an acknowledgement gets a notice when it runs out, and when its alert resolves. */
+  ackEndNotices: { since: 10 },
   /** An alert that may escalate records that it has fired again soon after it resolved, so that its page can say so. */
   returnMarks: { since: 10 },
   /** With on-call keys, a pushed alert starts no later than its arrival, because its start shows whether it has returned. */

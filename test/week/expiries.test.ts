@@ -28,7 +28,9 @@ test('Ben forgets an alert until ack_timeout: each channel says that he had it',
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
     03:20:00 > HostDown node-1 fires
     03:32:00 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ben had it, but the acknowledgement ran out. | Escalation ops, step 1. Acknowledge: LINK
+    03:32:00 ben ntfy 2   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Your acknowledgement ran out. Pages go to whoever is on call.
     03:32:00 ana SMS      FIRING HostDown on node-1: No answer to ping. ben had it, but the acknowledgement ran out. | Ack: LINK | Reply CODE to acknowledge
+    03:32:00 ben SMS      FIRING HostDown on node-1: No answer to ping. Your acknowledgement ran out. Pages go to whoever is on call.
     03:32:00 #ops edit 1  [FIRING:1] HostDown on node-1
     03:37:00 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. ben had it, but the acknowledgement ran out. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     "
@@ -75,4 +77,64 @@ test('the sentence is gone after a later answer, and after a recovery', async ()
       true,
       false,
     ]);
+});
+
+const cemTakesOver = {
+  '03:00': (week: Week) => week.fires(host(1)),
+  '03:02': (week: Week) => week.repliesBySms('ana'),
+  '03:03': (week: Week) =>
+    week.posts('/tocsin/v1/acks', {
+      filter: '{instance="node-1"}',
+      author: 'cem',
+      duration: '20m',
+      take: true,
+    }),
+};
+const linesTo = (person: string, ledger: string): readonly string[] =>
+  ledger.split('\n').filter((line) => line.startsWith(`${person} `, '00:00:00 '.length));
+
+test('Cem takes over and is not on call: he hears quietly of the expiry and of the resolution', async () => {
+  const { ledger, woken } = await play({
+    ...cemTakesOver,
+    '03:26': (week) => week.heals(host(1)),
+    '03:40': null,
+  });
+  expect(woken).toEqual(['03:00 ana', '03:23 ana']);
+  expect(linesTo('cem', ledger)).toMatchInlineSnapshot(`
+    [
+      "03:23:00 cem ntfy 2   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Your acknowledgement ran out. Pages go to whoever is on call.",
+      "03:23:00 cem SMS      FIRING HostDown on node-1: No answer to ping. Your acknowledgement ran out. Pages go to whoever is on call.",
+      "03:30:30 cem ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping",
+    ]
+  `);
+});
+
+test('the alert resolves while Cem has it, and then flaps: he gets one resolution', async () => {
+  const { ledger } = await play({
+    ...cemTakesOver,
+    '03:04': (week) => week.heals(host(1)),
+    '03:07': (week) => week.fires(host(1)),
+    '03:12': (week) => week.heals(host(1)),
+    '03:40': null,
+  });
+  expect(linesTo('cem', ledger)).toEqual([
+    expect.stringMatching(/^03:05:30 cem ntfy 2 +.RESOLVED/),
+  ]);
+});
+
+test('Ana is on call and her own acknowledgement runs out: she gets the page and the resolution once', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:23': (week) => week.heals(host(1)),
+      '03:40': null,
+    },
+    { sections: 'ack_timeout: 20m' },
+  );
+  expect(ledger.match(/(?<=ana ntfy )\d +\S+/g)).toEqual([
+    '5   [FIRING:1]',
+    '5   [FIRING:1]',
+    '3   [RESOLVED]',
+  ]);
 });

@@ -26,6 +26,7 @@ export const NOTIFY_REASONS = [
   'acknowledged',
   'covered by acknowledgement',
   'taken over',
+  'acknowledgement ended',
 ] as const;
 
 /** The reasons for not notifying an integration. These strings are stored in the log, so they never change. */
@@ -51,8 +52,11 @@ export function isNotifyReason(reason: Reason): boolean {
 
 /** Whether a notification with this reason only informs. A notice is no page: see `projections/notifications/notices.ts`. */
 export function isNotice(reason: string): boolean {
-  return reason === 'shift' || isAckNotice(reason);
+  return reason === 'shift' || reason === ACK_ENDED || isAckNotice(reason);
 }
+
+/** The reason of the notice that tells an author that their acknowledgement has run out, or its alert has resolved. */
+export const ACK_ENDED = 'acknowledgement ended';
 
 /** Whether a notification with this reason is a notice that says who has acknowledged its alerts. */
 export function isAckNotice(reason: string): boolean {

@@ -29,7 +29,7 @@ import { lostSince } from '../time/gaps.ts';
 import { joinGroups, joinForResolution } from './groups.ts';
 import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
 import { pushOf, acceptsRefresh } from './refreshes.ts';
-import { endAck } from '../on-call/acks.ts';
+import { endAck, withAckEndOwed } from '../on-call/acks.ts';
 import { dipEndOf, withDip } from '../on-call/dips.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { afterFiring } from '../on-call/returns.ts';
@@ -181,9 +181,12 @@ function mergePush(tx: Transaction, before: Alert | undefined, pushed: Alert): A
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
   const { awaitedBy, continuedIn, formerOrigins, others, replaces } = before;
-  const { dip, expiredAck, hasPausedEscalation, hasReturned } = before;
+  const { ackEndOwedTo, dip, expiredAck, hasPausedEscalation, hasReturned } = before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
-  if ((link ?? dip ?? expiredAck ?? hasPausedEscalation ?? hasReturned) === undefined) return row;
+  if (
+    (link ?? dip ?? ackEndOwedTo ?? expiredAck ?? hasPausedEscalation ?? hasReturned) === undefined
+  )
+    return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
@@ -191,6 +194,7 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(formerOrigins !== undefined && !isNewOccurrence && { formerOrigins }),
     ...(continuedIn !== undefined && { continuedIn }),
     ...(dip !== undefined && row.resolved && { dip }),
+    ...(ackEndOwedTo !== undefined && !isNewOccurrence && { ackEndOwedTo }),
     ...(expiredAck !== undefined && !isNewOccurrence && { expiredAck }),
     ...(hasPausedEscalation !== undefined && { hasPausedEscalation }),
     ...(hasReturned !== undefined && !isNewOccurrence && { hasReturned }),
@@ -269,7 +273,7 @@ export function resolveAlert(
     ...(forgottenBy && { forgottenBy }),
     ...(replacedBy && { cause: 'replaced', pushedBy: null, replacedBy }),
   });
-  tx.put('alerts', key, withWakeUp(tx, key, alert));
+  tx.put('alerts', key, withWakeUp(tx, key, withAckEndOwed(tx, key, alert)));
   if (alert.replaces !== undefined) tx.endedSuccessors.set(key, alert.replaces);
   endAck(tx, key, alert.dip?.suspended === undefined ? 'resolved' : 'suspended');
   if (mayEscalate(tx, alert)) for (const group of alert.groups) tx.escalationsToReview.add(group);

@@ -19,6 +19,7 @@ import {
 import { catchUp, STILL_SENDING } from './missed-ticks.ts';
 import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
 import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
+import { announceAckEnds } from '../notifications/ack-end-notices.ts';
 import { Contents } from '../notifications/contents.ts';
 import { tickHolds } from '../on-call/ack-holds.ts';
 import { isGuaranteedResolutions, withoutOwedResolutions } from '../on-call/announced.ts';
@@ -100,6 +101,7 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     withFallbacks(tx, yield* applyEscalationChange(tx, group, command), command),
     command,
   );
+  if (command.isOffTick !== true) yield* announceAckEnds(tx, group, command);
   yield* command.isOffTick === true
     ? foldOffTick(tx, escalated, command)
     : foldTick(tx, escalated, command);

@@ -1,6 +1,6 @@
 /** Decides whether a notification is still worth an attempt. */
 
-import { isAckNotice, isNotice } from '../../commands/notifications/decisions.ts';
+import { ACK_ENDED, isAckNotice, isNotice } from '../../commands/notifications/decisions.ts';
 import type { Notification } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
@@ -35,10 +35,12 @@ export function isDetached({ group, reason }: Pick<Notification, 'group' | 'reas
  * Returns a notification as it is to be sent now, or null if it is a notice that is outdated.
  *
  * The notice of an acknowledgement loses each alert whose acknowledgement has ended. Otherwise a retry would say that
- * somebody has an alert that nobody has, or would show an alert as firing after its resolution.
+ * somebody has an alert that nobody has, or would show an alert as firing after its resolution. The notice of
+ * an acknowledgement's end loses each alert that has since been acknowledged, has resolved or has returned.
  */
 export function withoutOutdated(tx: Transaction, row: Notification): Notification | null {
   if ((row.expiresAt ?? Infinity) <= tx.at) return null;
+  if (row.reason === ACK_ENDED) return withUnchangedAlerts(tx, row);
   if (!isAckNotice(row.reason)) return row;
   // An acknowledgement that is newer than the notice has its own notice.
   const isInForce = (key: string): boolean =>
@@ -50,4 +52,16 @@ export function withoutOutdated(tx: Transaction, row: Notification): Notificatio
   const alerts = row.alerts.filter(({ fingerprint }) => kept.has(fingerprint));
   const acknowledged = (row.onCall?.acknowledged ?? []).filter(([key]) => kept.has(key));
   return { ...row, alerts, firing, onCall: { ...row.onCall, acknowledged } };
+}
+
+function withUnchangedAlerts(tx: Transaction, row: Notification): Notification | null {
+  const alerts = row.alerts.filter(({ fingerprint, resolved }) => {
+    const alert = tx.get('alerts', fingerprint);
+    return resolved ? alert?.resolved !== false : alert?.resolved === false && alert.expiredAck;
+  });
+  if (alerts.length === row.alerts.length) return row;
+  if (alerts.length === 0) return null;
+  // The alerts of such a notice are either all firing or all resolved.
+  const kept = alerts.map(({ fingerprint }) => fingerprint);
+  return { ...row, alerts, ...(row.firing.length > 0 ? { firing: kept } : { resolved: kept }) };
 }

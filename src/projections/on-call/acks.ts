@@ -19,7 +19,7 @@ import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
 import { isExpectedToReturn, suspendedAck, withHandBack } from './dips.ts';
-import { canEscalate, directoryOf } from './directory.ts';
+import { canEscalate, directoryOf, hasPerson } from './directory.ts';
 import { scheduleExtraTick } from './pauses.ts';
 
 /**
@@ -93,7 +93,7 @@ export function putAck(tx: Transaction, fingerprint: string, ack: Ack): void {
   tx.put('acks', fingerprint, ack);
   const alert = tx.get('alerts', fingerprint);
   if (alert?.expiredAck !== undefined) {
-    const { expiredAck: _outdated, ...rest } = alert;
+    const { ackEndOwedTo: _author, expiredAck: _outdated, ...rest } = alert;
     tx.put('alerts', fingerprint, rest);
   }
   if (ack.expiresAt !== 0) tx.setTimer('foldTimers', ackTimer(fingerprint), ack.expiresAt);
@@ -124,7 +124,22 @@ export function markExpiredAck(tx: Transaction, fingerprint: string, ack: Ack): 
   if (alert === undefined || !hasRule(tx, 'expiredAckMarks')) return;
   const { author, expiresAt, isHeld } = ack;
   const expiredAck = { author, expiresAt, ...(isHeld && { isHeld }) };
-  tx.put('alerts', fingerprint, { ...alert, expiredAck });
+  tx.put('alerts', fingerprint, withEndOwedTo(tx, { ...alert, expiredAck }, ack));
+}
+
+/** Returns the row of an alert that has just resolved, marked so that the person who had the alert last is told. */
+export function withAckEndOwed(tx: Transaction, fingerprint: string, alert: Alert): Alert {
+  const ack = tx.mayHaveRows('acks') ? tx.get('acks', fingerprint) : undefined;
+  // An acknowledgement with a duration keeps a flapping alert quiet, so only the first recovery is told.
+  const isRestored = alert.hasReturned === true && (ack?.at ?? Infinity) < alert.startsAt;
+  if (isRestored || alert.replacedBy !== undefined) return alert;
+  return withEndOwedTo(tx, alert, ack ?? alert.expiredAck);
+}
+
+/** See `notifications/ack-end-notices.ts`. A hold acknowledges without its author, who is owed no notice for it. */
+function withEndOwedTo(tx: Transaction, alert: Alert, ack: Alert['expiredAck']): Alert {
+  if (ack === undefined || ack.isHeld === true || !hasRule(tx, 'ackEndNotices')) return alert;
+  return hasPerson(tx, ack.author) ? { ...alert, ackEndOwedTo: ack.author } : alert;
 }
 
 /** Reinstates a suspended acknowledgement, because its alert has fired again after a short resolution. */

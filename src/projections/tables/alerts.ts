@@ -54,6 +54,8 @@ export interface Alert extends ByClientClock {
   readonly dip?: Dip;
   /** Present if the last acknowledgement of this occurrence has ended by expiring. */
   readonly expiredAck?: Pick<Ack, 'author' | 'expiresAt' | 'isHeld'>;
+  /** The author whom the next flush tells that their acknowledgement has run out, or that the alert has resolved. */
+  readonly ackEndOwedTo?: string;
   /** Present if this occurrence began while the resolved row of the previous occurrence was still kept. */
   readonly hasReturned?: true;
   /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */

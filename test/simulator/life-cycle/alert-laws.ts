@@ -9,7 +9,7 @@
  */
 
 import { labelsText } from '../../../src/commands/labels.ts';
-import { isAckNotice } from '../../../src/commands/notifications/decisions.ts';
+import { isNotice } from '../../../src/commands/notifications/decisions.ts';
 import { checkSources } from '../../invariants/state.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import type { State } from '../../../src/projections/state.ts';
@@ -65,10 +65,10 @@ export class AlertLaws {
         this.#answered(transition);
       else if (transition.kind === 'notification' && transition.row.status === 'owed')
         this.#owed(transition);
-      // At each attempt, the notice of an acknowledgement drops the alerts that are no longer acknowledged.
+      // At each attempt, a notice drops the alerts of which it is no longer true.
       else if (
         transition.kind === 'notification' &&
-        isAckNotice(transition.row.reason) &&
+        isNotice(transition.row.reason) &&
         transition.row.status === 'trying'
       )
         this.#recordContent(transition);

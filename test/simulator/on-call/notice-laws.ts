@@ -1,6 +1,6 @@
 /** Checks that the notices of shifts and of acknowledgements are true, and that none is created twice. */
 
-import { isNotice } from '../../../src/commands/notifications/decisions.ts';
+import { ACK_ENDED, isNotice } from '../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
 import type { Notification, State } from '../../../src/projections/state.ts';
@@ -8,6 +8,7 @@ import { LawBroken } from '../checker.ts';
 
 const ONCE = 'a notice is created once';
 const TRUE = 'a notice names only acknowledgements that are in force';
+const ENDED = 'the notice of an expiry names no alert that is acknowledged';
 
 export class NoticeLaws {
   /** The log index of the acknowledgement by hand that is in force, by fingerprint. */
@@ -34,6 +35,11 @@ export class NoticeLaws {
       else if (transition.kind === 'config' || transition.kind === 'definition') this.#edits++;
       if (transition.kind !== 'notification' || !isNotice(transition.row.reason)) continue;
       const { id, row } = transition;
+      if (row.reason === ACK_ENDED) {
+        if (row.status === 'trying' && row.firing.some((each) => this.#acknowledged.has(each)))
+          throw new LawBroken(ENDED, `${id} at ${index}`);
+        continue;
+      }
       if (row.status === 'trying' && !row.firing.every((each) => this.#acknowledged.has(each)))
         throw new LawBroken(TRUE, `${id} at ${index}`);
       const settings = config && recipientOf(config, row.integration)?.integration.settings;

@@ -3,7 +3,7 @@
  * alerts that are over. Every channel tells this same story, at its own length.
  */
 
-import { isAckNotice } from '../../../commands/notifications/decisions.ts';
+import { ACK_ENDED, isAckNotice } from '../../../commands/notifications/decisions.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -280,8 +280,12 @@ function downgradeLine({ downgraded, fall, phrases }: Story, extent: Extent): st
 }
 
 /** Returns the sentence that says who has the alerts of the headline, or else who has escalated them, if anybody. */
-export function ownerLines({ notification, owners, requester }: Story): readonly string[] {
+export function ownerLines({ notification, owners, requester, topic }: Story): readonly string[] {
   const { decidedAt, onCall, reason } = notification;
+  if (reason === ACK_ENDED && topic === 'firing') {
+    const pages = onCall?.escalation === undefined ? '' : ' Pages go to whoever is on call.';
+    return [`Your acknowledgement ran out.${pages}`];
+  }
   if (owners === '') return requester === '' ? [] : [`${requester} has escalated this to you.`];
   if (reason === 'taken over')
     return [`${owners} has taken over from you. Later pages still go to whoever is on call.`];
@@ -343,7 +347,9 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const hasDowngrade = topic === 'firing' && downgraded.count > 0;
   return [
     ...returnLines(story, max),
-    ...(isAboutFiring ? expiredAckLines(story, max) : []),
+    ...(isAboutFiring && story.notification.reason !== ACK_ENDED
+      ? expiredAckLines(story, max)
+      : []),
     ...noDataLines(story, max),
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),

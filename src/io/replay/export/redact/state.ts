@@ -4,7 +4,7 @@
  */
 
 import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
-import { isAckNotice } from '../../../../commands/notifications/decisions.ts';
+import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/notifications/ack-notices.ts';
 import type { Config } from '../../../../commands/config/config.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
@@ -118,6 +118,7 @@ const ALERT: Redactors<Alert, RowContext> = {
     handBack: { lastSteps: field.ACK.lastSteps, requestedBy: field.person },
   },
   expiredAck: { author: field.ACK.author },
+  ackEndOwedTo: field.ACK.author,
   others: { origin: ORIGIN, annotations: emptyList, generatorUrl },
   formerOrigins: ORIGIN,
   replacedBy: fingerprints,
@@ -174,7 +175,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
   group: groupKey,
   groupText(text, { groups }, { group, reason }) {
     // This notice belongs to no group, but its text has the labels of a group.
-    if (isAckNotice(reason)) return MANY_GROUPS_TEXT;
+    if (isAckNotice(reason) || reason === ACK_ENDED) return MANY_GROUPS_TEXT;
     return reason === 'digest' || reason === 'shift' ? text : groups(group).text;
   },
   groupLabels: labels,

@@ -257,6 +257,7 @@ const OUTCOMES: Readonly<Record<NotificationAnswer['status'], readonly [IconName
 const REASON_WORDS: Readonly<Record<string, string>> = {
   'covered by acknowledgement': 'Quiet message about the hold',
   'taken over': 'Notice of the take-over',
+  'acknowledgement ended': 'Notice of the end of the acknowledgement',
 };
 
 function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
