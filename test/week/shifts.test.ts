@@ -138,3 +138,30 @@ test('Ana has acknowledged alerts before her shift ends: the notice to Ben names
   );
   expect(ledger).toMatch(/ben ntfy 2 .* Acknowledged and still firing: HostDown on node-1;/);
 });
+
+test('an edit gives step 1 to Dia while Ana is being paged: Dia is paged at once, and only once', async () => {
+  const steps = '[{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]';
+  const { ledger, woken } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:02': (week) => week.changesSteps(steps),
+    '03:09': (week) => week.changesSteps(steps),
+    '03:16': null,
+  });
+  expect(woken).toEqual(['03:00 ana', '03:02 dia', '03:07 dia call', '03:15 ben']);
+  expect(ledger).toMatchInlineSnapshot(`
+    "
+    03:00:00 > HostDown node-1 fires
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:02:00 > the file is reloaded with the steps [{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]
+    03:02:00 > warning: after this change, step 1 of the policy "ops" pages "dia" instead of "ana" (hint: tell these people, because an edit of steps sends no shift notice)
+    03:02:00 dia ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
+    03:02:00 dia SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:07:00 dia call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
+    03:09:00 > the file is reloaded with the steps [{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]
+    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
+    03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    "
+  `);
+});

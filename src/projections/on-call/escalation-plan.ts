@@ -365,7 +365,10 @@ class Planner {
     }
   }
 
-  /** Notifies each person who has come on call in a schedule that this round has already notified. */
+  /**
+   * Notifies everybody who is new in a step that this round has already taken: they have come on call in its schedule,
+   * or an edit has put their name into the step.
+   */
   #handOver(): void {
     const ofRound = [...this.#reached.values()].filter(
       ({ isOffCall, round }) => round === this.#round && isOffCall !== true,
@@ -373,8 +376,8 @@ class Planner {
     const known = new Set(ofRound.map(({ integration }) => receiverOfKey(integration)));
     for (let step = 1; step <= this.#step; step++) {
       for (const each of this.#namedBy(step)) {
-        const [{ name }, schedule] = each;
-        if (schedule === null || known.has(name)) continue;
+        const [{ name }] = each;
+        if (known.has(name)) continue;
         known.add(name);
         this.#reach(each, step, 'hand-over');
       }

@@ -185,6 +185,7 @@ describe('a step', () => {
     const running = () => deskOf().push(A).at('1:00');
     const changed = running().config(onCall(policy(['ben'], ['cy'])));
     expect(toPeople(changed.at('11:00')).slice(1)).toEqual([
+      '1:00 ben | hand-over | firing A',
       '10:00 cy | escalation step | firing A',
     ]);
     const { escalation: _policy, ...plain } = onCall().route;

@@ -134,7 +134,10 @@ describe('a policy', () => {
       .push(A)
       .at('1:00')
       .config(modelOf(file('urgency: low')));
-    expect(sent(desk.at('11:00')).slice(2)).toEqual(['10:00 ben/webhook[0] quiet']);
+    expect(sent(desk.at('11:00')).slice(2)).toEqual([
+      '1:00 ana/webhook[1] quiet',
+      '10:00 ben/webhook[0] quiet',
+    ]);
   });
 });
 

@@ -59,10 +59,15 @@ describe('an edit of the steps', () => {
     expect(pages(site)).toBe('0a 10b 20c');
   });
 
-  it.each(['x b c', 'b c'])('to %s pages the next person when a resolved alert returns', (edit) => {
+  it.each([
+    ['x b c', /^3:00 to-x.*hand-over/],
+    ['b c', /^3:00 to-b.*escalation step/],
+  ])('to %s pages one person at once when a resolved alert returns', (edit, page) => {
     const site = new Site(fileOf('a b c')).push(A).at('1:30').resolve(A).at('3:00');
     expect(site.ledger('to-a').at(-1)).toContain('-A');
-    expect(pages(site.reload(fileOf(edit)).push(A).at('5:00'))).toBe('0a 3b');
+    const before = site.ledger().length;
+    site.reload(fileOf(edit)).push(A).at('5:00');
+    expect(site.ledger().slice(before)).toEqual([expect.stringMatching(page)]);
   });
 
   it('after an acknowledgement applies to the step that somebody then asks for', () => {
