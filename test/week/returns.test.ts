@@ -23,9 +23,9 @@ test('an alert heals after 3 minutes and returns 20 minutes later: Ana is paged 
     03:05:30 ana ntfy 3   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
     03:23:00 > HostDown node-1 fires
     03:23:00 #ops edit 1  [FIRING:1] HostDown on node-1
-    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 1. Acknowledge: LINK
-    03:23:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
-    03:23:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | <LINK|Acknowledge>
+    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:23:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
+    03:23:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
     "
   `);
 });
@@ -48,8 +48,8 @@ test('Ana is paged for the return also while Slack is down', async () => {
     03:03:00 > HostDown node-1 heals
     03:05:30 ana ntfy 3   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
     03:23:00 > HostDown node-1 fires
-    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 1. Acknowledge: LINK
-    03:23:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
+    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:23:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
 });
@@ -84,12 +84,12 @@ test('an alert returns after Ben was paged too: both are paged at once', async (
     03:20:30 ben ntfy 3   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
     03:37:00 > HostDown node-1 fires
     03:37:00 #ops edit 1  [FIRING:1] HostDown on node-1
-    03:37:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 1. Acknowledge: LINK
-    03:37:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 2. Acknowledge: LINK
-    03:37:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
-    03:37:30 ben SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
+    03:37:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:37:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 2. Acknowledge: LINK
+    03:37:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
+    03:37:30 ben SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     03:37:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:37:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | <LINK|Acknowledge>
+    03:37:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
     "
   `);
 });
@@ -126,9 +126,9 @@ test('an alert that keeps flapping climbs to Ben', async () => {
     03:05:30 ana ntfy 3   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
     03:20:00 > HostDown node-1 fires
     03:20:00 #ops edit 1  [FIRING:1] HostDown on node-1
-    03:20:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 1. Acknowledge: LINK
-    03:20:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
-    03:20:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | <LINK|Acknowledge>
+    03:20:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:20:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
+    03:20:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
     03:21:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     03:24:00 > HostDown node-1 heals
     03:24:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
@@ -137,10 +137,10 @@ test('an alert that keeps flapping climbs to Ben', async () => {
     03:40:00 > HostDown node-1 fires
     03:40:00 #ops edit 1  [FIRING:1] HostDown on node-1
     03:40:00 #ops edit 2  [FIRING:1] HostDown on node-1
-    03:40:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 1. Acknowledge: LINK
-    03:40:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
+    03:40:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:40:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     03:40:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:40:30 #ops post 3  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | <LINK|Acknowledge>
+    03:40:30 #ops post 3  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
     03:44:00 > HostDown node-1 heals
     03:44:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
     03:44:00 #ops edit 2  [RESOLVED] HostDown on node-1 | Resolved
@@ -150,12 +150,12 @@ test('an alert that keeps flapping climbs to Ben', async () => {
     04:00:00 #ops edit 1  [FIRING:1] HostDown on node-1
     04:00:00 #ops edit 2  [FIRING:1] HostDown on node-1
     04:00:00 #ops edit 3  [FIRING:1] HostDown on node-1
-    04:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 1. Acknowledge: LINK
-    04:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
+    04:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    04:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     04:00:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    04:00:30 #ops post 4  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | <LINK|Acknowledge>
-    04:03:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | Escalation ops, step 2. Acknowledge: LINK
-    04:03:30 ben SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. | Ack: LINK | Reply CODE to acknowledge
+    04:00:30 #ops post 4  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
+    04:03:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 2. Acknowledge: LINK
+    04:03:30 ben SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
 });
@@ -226,4 +226,22 @@ test('a host returns together with a new host: the page says which, and a later 
   const sms = ledger.split('\n').filter((line) => line.includes('ana SMS'));
   expect(sms.map((line) => /returned|again/.test(line))).toEqual([false, true, false]);
   expect(sms[1]).toContain('Firing again: node-1.');
+});
+
+test('the page of a return says how to get quiet, and Ana sleeps after she follows it', async () => {
+  const { ledger, woken } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:02': (week) => week.repliesBySms('ana'),
+    '03:04': (week) => week.heals(host(1)),
+    '03:10': (week) => week.fires(host(1)),
+    '03:12': (week) => week.usesLinkFor('ana', '4h'),
+    '03:14': (week) => week.heals(host(1)),
+    '03:20': (week) => week.fires(host(1)),
+    '03:40': null,
+  });
+  expect(woken).toEqual(['03:00 ana', '03:10 ana']);
+  expect(ledger.match(/^\S+ ana \S+(?=.*acknowledge with a duration)/gm)).toEqual([
+    '03:10:30 ana ntfy',
+    '03:10:30 ana SMS',
+  ]);
 });

@@ -190,6 +190,14 @@ export class Week {
     this.#note(`${person} uses the link, and gets the status ${status}`);
   }
 
+  /** Submits the same form with a duration. */
+  async usesLinkFor(person: string, duration: string): Promise<void> {
+    const body = new URLSearchParams({ duration }).toString();
+    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+    await this.#desk.request(this.#linkOf(person), { method: 'POST', headers, body });
+    this.#note(`${person} uses the link with the duration ${duration}`);
+  }
+
   /** Opens the link of the person's newest SMS, and notes the text of the page. */
   async opensLink(person: string): Promise<void> {
     const { text } = await this.#desk.get(this.#linkOf(person));

@@ -64,7 +64,7 @@ export function* summaryOf(delivery: Summarized): Steps<Summary> {
     tag,
     title: () => `${tag} ${headline(story, TITLE)}`,
     subject: () => `${tag} ${inSentences([headline(story, SUBJECT), ...ownerLines(story)])}`,
-    lines: () => bodyLines(story),
+    lines: () => bodyLines(story, delivery),
     details: () => (first === undefined ? [] : phrases.details(first)),
     sms: () => smsText(story, word, delivery),
     speech: () => speechText(story),
@@ -90,7 +90,14 @@ function firstFitting(
   return text;
 }
 
-function bodyLines(story: Story): readonly string[] {
+/** Returns the sentence that says how to stop the pages of an alert that keeps returning, if the message is such a page. */
+function flappingAdvice({ owners, returned }: Story, { ackUrl }: Summarized): readonly string[] {
+  return returned.count === 0 || owners !== '' || ackUrl === undefined
+    ? []
+    : ['If it flaps, open the link and acknowledge with a duration.'];
+}
+
+function bodyLines(story: Story, delivery: Summarized): readonly string[] {
   const { alerts, onCall } = story.notification;
   const isHeld = onCall?.heldUntil !== undefined && story.owners !== '';
   const textOf = (extent: Extent): string =>
@@ -102,12 +109,14 @@ function bodyLines(story: Story): readonly string[] {
         ? ['If it still fires then, it pages whoever is on call. Acknowledge it to prevent that.']
         : []),
       ...otherLines(story, extent.alerts),
+      ...flappingAdvice(story, delivery),
     ].join('\n');
   const extents = alerts.length === 1 ? [BODY] : BODY_EXTENTS;
   return firstFitting(extents, textOf, (text) => text.length <= BODY_MAX).split('\n');
 }
 
-function smsText(story: Story, word: string, { ackUrl, interaction }: Summarized): string {
+function smsText(story: Story, word: string, delivery: Summarized): string {
+  const { ackUrl, interaction } = delivery;
   const { firing, notification, owners, topic } = story;
   const isAck = notification.reason === 'acknowledged';
   const count = topic === 'firing' && firing.length > 1 ? ` (${firing.length})` : '';
@@ -127,7 +136,11 @@ function smsText(story: Story, word: string, { ackUrl, interaction }: Summarized
     codeLine(interaction?.code),
   ].join('');
   const extents = owners !== '' ? OWNED_SMS_EXTENTS : SMS_EXTENTS;
-  return firstFitting(extents, textOf, (text) => fitsShortSms(text + added));
+  const fits = (text: string): boolean => fitsShortSms(text + added);
+  const text = firstFitting(extents, textOf, fits);
+  // The advice must not crowd out the problem or a host.
+  const advised = inSentences([text, ...flappingAdvice(story, delivery)]);
+  return fits(advised) ? advised : text;
 }
 
 function speechText(story: Story): string {
