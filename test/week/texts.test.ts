@@ -152,7 +152,7 @@ test('a disk warning under a policy of low urgency: a quiet message, and no call
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > DiskFull db-1 warning fires
-    03:00:30 ana ntfy 3   [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 2   [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
     03:00:30 ana SMS      FIRING DiskFull on db-1 (warning): Disk is over 80% full | Ack: LINK | Reply CODE to acknowledge
     03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | <LINK|Acknowledge>
     "
@@ -171,7 +171,7 @@ test('a policy of low urgency starts no siren', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > DiskFull db-1 warning fires
-    03:00:30 ana Pushover 0 [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana Pushover -1 [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
     03:00:30 ana SMS      FIRING DiskFull on db-1 (warning): Disk is over 80% full | Ack: LINK | Reply CODE to acknowledge
     03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | <LINK|Acknowledge>
     "
@@ -380,7 +380,7 @@ test('a check falls to a warning that has another policy: no message reads like 
     03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | <LINK|Acknowledge>
     03:04:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":85}]
     03:04:00 #ops edit 1  [RESOLVED] DiskFull on db-1.disk (critical) | Resolved
-    03:05:30 ana ntfy 3   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Escalation can-wait, step 1. Acknowledge: LINK
+    03:05:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Escalation can-wait, step 1. Acknowledge: LINK
     03:05:30 ana ntfy 3   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning
     03:05:30 ana SMS      DOWNGRADED DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Ack: LINK | Reply CODE to acknowledge
     03:05:30 #ops post 2  [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | <LINK|Acknowledge>

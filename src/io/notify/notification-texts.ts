@@ -19,7 +19,7 @@ import { escapeHtml } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
 import type { Allowance, GoValue, RenderContext, Zones } from '../template/values.ts';
 import { byPriority } from './alert-priority.ts';
-import { isUrgent, keepsPriority } from './urgency.ts';
+import { isSilent, isUrgent, keepsPriority } from './urgency.ts';
 import { cutText } from '../lib/text/cut-labels.ts';
 import { runInSlices, turnToRender } from '../lib/long-work.ts';
 import {
@@ -51,6 +51,7 @@ export interface NotificationTexts {
   readonly exact: (template: string) => string;
   /** See `urgency.ts`. */
   readonly isUrgent: boolean;
+  readonly isSilent: boolean;
   readonly keepsPriority: boolean;
   /** What the colour of the message shows. A notice looks neither like a page nor like a resolution. */
   readonly look: 'firing' | 'resolved' | 'notice';
@@ -176,6 +177,7 @@ export function notificationTexts(
     faults,
     adjustments: new Set(),
     isUrgent: isUrgent(notification),
+    isSilent: isSilent(notification),
     keepsPriority: keepsPriority(notification),
     look: isNotice(notification.reason) ? 'notice' : data.Status,
   };

@@ -4,13 +4,19 @@ import { isNotice } from '../../commands/notifications/decisions.ts';
 import { isQuiet } from '../../projections/on-call/urgency.ts';
 import type { Notification } from '../../projections/state.ts';
 
+/** Whether a notification must make no sound: a notice, the announcement of a held alert, or a message of low urgency. */
+export function isSilent(notification: Pick<Notification, 'onCall' | 'reason'>): boolean {
+  return isQuiet(notification) || isNotice(notification.reason);
+}
+
 /**
  * A notice is not urgent. Neither is a notification that only reports resolved alerts, even if other alerts of its
  * group still fire. The announcement of a held alert, and each message of a policy of low urgency, are quiet too.
  */
-export function isUrgent({ onCall, reason }: Pick<Notification, 'onCall' | 'reason'>): boolean {
-  if (isQuiet({ onCall, reason })) return false;
-  return !isNotice(reason) && reason !== 'some alerts resolved' && reason !== 'all alerts resolved';
+export function isUrgent(notification: Pick<Notification, 'onCall' | 'reason'>): boolean {
+  if (isSilent(notification)) return false;
+  const { reason } = notification;
+  return reason !== 'some alerts resolved' && reason !== 'all alerts resolved';
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Decides which integrations a policy may use. A policy of low urgency sends only quiet messages. A quiet message places
- * no call, uses no integration with `after`, and has at most normal priority.
+ * no call, uses no integration with `after`, and makes no sound where the service allows that.
  */
 
 import type { Config, Integration } from '../../commands/config/config.ts';

@@ -86,7 +86,7 @@ export interface OnCallContext {
   readonly held?: readonly string[];
   /** The log time at which the first of the `held` alerts escalates, if it still fires. */
   readonly heldUntil?: number;
-  /** Present if a policy of low urgency sends the notification. It then has at most normal priority. */
+  /** Present if a policy of low urgency sends the notification. It is then a quiet message. */
   readonly isQuiet?: true;
   /** For a fallback notification, the key of the integration that did not deliver in time. */
   readonly fallbackFor?: string;

@@ -35,6 +35,8 @@ const LIMITS = { title: inJsonBytes(250), tags: inJsonBytes(250), click: inJsonB
 const MESSAGE_BYTES_MIN = 24;
 
 const DEFAULT_PRIORITY = 3;
+/** The highest priority at which ntfy's apps neither sound nor vibrate. */
+const SILENT_PRIORITY = 2;
 
 /**
  * ntfy's error code for an exhausted daily quota. It is not retried, unlike ntfy's other rate limits, which lift within
@@ -124,8 +126,9 @@ function extrasOf(settings: NtfySettings, texts: NotificationTexts): Omit<Head, 
   const isClickable = fits(click, LIMITS.click);
   if (!isClickable) adjustments.add('click left out (too long)');
   const url = data.Tocsin?.ackURL;
+  const calm = texts.isSilent ? SILENT_PRIORITY : DEFAULT_PRIORITY;
   return {
-    priority: Math.min(priority ?? DEFAULT_PRIORITY, texts.isUrgent ? Infinity : DEFAULT_PRIORITY),
+    priority: Math.min(priority ?? DEFAULT_PRIORITY, texts.isUrgent ? Infinity : calm),
     tags: unlessEmpty(tags.map((tag) => tag.trim()).filter((tag) => tag !== '')),
     click: isClickable ? unlessEmpty(click) : undefined,
     actions:

@@ -89,7 +89,7 @@ export const pushover = withPacing({
 /** Returns the priority, and `retry` and `expire` in milliseconds, all adjusted to what Pushover accepts. */
 function urgencyOf(
   settings: PushoverSettings,
-  { adjustments, keepsPriority, text }: NotificationTexts,
+  { adjustments, isSilent, keepsPriority, text }: NotificationTexts,
 ): { readonly priority: string; readonly retry: number; readonly expire: number } {
   let priority = text(settings.priority, '0').trim();
   if (!/^(?:-[12]|[012])?$/.test(priority)) {
@@ -97,6 +97,8 @@ function urgencyOf(
     priority = '0';
   }
   if (!keepsPriority && Number(priority) > 0) priority = '0';
+  // Pushover plays a sound from priority 0 upwards.
+  if (isSilent && Number(priority) >= 0) priority = '-1';
   if (priority !== EMERGENCY.priority)
     return { priority, retry: settings.retry, expire: settings.expire };
   const retry = Math.max(settings.retry, EMERGENCY.retryMsMin);

@@ -79,11 +79,7 @@ const sending = httpIntegration({
     // An edit is not marked as a possible duplicate, because repeating it still leaves one message.
     const mark = edits === undefined ? markedText(notification, '') : '';
     const { first, plain } = contentsOf(settings, texts, mark, statusLine(interaction, texts));
-    const isSilent =
-      settings.disable_notifications ||
-      texts.look === 'notice' ||
-      notification.onCall?.isQuiet === true ||
-      notification.onCall?.heldUntil !== undefined;
+    const isSilent = settings.disable_notifications || texts.isSilent;
     const messageOf = (draft: Draft, revisions: number): HttpMessage => ({
       url,
       headers: { 'content-type': 'application/json' },
