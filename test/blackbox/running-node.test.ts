@@ -1,7 +1,10 @@
 /** The commands that find the running node by themselves: the history tools, `reload` and `check ls`. */
 
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { afterEach, expect, it, vi } from 'vitest';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { inProcess } from './in-process.ts';
 import { configFile, isReady, scratch, start, until } from './program.ts';
 
@@ -14,10 +17,10 @@ max_silences: 1
 afterEach(() => void vi.unstubAllEnvs());
 
 /** Starts a node on which HighCpu fires, and names that node in TOCSIN_URL. */
-async function firingNode() {
+async function firingNode(config = CONFIG) {
   const folder = await scratch();
   const dataDir = `${folder}/data`;
-  const daemon = await start({ config: await configFile(folder, CONFIG), dataDir });
+  const daemon = await start({ config: await configFile(folder, config), dataDir });
   vi.stubEnv('TOCSIN_URL', daemon.url(''));
   await until(() => isReady(daemon));
   await daemon.post('/tocsin/v1/observations', {
@@ -140,6 +143,22 @@ it('alert ack takes over the alert of another author only with --take', async ()
     stderr: '',
   });
   expect((await inProcess('alert', 'ls', '--acked')).stdout).toMatch(/^HighCpu +\w+ +ben /m);
+}, 60_000);
+
+it('alert ack warns of an author who is none of the configured people', async () => {
+  const phone = createServer((_, response) => response.end()).listen(0, '127.0.0.1');
+  onTestFinished(() => void phone.close());
+  await once(phone, 'listening');
+  const url = `http://127.0.0.1:${(phone.address() as AddressInfo).port}/`;
+  await firingNode(`${CONFIG}people: [{name: cho, webhook_configs: [{url: '${url}'}]}]\n`);
+  const take = (author: string) => inProcess('alert', 'ack', 'HighCpu', '--take', '-a', author);
+  expect(await take('cho')).toMatchObject({ code: 0, stderr: '' });
+  expect(await take('chp')).toMatchObject({
+    code: 0,
+    stderr:
+      'warning: the author "chp" is none of the configured people (hint: did you mean "cho"?)\n',
+  });
+  expect((await take('root')).stderr).toContain('--author');
 }, 60_000);
 
 it('alert unack withdraws the acknowledgement of an alert that has just resolved', async () => {

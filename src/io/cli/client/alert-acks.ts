@@ -19,6 +19,8 @@ import {
   type EscalationAnswer,
 } from '../../api/acks.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
+import { onCallSchema } from '../../api/schedules.ts';
+import { didYouMean } from '../../config/nearest.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
@@ -112,7 +114,20 @@ async function acknowledge(
     }),
   );
   await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));
+  await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;
+}
+
+/** Warns if people are configured and the author is none of them. The change is committed, so a failure is ignored. */
+async function warnOfUnknownAuthor(flags: AckFlags, io: Terminals): Promise<void> {
+  const request = { method: 'GET', path: `${TOCSIN_API}/on-call` } as const;
+  const asked = await askNode(request, onCallSchema.pick({ people: true }), flags);
+  const people = asked.ok ? asked.value.people : [];
+  if (people.length === 0 || people.includes(flags.author)) return;
+  const hint = didYouMean(flags.author, people) || 'give your name in people with --author';
+  await new Output(io.stderr).lines([
+    `warning: the author ${JSON.stringify(flags.author)} is none of the configured people (hint: ${hint})`,
+  ]);
 }
 
 async function unacknowledge(
@@ -166,6 +181,7 @@ async function takeNextStep(
   if (!asked.ok) return printFailure(asked, io);
   if (asked.value.length === 0) await new Output(io.stderr).lines([NO_STEP_YET]);
   await new Output(io.stdout).lines(tableLines(ESCALATION_COLUMNS, asked.value));
+  await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;
 }
 
