@@ -216,7 +216,7 @@ function* sourcesOfNamed(
   const seriesOf = seriesOfInputs(rows, compiled, row);
   const inputs: InputSeries[] = [];
   for (const [i, { captures }] of formula.inputs.entries()) {
-    const input = shared.inputs[i] ?? (yield* InputSeries.of(seriesOf(i)));
+    const input = shared.inputs[i] ?? (yield* InputSeries.of(seriesOf(i), captures.length === 0));
     if (captures.length === 0) shared.inputs[i] = input;
     inputs.push(input);
   }

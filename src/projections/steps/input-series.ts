@@ -75,11 +75,17 @@ export class InputSeries {
   /** The series whose windows have seen points for the longest time. */
   eldest: Samples | undefined;
   hasUnread = false;
-  #progression: readonly [key: string, Progression] | undefined;
-  #surroundings: readonly [end: number, stepMs: number, Surroundings] | undefined;
+  /** The results for each step. Null unless several instances share this input. */
+  readonly #progressions: Map<string, Progression> | null;
+  readonly #surroundings: Map<string, Surroundings> | null;
 
-  static *of(series: Iterable<Series>): Steps<InputSeries> {
-    const input = new InputSeries();
+  constructor(isShared = false) {
+    this.#progressions = isShared ? new Map() : null;
+    this.#surroundings = isShared ? new Map() : null;
+  }
+
+  static *of(series: Iterable<Series>, isShared: boolean): Steps<InputSeries> {
+    const input = new InputSeries(isShared);
     for (const each of series) if (input.add(each).all.length % SERIES_PER_YIELD === 0) yield;
     return input;
   }
@@ -120,8 +126,8 @@ export class InputSeries {
 
   /** `front` is the end of the newest step that any series of the instance has reached. */
   *progression(pace: Pace, front: number, now: number): Steps<Progression> {
-    const key = `${pace.stepMs} ${front}`;
-    if (this.#progression?.[0] === key) return this.#progression[1];
+    const known = this.#progressions?.get(`${pace.stepMs} ${front}`);
+    if (known !== undefined) return known;
     const found = { active: Infinity, silent: Infinity, changesAt: Infinity };
     // The other series cannot keep more points than this while they wait.
     const behindMsMax = Math.min(FAR_MS, (POINTS_MAX - 4) * pace.stepMs);
@@ -138,14 +144,14 @@ export class InputSeries {
           Math.min(found.changesAt, silentAt),
         ];
     }
-    this.#progression = [key, found];
+    this.#progressions?.set(`${pace.stepMs} ${front}`, found);
     return found;
   }
 
   /** `keepsValueMs` is the least time for which a point is the value of its series. */
   *surroundings(pace: Pace, end: number, keepsValueMs: number): Steps<Surroundings> {
-    const [knownEnd, knownStepMs, known] = this.#surroundings ?? [];
-    if (known !== undefined && knownEnd === end && knownStepMs === pace.stepMs) return known;
+    const known = this.#surroundings?.get(`${pace.stepMs} ${end}`);
+    if (known !== undefined) return known;
     const found = {
       hasPoint: false,
       hasNewSeries: false,
@@ -164,7 +170,7 @@ export class InputSeries {
       found.last = Math.max(found.last, last);
       found.hasPoint ||= last >= end - Math.max(keepsValueMs, this.intervalOf(samples, pace));
     }
-    this.#surroundings = [end, pace.stepMs, found];
+    this.#surroundings?.set(`${pace.stepMs} ${end}`, found);
     return found;
   }
 }
