@@ -408,6 +408,13 @@ describe('percentile', () => {
   });
 });
 
+it('one outlier does not decide the percentile of a young series, but a slow series fires at once', () => {
+  const eventsOf = (values: (time: number) => Values) =>
+    new Checked({ value: 'percentile(series, 95, 10m)', above: 200 }).live(0, 700, values).events;
+  expect(eventsOf((time) => ({ a: time === 120 ? 3_000 : 50 }))).toEqual([]);
+  expect(eventsOf(() => ({ a: 3_000 }))).toEqual(['0:00 firing']);
+});
+
 describe('bounds', () => {
   it.each([
     ['sum(series, 10m)', 600, 200],

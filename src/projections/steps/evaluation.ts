@@ -42,6 +42,7 @@ import { traitsOf, type Traits } from './traits.ts';
 import {
   changeAround,
   changeOf,
+  fillingOf,
   growthOfWindow,
   percentileOf,
   statisticOf,
@@ -336,7 +337,7 @@ export class StepEvaluation implements Evaluation {
           samples,
           window,
           end,
-          this.#isFilled && step !== null ? owedBetween(samples, end - ms, end) : undefined,
+          this.#isFilled && step !== null ? fillingOf(samples, window, end) : undefined,
         );
       else if (!Number.isNaN(this.#readingOf(input, samples, false)))
         value = changeOf(samples, window, end);

@@ -10,7 +10,7 @@ import {
 } from '../windows/layout.ts';
 import { accumulate, medianOf, resultOf, type Samples, type Window } from '../windows/samples.ts';
 import { summariesOf, type Summary } from '../windows/summaries.ts';
-import type { Owed } from './owed.ts';
+import { INTERVAL, owedBetween, type Owed } from './owed.ts';
 import { knownInterval, SECOND_MS } from './points.ts';
 
 const NONE: readonly never[] = [];
@@ -67,6 +67,20 @@ export function growthOfWindow(
   const since = samples[sectionOf(samples, window) + SINCE] as number;
   if (since - (window.name === 'delta' ? 0 : intervalMs) >= end - window.ms) return 'young';
   return !isOver && newestTime(samples) + intervalMs < end ? 'step not over' : null;
+}
+
+/**
+ * Returns the points with which a window is filled in: the points that its series owes. A `percentile` of a young series
+ * also gets the points from before the series began, each with the median. Otherwise one outlier would decide it.
+ */
+export function fillingOf(samples: Samples, window: Window, end: number): readonly Owed[] {
+  const { ms, percent, slot } = window;
+  const owed = owedBetween(samples, end - ms, end);
+  if (percent === undefined) return owed;
+  const lackingMs = (samples[sectionOf(samples, window) + SINCE] as number) - (end - ms);
+  const count = Math.floor(lackingMs / ((samples[INTERVAL] as number) || Infinity));
+  const median = count > 0 ? statisticOf(samples, { name: 'median', ms, slot }, end) : NaN;
+  return Number.isNaN(median) ? owed : [...owed, [count, median]];
 }
 
 function summariesIn(samples: Samples, window: Window): readonly Summary[] {

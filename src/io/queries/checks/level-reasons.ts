@@ -41,7 +41,7 @@ export interface LevelContext {
 const OPEN_TEXTS: Readonly<Record<OpenCause, string>> = {
   young: 'the instance is young: a window is not full yet, or more series may still report',
   'lost point':
-    'a series lacks a point that was due, and with that point the result would be different',
+    'a series lacks a point that was due, or is younger than its window, and with the missing points the result would be different',
   'no point': 'no series has a point in this step, so the step changes nothing',
   'step not over':
     'the step is not over, so more points or a new series may still add to the total',
