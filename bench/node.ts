@@ -2,7 +2,8 @@
  * Measures one node under load. Readings go through the carbon port of the real program, every entry is synced, and one
  * reading in a hundred begins or ends the breach of a plain check. For a plain check on 10,000, 100,000 and 1,000,000 series, and for a
  * window on 100,000 series, it prints the readings applied a second, the cost of a reading relative to the first case,
- * and the memory of a series. `--window` measures only the window.
+ * and the memory of a series. `--window` measures only the window. `--release=COMMIT` measures that release in place of
+ * this checkout.
  *
  * For comparison, it also appends and syncs the same bytes in a bare loop. The sender is a separate process, so on two
  * cores the node has one to itself.
@@ -15,8 +16,11 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { programToMeasure } from './cluster/program.ts';
 
-const MAIN = path.resolve(process.cwd(), 'dist/io/cli/main.js');
+const MAIN = await programToMeasure(
+  process.argv.find((arg) => arg.startsWith('--release='))?.slice('--release='.length),
+);
 const MEASURE_MS = 8_000;
 /** Bytes of one reading in the log: an id and a value. */
 const READING_BYTES = 12;

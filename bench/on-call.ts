@@ -21,9 +21,9 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Cluster } from './cluster/members.ts';
 import { cpuSeconds, inScratch, percentile, until } from './cluster/process.ts';
+import { programToMeasure } from './cluster/program.ts';
 import { stallsSince } from './storm/stalls.ts';
 import { SlackMock } from '../test/chat/slack-mock.ts';
-import { buildFromGit, RELEASES, type Release } from '../test/released/from-git.ts';
 import { pressAll, type PressFigures } from './cluster/presses.ts';
 
 const { values: flags } = parseArgs({
@@ -175,22 +175,9 @@ async function measure(cluster: Cluster, notes: string): Promise<void> {
     process.exitCode = 1;
 }
 
-/** Returns the main file of the build to measure. */
-async function mainFile(): Promise<string> {
-  if (flags.release === undefined) return path.resolve('dist/io/bundle/main.js');
-  const release = String(flags.release) as Release;
-  const main =
-    release in RELEASES
-      ? await inScratch((folder) => buildFromGit(process.cwd(), release, () => folder))
-      : null;
-  if (main !== null) return main;
-  process.stderr.write(
-    `--release needs one of ${Object.keys(RELEASES).join(', ')}, and its git history\n`,
-  );
-  return process.exit(2);
-}
-
-const main = await mainFile();
+const main = await programToMeasure(
+  flags.release === undefined ? undefined : String(flags.release),
+);
 await inScratch(async (folder) => {
   const notes = path.join(folder, 'stalls');
   await mkdir(notes);

@@ -1,0 +1,19 @@
+/** Finds the build that a benchmark measures: this checkout, or the release that `--release=COMMIT` names. */
+
+import path from 'node:path';
+import { buildFromGit, RELEASES, type Release } from '../../test/released/from-git.ts';
+import { inScratch } from './process.ts';
+
+/** Returns the main file of the build. Exits if the release is unknown. */
+export async function programToMeasure(release: string | undefined): Promise<string> {
+  if (release === undefined) return path.resolve('dist/io/bundle/main.js');
+  const main =
+    release in RELEASES
+      ? await inScratch((folder) => buildFromGit(process.cwd(), release as Release, () => folder))
+      : null;
+  if (main !== null) return main;
+  process.stderr.write(
+    `--release needs one of ${Object.keys(RELEASES).join(', ')}, and its git history\n`,
+  );
+  return process.exit(2);
+}
