@@ -120,6 +120,8 @@ async function seenNow(node: Daemon, check: string, first: number): Promise<read
   );
   return instances.flatMap(({ name, step, value }) => {
     if (step === undefined && check !== POLLED) return [];
+    // Until a new host has its second point, its step is a minute. Graphite has no such step.
+    if (step !== undefined && step.durationMs !== 1_000 * STEP_SECONDS) return [];
     const endsAt = step === undefined ? Date.now() : Date.parse(step.endsAt);
     return {
       check,

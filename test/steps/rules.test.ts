@@ -134,6 +134,13 @@ describe('a point', () => {
     expect([checked.answer.value, checked.events]).toEqual([5, []]);
   });
 
+  it('with a later stamp comes after a point that was moved to the time at which it was due', () => {
+    const checked = new Checked({ above: { warning: 5 } })
+      .live(0, 0, { a: 1 })
+      .live(13, 13, { a: 9 });
+    expect(checked.live(14, 14, { a: 1 }).events).toEqual(['0:13 firing', '0:14 resolved']);
+  });
+
   it('that is late changes the newest closed step', () => {
     const checked = new Checked({ value: 'sum(series, 1m)', above: 10 }).live(1, 101, { a: 1 });
     expect(checked.at(103).gets([['a', 9, 85]]).events).toEqual(['1:43 firing']);

@@ -147,9 +147,12 @@ function timeOf(samples: number[], { replaces, time, value }: Point, newest: num
   const isDue =
     !replaces && isTrusted && Math.abs(time - due) <= Math.min(JITTER_MS, 0.4 * intervalMs);
   // Stamps that jitter around the end of a step settle on its later side, so that all series of a sender agree.
-  const own = isDue && time - (time % intervalMs) <= due ? due : time;
+  const settled = isDue && time - (time % intervalMs) <= due ? due : time;
+  // The newest point may have been moved forward. A point with the same or a later stamp still comes after it.
+  const own = gapMs >= 0 ? Math.max(settled, newest) : settled;
   // A series that settles leaves one step without a point, so it owes that point too.
-  const owes = (inARow >= 3 && own - newest > formerMs) || (isDue && own !== due && own > newest);
+  const owes =
+    (inARow >= 3 && own - newest > formerMs) || (isDue && settled !== due && own > newest);
   if (owes) addOwed(samples, newest, own, value);
   return own;
 }
