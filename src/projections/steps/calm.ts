@@ -24,7 +24,9 @@ export function staysCalm(
   const { check, formula } = compiled;
   if (!isCalm(row) || (row.wakeAt === 0 && needsTimerWhenCalm(compiled))) return false;
   const [end, stepMs] = reachedBy(compiled, samples);
-  if (end !== closed && end !== closed + stepMs) return false;
+  // A breach in a skipped step is over by now. Only `N of M` and `keep_firing_for` would remember it.
+  const skipsSteps = end !== closed && end !== closed + stepMs;
+  if (skipsSteps && (check.among !== null || check.keepFiringMs > 0)) return false;
   const value = valueOf(formula.value, samples, end);
   const when = formula.when === null ? 1 : valueOf(formula.when, samples, end);
   if (Number.isNaN(value + when)) return false;
