@@ -44,3 +44,10 @@ it('marks a `stale_after` that is written with its default value, except for mem
     absent.command.config,
   );
 });
+
+it('warns of a capture in a single pattern, but not of escaped angle brackets', () => {
+  expect(JSON.stringify(read("series: 'a.<host>'").warnings)).toMatch(
+    /<host> is a capture only in a named input/,
+  );
+  expect(read("series: 'a.[<]host[>]'").warnings).toEqual([]);
+});

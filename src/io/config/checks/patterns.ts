@@ -1,4 +1,4 @@
-/** Reads `exclude` of a check, and enforces the size limit that all patterns of a check share. */
+/** Reads `exclude` of a check, warns of a misplaced capture, and enforces the size limit that all patterns of a check share. */
 
 import { EXCLUSIONS_MAX } from '../../../commands/config/expression-checks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -38,6 +38,18 @@ export function readExclude(
     if (warning !== null) reader.warning([...path, 'exclude', i], ...warning);
   }
   return exclude.length === 0 ? {} : { exclude: [...new Set(exclude)].sort() };
+}
+
+/** Warns of a capture in a single pattern, where the angle brackets match only themselves. */
+export function warnOfIdleCapture(reader: Reader, { series }: GivenCheck, path: Path): void {
+  if (typeof series !== 'string') return;
+  const capture = series.match(CAPTURE_OR_CLASS)?.find((found) => found.startsWith('<'));
+  if (capture === undefined) return;
+  reader.warning(
+    [...path, 'series'],
+    `${capture} is a capture only in a named input, so here it matches only the text ${capture}`,
+    'write * in its place, or name the input, as in series: {x: PATTERN}',
+  );
 }
 
 function inputPatterns({ series }: GivenCheck): readonly string[] {

@@ -16,7 +16,7 @@ import type { Path } from '../../schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
 import { checkPatternSyntax } from '../checks/pattern-syntax.ts';
-import { readExclude } from '../checks/patterns.ts';
+import { readExclude, warnOfIdleCapture } from '../checks/patterns.ts';
 import { readLevels } from '../checks/thresholds.ts';
 import { reviewSteps } from '../checks/steps.ts';
 import type { Reader } from '../reader.ts';
@@ -52,6 +52,7 @@ export function readChecks(
     const levels = readLevels(reader, given, path);
     checkOwnLabels(reader, given, levels ?? [], path);
     const excluded = readExclude(reader, given, path);
+    warnOfIdleCapture(reader, given, path);
     if (levels === undefined) continue;
     const { name, series } = given;
     const severity = given.severity === undefined ? [] : [['severity', given.severity] as const];
