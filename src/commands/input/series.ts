@@ -7,7 +7,7 @@
  */
 
 import { LIMITS } from '../limits.ts';
-import { bytesOf, column } from './observe.ts';
+import { bytesOf, column, seriesGeneration } from './observe.ts';
 import { actorSchema } from '../actor.ts';
 import {
   MalformedCommand,
@@ -16,7 +16,6 @@ import {
   record,
   text,
   time,
-  whole,
   type Schema,
   type TypeOf,
 } from '../schema.ts';
@@ -25,7 +24,7 @@ const byHandSchema = record({
   /** What the person asked to forget: a pattern, or words that name an alert. It is only shown. */
   subject: text(LIMITS.auditText),
   /** The generation in which the ids were looked up. An id that has been freed since then is skipped. */
-  generation: whole(0, Number.MAX_SAFE_INTEGER),
+  generation: seriesGeneration,
   /** The person's name as the client gave it. */
   author: text(LIMITS.name),
   actor: optional(actorSchema),

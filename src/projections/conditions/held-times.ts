@@ -1,6 +1,6 @@
 /**
  * Helpers for an instance's list `held`, which records since when the expression of each `held` call has been true. The
- * list consists of pairs of a key and a listening time.
+ * list consists of pairs of a key and a start time.
  */
 
 import type { Steps } from '../store/steps.ts';
@@ -22,6 +22,11 @@ export function* heldWithout(
       kept.push(key, held[i + 1] as number);
   }
   return kept.length === held.length ? held : kept;
+}
+
+/** Returns `held` with each start time moved by `ms`. */
+export function heldShiftedBy(held: readonly number[], ms: number): readonly number[] {
+  return held.map((each, i) => (i % 2 === 0 ? each : each + ms));
 }
 
 export function addPairs(map: Map<number, number>, pairs: readonly number[]): Map<number, number> {

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../commands/command.ts';
 import type { Check } from '../../commands/config/config.ts';
-import type { DefinitionChange } from '../../commands/config/definitions.ts';
+import { withChangedChecks } from './changed-models.ts';
 
 export function hasStaleAfter(check: Check | undefined): check is Check {
   return check?.staleAfterMs !== undefined;
@@ -13,22 +13,7 @@ export function hasStaleAfter(check: Check | undefined): check is Check {
 
 /** Returns the command without `stale_after` in its plain checks, or the same object if it has none. */
 export function withoutStaleAfter(command: Command): Command {
-  if (command.kind === 'config' && command.config.checks.some(hasStaleAfter)) {
-    const checks = command.config.checks.map(checkWithout);
-    return { ...command, config: { ...command.config, checks } };
-  }
-  if (command.kind !== 'define') return command;
-  const changes = command.changes.map(changeWithout);
-  return changes.every((each, i) => each === command.changes[i])
-    ? command
-    : { ...command, changes };
-}
-
-function changeWithout(change: DefinitionChange): DefinitionChange {
-  const { definition } = change;
-  if (definition === null || !hasStaleAfter(definition.model.checks)) return change;
-  const model = { checks: checkWithout(definition.model.checks) };
-  return { ...change, definition: { ...definition, model } };
+  return withChangedChecks(command, 'checks', hasStaleAfter, checkWithout);
 }
 
 function checkWithout({ staleAfterMs: _staleAfterMs, ...check }: Check): Check {

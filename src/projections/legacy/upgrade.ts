@@ -7,6 +7,7 @@ import { definitionKey } from '../../commands/config/definitions.ts';
 import { STALE_AFTER_MS, type ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { checkWithId, expressionChecksOf } from '../conditions/compiled-checks.ts';
 import type { Input } from '../conditions/formula.ts';
+import { heldShiftedBy } from '../conditions/held-times.ts';
 import { rowsIn, seriesOfInputs } from '../conditions/instance-series.ts';
 import { changeChecks } from '../definitions/changed-checks.ts';
 import { STEP_ENGINE } from '../steps/engine.ts';
@@ -102,7 +103,7 @@ function upgradedInstance<Row extends Instance>(
 ): Row {
   const newest = front === undefined ? 0 : newestTime(front);
   const offsetMs = newest === 0 ? 0 : newest - (front?.[READ_AT] ?? 0);
-  const held = row.held.map((each, i) => (i % 2 === 0 ? each : each + offsetMs));
+  const held = heldShiftedBy(row.held, offsetMs);
   const stepWindows = row.stepWindows?.map((each) => upgradedSamples(each, []));
   return { ...row, held, ...(stepWindows && { stepWindows }) } as Instance as Row;
 }

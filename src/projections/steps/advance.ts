@@ -6,6 +6,7 @@
  */
 
 import { isSameData, type CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
+import { heldShiftedBy } from '../conditions/held-times.ts';
 import {
   alertOfLevel,
   evaluateInstance,
@@ -109,7 +110,7 @@ function progressAfter(
 function rewound<Row extends Instance>(row: Row, closed: number): Row {
   if (row.held.length + row.alerts.length === 0) return withWindows(row, undefined, undefined);
   const ms = closed - (row.progress?.closed ?? closed);
-  const held = row.held.map((each, i) => (i % 2 === 0 ? each : each + ms));
+  const held = heldShiftedBy(row.held, ms);
   const alerts = row.alerts.map((each) =>
     each.breachStep === undefined ? each : { ...each, breachStep: each.breachStep + ms },
   );

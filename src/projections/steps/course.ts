@@ -91,7 +91,7 @@ export function* courseOf(
   } else if (hadValue && marker === undefined) {
     // A calm instance of one series stores no progress, and neither does an older reducer version.
     const born = sendersTime(front, now) - (now - startedAt);
-    // That version may have evaluated the newest points already. An earlier step must not undo its result.
+    // An older reducer version may have evaluated the newest points already. An earlier step must not undo its result.
     const closed = traitsOf(compiled).hasOneSeries
       ? closing.closed
       : Math.max(closing.closed, closing.reached);
@@ -210,9 +210,7 @@ export function* evaluationOn(
   if (!mayChange(compiled, instance, evaluation)) return evaluation;
   const filled = yield* new StepEvaluation(context, true).prepare(sharedOf(true));
   filled.resultOf(compiled.formula);
-  evaluation.hasCome(
-    filled.changesAt === Infinity ? Infinity : Math.max(filled.changesAt, now + 1),
-  );
+  evaluation.hasCome(Math.max(filled.changesAt, now + 1));
   evaluation.filled = filled;
   return evaluation;
 }
