@@ -53,7 +53,8 @@ const FURTHER_TARGETS = [
   "movingMax(app.latency,'3min')",
   "aggregate(web.*.*.rps,'median')",
   'offset(minSeries(web.{eu,us}.a.rps),-5)',
-  // Of four series, these ranks are below the first series, exactly at a series, between two, and beyond the last.
+  // There are four series. The ranks lie below the first series, exactly at a series, between two series, and beyond the
+  // last series.
   ...[1, 20, 40, 50, 60, 60.5, 80, 99.9, 100].map(
     (percent) => `percentileOfSeries(web.*.*.rps,${percent})`,
   ),

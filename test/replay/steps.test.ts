@@ -38,7 +38,7 @@ test.for(['00:01:00', '00:01:03', '00:01:07'])(
   },
 );
 
-test('tune counts the breaches of closed steps, and not those of the windows in between', async () => {
+test('tune counts the breaches of closed steps, and not the breaches of the windows between steps', async () => {
   const flags = ['--check', 'Errors', '--above', '5,59,60'];
 
   const { lines } = await ask(tuneCommand, await recorded(burst()), ...flags);

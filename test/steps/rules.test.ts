@@ -348,7 +348,7 @@ describe('a young instance', () => {
     expect(first().at(200).events).toEqual(['1:40 firing']);
   });
 
-  it('does not join two short breaches into one that lasts for `for`', () => {
+  it('does not join two short breaches into a long breach that completes `for`', () => {
     const checked = new Checked({ value: 'series + 4 * delta(series, 1h)', below: 0, for: '5m' });
     const values = (time: number) => ({ a: time % 600 === 300 ? 30 : 50 - time / 1e5 });
     expect(checked.live(0, 300, values).answer.state).toBe('pending');

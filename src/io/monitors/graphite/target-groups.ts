@@ -102,7 +102,7 @@ export class TargetGroups {
     this.#remember(answered, failed);
     const problem = problemOf(failed);
     if (answered.length === 0) throw new Error(problem ?? 'has no targets');
-    // Of several series with one name, the series of the first target counts.
+    // If several targets return a series with the same name, the first of these targets supplies the series.
     answered.sort(byFirstTarget);
     return {
       series: answered.flatMap(({ series }) => series),
