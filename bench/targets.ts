@@ -1,5 +1,5 @@
 /**
- * Prints the table of targets for docs/performance.md. It runs the benchmarks `push`, `storm` and `release`, shows
+ * Prints the table of targets for docs/reference/performance.md. It runs the benchmarks `push`, `storm` and `release`, shows
  * their tables on stderr, and takes the figures from their JSON lines. The run fails if a figure is missing or misses
  * its target. Flags are passed to all three benchmarks.
  */

@@ -1,4 +1,4 @@
-# Tests of examples/tocsin.yml: each gives some input, and says who must be notified. docs/testing.md describes the keys.
+# Tests of examples/tocsin.yml: each gives some input, and says who must be notified. docs/guides/testing.md describes the keys.
 #
 #   tocsin test examples/tests.yml
 

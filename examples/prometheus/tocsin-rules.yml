@@ -59,7 +59,7 @@ groups:
           summary: '{{ $value }} firing alerts reach nobody'
           description: >-
             No route of these alerts leads to a channel. `tocsin status` names them. See "Alerts that reach nobody" in
-            docs/routing.md.
+            docs/guides/routing.md.
 
       - alert: TocsinCannotNotify
         expr: >-
@@ -125,7 +125,7 @@ groups:
           summary: '{{ $labels.instance }} refuses all readings, alerts and silences: its heap is nearly full'
           description: >-
             Unless another member accepts them, new alerts are not notified, pushed alerts expire and `missing` checks fire.
-            Raise --max-old-space-size in NODE_OPTIONS. See "Memory" in docs/limits.md.
+            Raise --max-old-space-size in NODE_OPTIONS. See "Memory" in docs/reference/limits.md.
 
       - alert: TocsinAlertsRefused
         expr: sum by (job, instance) (increase(tocsin_state_refused_total{job="tocsin", limit="max_alerts"}[5m])) > 0
@@ -143,7 +143,7 @@ groups:
           summary: 'Tocsin has no capacity for {{ $value }} alerts of checks'
           description: >-
             Nobody is notified of them until there is capacity. The log of the leader names the limit: raise max_alerts, or
-            --max-old-space-size in NODE_OPTIONS. See "Deferred alerts" in docs/limits.md.
+            --max-old-space-size in NODE_OPTIONS. See "Deferred alerts" in docs/reference/limits.md.
 
       - alert: TocsinReadingsLost
         expr: >-
@@ -224,7 +224,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} refuses input because of {{ $labels.limit }}'
-          description: New series, alerts or silences are rejected. Existing ones are not affected. See "State" in docs/limits.md.
+          description: New series, alerts or silences are rejected. Existing ones are not affected. See "State" in docs/reference/limits.md.
 
       # --- Something looks healthy because it is not watched --------------------------------------
       # The first readings of a new check may take a while.

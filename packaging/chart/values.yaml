@@ -5,7 +5,7 @@ replicaCount: 3
 firstOrdinal: 0
 
 # With 1 to 64, a relay spreads the Graphite lines over so many further clusters, which run the
-# checks of `config` and forward their alerts to this one. See docs/scaling.md.
+# checks of `config` and forward their alerts to this one. See docs/guides/scaling.md.
 shards: 0
 sharding:
   # Further shards that own no series: a step before they are added, and before they are removed.
@@ -23,7 +23,7 @@ sharding:
 relay:
   replicaCount: 2
   image:
-    # Build it from Debian's package as docs/scaling.md shows, and name it here.
+    # Build it from Debian's package as docs/guides/scaling.md shows, and name it here.
     repository: carbon-c-relay
     tag: "3.7.3"
     digest: ""

@@ -14,7 +14,8 @@ import { manualSources, root } from '../prepare.mjs';
 import { findAll, render, textOf } from './render.mjs';
 
 /** The pages that the table of contents lists and the search reads. Pages for developers are only linked. */
-const GUIDE = /^docs\/[^/]+\.md$/;
+const GUIDE = /^docs\/(guides|reference)\/[^/]+\.md$/;
+const INDEX = 'docs/README.md';
 const PICTURE = /^docs\/img\/[^/]+\.png$/;
 
 /** Replaces `folder` with the manual. */
@@ -22,7 +23,7 @@ export function buildManual(folder) {
   const library = new Library();
   const guides = library.sources.filter((file) => GUIDE.test(file));
   for (const file of guides) library.linked.add(file);
-  const topics = topicsOf(library.render('README.md', indexOf(read('README.md'))));
+  const topics = topicsOf(library.render(INDEX, read(INDEX)));
   // A set is also iterated over the files that the pages add to it on the way.
   const pages = new Map();
   for (const file of library.linked) pages.set(nameOf(file), library.page(file));
@@ -99,9 +100,10 @@ function read(file) {
   return readFileSync(path.join(root, file), 'utf8');
 }
 
-/** Returns the name of a file's page: `on-call` for `docs/on-call.md`, and `examples/tests.yml` for that file. */
+/** Returns the name of a file's page: `on-call` for `docs/guides/on-call.md`, and `examples/tests.yml` for that file. */
 function nameOf(file) {
-  return file.replace(/^docs\//, '').replace(/\.md$/, '');
+  if (file === INDEX) return 'index';
+  return file.replace(/^docs\/(guides\/|reference\/)?/, '').replace(/\.md$/, '');
 }
 
 /** Returns a name without slashes, because all files of the manual are in one folder. */
@@ -109,12 +111,7 @@ function flat(name) {
   return name.replaceAll('/', '--');
 }
 
-/** Returns the section of the README that lists the pages. */
-function indexOf(readme) {
-  return readme.split(/^## /m).find((section) => section.startsWith('Documentation')) ?? '';
-}
-
-/** Reads the README's index, in which a paragraph names a topic, and the table after it lists the topic's pages. */
+/** Reads the manual's index, in which a heading names a topic, and the table after it lists the topic's pages. */
 function topicsOf(index) {
   return index.flatMap(([tag, , , ...rows], at) => {
     if (tag !== 'table') return [];
@@ -126,7 +123,8 @@ function topicsOf(index) {
         about: textOf([about]).trim(),
       }));
     });
-    return [{ title: textOf([index[at - 1]]).trim(), pages }];
+    const heading = index.slice(0, at).findLast(([each]) => each === 'h2');
+    return [{ title: textOf([heading]).trim(), pages }];
   });
 }
 

@@ -4,7 +4,7 @@ const FILES = {
   '/etc/tocsin/tocsin.yml': 'the configuration of tocsin.service',
   '/etc/default/tocsin': 'its flags and environment',
   '/var/lib/tocsin': 'its data',
-  '/usr/share/doc/tocsin/docs': 'the manual; cli.md has the exit codes',
+  '/usr/share/doc/tocsin/docs': 'the manual; reference/cli.md has the exit codes',
 };
 
 /**

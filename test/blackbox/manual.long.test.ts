@@ -21,7 +21,7 @@ it('from-graphite.md fires alerts from carbon, from HTTP and from a poll', async
   await once(graphite.listen(port, '127.0.0.1'), 'listening');
   onTestFinished(() => void graphite.close());
   const inbox = await Receiver.listen();
-  const page = await Page.open('from-graphite.md', {
+  const page = await Page.open('guides/from-graphite.md', {
     8080: String(port),
     9095: new URL(inbox.url).port,
   });
@@ -37,7 +37,7 @@ it('from-graphite.md fires alerts from carbon, from HTTP and from a poll', async
 });
 
 it('cluster.md makes a cluster of three that `tocsin status` shows', async () => {
-  const page = await Page.open('cluster.md');
+  const page = await Page.open('guides/cluster.md');
   // The example's receiver is a fixed port, which may be another program's.
   const inbox = await Receiver.listen();
   const example = await readFile(path.join(ROOT, 'examples/quickstart.yml'), 'utf8');

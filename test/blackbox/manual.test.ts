@@ -10,7 +10,7 @@ import { longIt } from '../support/long.ts';
 
 it('getting-started.md leads from `tocsin init` to a notification and a service', async () => {
   const inbox = await Receiver.listen();
-  const page = await Page.open('getting-started.md', { 9095: new URL(inbox.url).port });
+  const page = await Page.open('guides/getting-started.md', { 9095: new URL(inbox.url).port });
   await page.follow('Start a node');
   await page.follow('Fire an alert');
   page.showsHeaderOf(await page.lists('servers.web1.cpu is at 97', 'BackupFailed'));
@@ -29,7 +29,7 @@ longIt(
   'definitions.md defines a check in the node of `tocsin init`, and moves it into the file',
   async () => {
     const inbox = await Receiver.listen();
-    const page = await Page.open('definitions.md', { 9095: new URL(inbox.url).port });
+    const page = await Page.open('guides/definitions.md', { 9095: new URL(inbox.url).port });
     const [, web = ''] = /^```yaml\n(# web\.yml\n.*?)```/ms.exec(page.text) ?? [];
     await writeFile(path.join(page.folder, 'web.yml'), web);
     await page.run('tocsin init');

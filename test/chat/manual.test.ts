@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { readConfig } from '../../src/io/config/read.ts';
 
-const PAGE = readFileSync(new URL('../../docs/answers.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../docs/guides/answers.md', import.meta.url), 'utf8');
 
 it('the reader accepts the example for each service', () => {
   const problems = [...PAGE.matchAll(/^```yaml\n([^]*?)^```/gm)].map(([, example = '']) => {

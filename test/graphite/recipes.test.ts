@@ -1,4 +1,4 @@
-/** Each recipe of docs/check-recipes.md pages once for an incident, and never for a deploy or a lost point. */
+/** Each recipe of docs/guides/check-recipes.md pages once for an incident, and never for a deploy or a lost point. */
 
 import { describe, expect, it } from 'vitest';
 import { BASE, configOf, warningsOf } from '../config/reading.ts';

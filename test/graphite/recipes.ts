@@ -1,4 +1,4 @@
-/** Reads the recipes of docs/check-recipes.md from the page itself. */
+/** Reads the recipes of docs/guides/check-recipes.md from the page itself. */
 
 import { readPage } from '../reference/markdown.ts';
 
@@ -10,7 +10,7 @@ export interface Recipe {
   readonly target: string | undefined;
 }
 
-export const RECIPES: readonly Recipe[] = readPage('check-recipes.md')
+export const RECIPES: readonly Recipe[] = readPage('guides/check-recipes.md')
   .split('\n## ')
   .flatMap((section) => {
     const yaml = /```yaml\n([^`]*)```/.exec(section)?.[1];

@@ -33,7 +33,7 @@ async function run(tests: string) {
 }
 
 test("the manual's example passes", async () => {
-  const manual = await readFile('docs/testing.md', 'utf8');
+  const manual = await readFile('docs/guides/testing.md', 'utf8');
   const { code, talk, text } = await run(
     /## Intakes[^]*?```yaml\n([^]*?)```/.exec(manual)?.[1] ?? '',
   );

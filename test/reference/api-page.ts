@@ -1,4 +1,4 @@
-/** The generated parts of docs/api.md, from the operations and the table of scopes. */
+/** The generated parts of docs/reference/api.md, from the operations and the table of scopes. */
 
 import { TOCSIN_API, type Operation } from '../../src/io/api/operation.ts';
 import { ALERTMANAGER_PAST, OPERATIONS } from '../../src/io/api/operations.ts';
@@ -25,7 +25,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'GET /metrics': 'The [metrics](metrics.md).',
   'GET /': 'The web interface. Without a credential it asks for one.',
   'GET /login':
-    'Redirects to the provider at which a user [signs in](sign-in.md). `next` is the view to open afterwards, such as `#/on-call`.',
+    'Redirects to the provider at which a user [signs in](../guides/sign-in.md). `next` is the view to open afterwards, such as `#/on-call`.',
   'GET /login/callback':
     'The provider sends the browser here. It starts the session and sets its cookie.',
   'GET /login/methods':
@@ -36,19 +36,19 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'POST /ack/{token}':
     'Acknowledges the alerts of that message; takes a form with `comment` and `duration`, or no body.',
   'POST /ack/{token}/call':
-    'Takes a [key that was pressed in a call](answers.md#calls). Twilio must have signed the request.',
+    'Takes a [key that was pressed in a call](../guides/answers.md#calls). Twilio must have signed the request.',
   'GET /calendar/{file}':
-    'The calendar of a [secret link](schedules.md#calendars); `file` is `TOKEN.ics`. The token is the credential.',
+    'The calendar of a [secret link](../guides/schedules.md#calendars); `file` is `TOKEN.ics`. The token is the credential.',
   'GET /ping/{heartbeat}':
-    'A success of a [heartbeat](heartbeats.md), by name. With its key in place of the name it needs no credential.',
+    'A success of a [heartbeat](../guides/heartbeats.md), by name. With its key in place of the name it needs no credential.',
   'POST /ping/{heartbeat}':
     'The same, also with any other method; the heartbeat keeps the end of the body.',
   'GET /ping/{heartbeat}/{signal}':
-    'The signal is `start`, `fail`, `log` or an exit status from 0 to 255. The query parameter `rid` is a [run id](heartbeats.md#overlapping-runs).',
+    'The signal is `start`, `fail`, `log` or an exit status from 0 to 255. The query parameter `rid` is a [run id](../guides/heartbeats.md#overlapping-runs).',
   'POST /ping/{heartbeat}/{signal}':
     'The same; the body of a failure becomes the annotation `output`.',
   'POST /in/pagerduty/v2/enqueue':
-    "An event of PagerDuty's Events API v2, for an [intake](intakes.md). `routing_key` is the credential.",
+    "An event of PagerDuty's Events API v2, for an [intake](../guides/intakes.md). `routing_key` is the credential.",
   'POST /in/opsgenie/v2/alerts':
     "Opens an alert as Opsgenie's API does. The intake's key is in `Authorization: GenieKey KEY`, in `apiKey`, or is the password.",
   'POST /in/opsgenie/v2/alerts/{alias}/{action}':
@@ -88,7 +88,7 @@ export function apiPage(): string {
     (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
   );
   const head = ['route', 'scope', 'meaning'];
-  return filledPage('api.md', {
+  return filledPage('reference/api.md', {
     alertmanager: table(head, routes.filter(isV2)),
     operations: table(head, operations.map(operationRow)),
     parameters: table(['route', 'parameter', 'meaning'], parameterRows(operations)),

@@ -20,7 +20,7 @@ const EXITS: Readonly<Record<keyof typeof EXIT, string>> = {
   disk: 'A write or sync failed, for example on a full disk. A node recovers at its next start.',
   inUse: 'Another process uses the data directory.',
   conflict:
-    "Committed entries of this node conflict with the leader's. Keep all data directories, and see the [runbook](runbooks.md#committed-entries-that-conflict).",
+    "Committed entries of this node conflict with the leader's. Keep all data directories, and see the [runbook](../guides/runbooks.md#committed-entries-that-conflict).",
   fault: 'An internal error occurred. The log has the stack trace; please report it.',
 };
 
@@ -51,7 +51,7 @@ function isAlertmanager(command: Command): boolean {
 export async function alertmanagerFlagsPage(): Promise<string> {
   const entries = (await loadGroups()).filter(isAlertmanager).flatMap(entriesOf);
   const lines = merged(entries).map((entry) => `- ${textOf(entry)}`);
-  return filledPage('cli-alertmanager.md', { flags: lines.join('\n') });
+  return filledPage('reference/cli-alertmanager.md', { flags: lines.join('\n') });
 }
 
 function isOfHistory(command: Command): boolean {
@@ -69,7 +69,9 @@ function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entr
 export async function historyCommandsPage(): Promise<string> {
   const groups = await loadGroups();
   const shared = sharedEntries(groups.flatMap(runnable).flatMap(entriesOf));
-  return filledPage('cli-history.md', { commands: sectionsOf(groups.filter(isOfHistory), shared) });
+  return filledPage('reference/cli-history.md', {
+    commands: sectionsOf(groups.filter(isOfHistory), shared),
+  });
 }
 
 export async function cliPage(): Promise<string> {
@@ -80,7 +82,7 @@ export async function cliPage(): Promise<string> {
     EXITS[name as keyof typeof EXIT],
   ]);
   const remote = `${codes([...NODE_TOOLS.keys()])} ask the running node at \`--url\` if no data directory is given. The node then answers from its own log. If the node needs credentials or TLS settings, add \`--web-client-config\`. \`export\`, \`tune\`, \`bisect\`, \`verify\`, and \`replay\` with a what-if or with \`--against\`, always need a data directory.`;
-  return filledPage('cli.md', {
+  return filledPage('reference/cli.md', {
     'exit codes': table(['code', 'meaning'], exits),
     shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,
     commands: sectionsOf(

@@ -1,4 +1,4 @@
-/** docs/configuration.md, docs/monitors.md, the pages on on-call and the JSON Schemas agree with the readers. */
+/** docs/reference/configuration.md, docs/reference/monitors.md, the pages on on-call and the JSON Schemas agree with the readers. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -7,11 +7,11 @@ import { metricsPage } from './metrics-page.ts';
 import { CONFIGURATION, schemaText, WEB_CONFIGURATION } from './schemas.ts';
 
 test.each([
-  ['cli.md', cliPage],
-  ['cli-history.md', historyCommandsPage],
-  ['cli-alertmanager.md', alertmanagerFlagsPage],
-  ['api.md', apiPage],
-  ['metrics.md', metricsPage],
+  ['reference/cli.md', cliPage],
+  ['reference/cli-history.md', historyCommandsPage],
+  ['reference/cli-alertmanager.md', alertmanagerFlagsPage],
+  ['reference/api.md', apiPage],
+  ['reference/metrics.md', metricsPage],
   ['schema/configuration.json', () => `${schemaText(CONFIGURATION.schema)}\n`],
   ['schema/web-configuration.json', () => `${schemaText(WEB_CONFIGURATION.schema)}\n`],
 ])('docs/%s is what `npm run docs` writes', async (name, generate) => {

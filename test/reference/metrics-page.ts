@@ -1,4 +1,4 @@
-/** The generated parts of docs/metrics.md, from the registry of a node. */
+/** The generated parts of docs/reference/metrics.md, from the registry of a node. */
 
 import { Registry } from 'prom-client';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../../src/io/http/limits.ts';
@@ -24,7 +24,7 @@ export async function metricsPage(): Promise<string> {
       version: '',
       revision: '',
       integrations: ['webhook'],
-      // docs/limits.md lists and explains these.
+      // docs/reference/limits.md lists and explains these.
       dropReasons: [],
       limits: REFUSING_LIMITS,
       connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
@@ -56,5 +56,8 @@ export async function metricsPage(): Promise<string> {
           prose(help),
         ]),
     );
-  return filledPage('metrics.md', { tocsin: tableOf(true), alertmanager: tableOf(false) });
+  return filledPage('reference/metrics.md', {
+    tocsin: tableOf(true),
+    alertmanager: tableOf(false),
+  });
 }

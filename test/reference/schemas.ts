@@ -1,6 +1,6 @@
 /**
  * The JSON Schemas for editors: keys and types from the schemas of the readers, descriptions from
- * the tables of docs/configuration.md, docs/monitors.md, the pages on on-call and docs/web-configuration.md.
+ * the tables of docs/reference/configuration.md, docs/reference/monitors.md, the pages on on-call and docs/reference/web-configuration.md.
  */
 
 import { duration, fields, flag, goDuration, maybe } from '../../src/io/schema/fields.ts';
@@ -38,13 +38,13 @@ export const CONFIGURATION = documented(
   'Tocsin configuration',
   jsonSchemaOf(fields(SECTIONS)),
   [
-    'configuration.md',
-    'monitors.md',
-    'on-call.md',
-    'on-call-reference.md',
-    'schedules.md',
-    'routing.md',
-    'fallbacks.md',
+    'reference/configuration.md',
+    'reference/monitors.md',
+    'guides/on-call.md',
+    'reference/on-call-reference.md',
+    'guides/schedules.md',
+    'guides/routing.md',
+    'guides/fallbacks.md',
   ]
     .map(readPage)
     .join(''),
@@ -52,7 +52,7 @@ export const CONFIGURATION = documented(
 export const WEB_CONFIGURATION = documented(
   'Tocsin web configuration',
   jsonSchemaOf(maybe(webFile)),
-  readPage('web-configuration.md'),
+  readPage('reference/web-configuration.md'),
 );
 
 function documented(title: string, root: JsonSchema, markdown: string): Documented {

@@ -1,4 +1,4 @@
-/** What the tools that read the record say about alerts that are deferred (docs/adr/0041). */
+/** What the tools that read the record say about alerts that are deferred (docs/internals/adr/0041). */
 
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';

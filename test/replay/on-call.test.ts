@@ -559,7 +559,7 @@ describe('tocsin test', () => {
   });
 
   test('gives the pages that the on-call guide states for its example', async () => {
-    const manual = readFileSync(new URL('../../docs/on-call.md', import.meta.url), 'utf8');
+    const manual = readFileSync(new URL('../../docs/guides/on-call.md', import.meta.url), 'utf8');
     const start = 'start: 2026-03-03T03:00:00Z';
     const [first, second] = ['node-1', 'node-2'].map(
       (host) => `labels: {alertname: HostDown, severity: critical, host: ${host}}`,

@@ -1,4 +1,4 @@
-/** Follows docs/intakes.md with a real node, as its reader would. */
+/** Follows docs/guides/intakes.md with a real node, as its reader would. */
 
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
@@ -13,7 +13,7 @@ const hasTools = hasTool('curl') && hasTool('openssl');
 /** Follows the working example, and then applies the configuration of a further section. */
 async function follow(section?: string) {
   const ana = await Receiver.listen();
-  const page = await Page.open('intakes.md', { 5001: new URL(ana.url).port });
+  const page = await Page.open('guides/intakes.md', { 5001: new URL(ana.url).port });
   const output = await page.follow('A working example');
   const node = page.nodes[0] as Daemon;
   await until(() => ana.notifications.length > 0);
@@ -83,7 +83,7 @@ it.runIf(hasTools)(
   'the mapping opens and closes an alert with the body that the page shows',
   async () => {
     const { node, key } = await follow('Mapping');
-    const body = JSON.parse(blocksOf('intakes.md', 'json', 'Mapping')[0] ?? '') as object;
+    const body = JSON.parse(blocksOf('guides/intakes.md', 'json', 'Mapping')[0] ?? '') as object;
     const mapped = async () =>
       (await firingAlerts(node)).filter(({ labels }) => labels['intake_id'] === '17');
 

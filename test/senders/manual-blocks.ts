@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 
-type PageName = 'intakes.md' | 'intake-recipes.md';
+type PageName = 'guides/intakes.md' | 'guides/intake-recipes.md';
 
 /** Returns the section with this heading, or else the whole page. */
 export function sectionOf(page: PageName, heading?: string): string {
@@ -32,7 +32,7 @@ function isForTocsin(yaml: string): boolean {
 
 /** Returns the intake at the top of the recipes, with the keys that one recipe adds in a block or in a sentence. */
 export function intakeOf(heading: string, key: string): Readonly<Record<string, unknown>> {
-  const page = 'intake-recipes.md';
+  const page = 'guides/intake-recipes.md';
   const [intake] = parse(blocksOf(page, 'yaml')[0] ?? '').intakes;
   const added = [
     ...blocksOf(page, 'yaml', heading).filter(isForTocsin),

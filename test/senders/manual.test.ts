@@ -7,9 +7,9 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { toolNamed } from '../../src/io/ui/web/views/definitions/intakes/tools.ts';
 import { blocksOf, intakeOf, sectionOf } from './manual-blocks.ts';
 
-const guide = blocksOf('intakes.md', 'yaml');
-const { escalations } = parse(blocksOf('intakes.md', 'yaml', 'Routing')[0] ?? '');
-const headings = sectionOf('intake-recipes.md').match(/(?<=^## ).*/gm) ?? [];
+const guide = blocksOf('guides/intakes.md', 'yaml');
+const { escalations } = parse(blocksOf('guides/intakes.md', 'yaml', 'Routing')[0] ?? '');
+const headings = sectionOf('guides/intake-recipes.md').match(/(?<=^## ).*/gm) ?? [];
 const recipes = headings.map((each) =>
   stringify({ escalations, intakes: [intakeOf(each, 'KEY')] }),
 );

@@ -1,5 +1,5 @@
 /**
- * Plays the recipes of docs/intake-recipes.md against a real node. Alertmanager, the SDK and the shell script run as the
+ * Plays the recipes of docs/guides/intake-recipes.md against a real node. Alertmanager, the SDK and the shell script run as the
  * page shows them. For a tool that cannot run here, the test posts the body that the tool's source builds.
  */
 
@@ -12,7 +12,7 @@ import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { blocksOf, intakeOf } from './manual-blocks.ts';
 import { firingAlerts } from './team.ts';
 
-const PAGE = 'intake-recipes.md';
+const PAGE = 'guides/intake-recipes.md';
 const KEY = '0123456789abcdef0123456789abcdef';
 const PLACEHOLDER = 'https://tocsin.example.com';
 const hasShellTools = hasTool('curl') && hasTool('jq');

@@ -107,7 +107,9 @@ describe.runIf(hasZabbix).for(['Opsgenie', 'PagerDuty'] as const)('with %s, Zabb
       name.endsWith('_id'),
     );
     for (const [name, value] of settings)
-      expect(sectionOf('intake-recipes.md', 'Zabbix')).toContain(`| \`${name}\` | \`${value}\` |`);
+      expect(sectionOf('guides/intake-recipes.md', 'Zabbix')).toContain(
+        `| \`${name}\` | \`${value}\` |`,
+      );
     const parameters = Object.fromEntries(
       settings.map(([name, value]) => [
         media === 'PagerDuty' ? name.replace('_', '') : name,

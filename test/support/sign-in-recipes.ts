@@ -1,9 +1,12 @@
-/** Reads the blocks of code in docs/sign-in-recipes.md. */
+/** Reads the blocks of code in docs/guides/sign-in-recipes.md. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-const PAGE = readFileSync(path.join(import.meta.dirname, '../../docs/sign-in-recipes.md'), 'utf8');
+const PAGE = readFileSync(
+  path.join(import.meta.dirname, '../../docs/guides/sign-in-recipes.md'),
+  'utf8',
+);
 
 /** Returns the blocks below a heading. A block that begins by naming a file is another program's, and is left out. */
 export function recipeBlocks(heading: string, language: 'yaml' | 'sh' = 'yaml'): readonly string[] {

@@ -126,15 +126,22 @@ describe('tidy: documents', () => {
     expect(broken).toEqual([]);
   });
 
+  it.each(['limits', 'runbooks', 'scaling', 'security', 'testing'])(
+    'docs/%s.md, which releases print, leads to its page',
+    (name) => {
+      expect(linksIn(read(`docs/${name}.md`))).toEqual([expect.stringContaining(`/${name}.md`)]);
+    },
+  );
+
   it('every Markdown file has one title', () => {
     const titles = textsOf(/\.md$/).map(({ name, text }) => [name, titlesIn(text)]);
     expect(titles.filter(([, count]) => count !== 1)).toEqual([]);
   });
 
-  const decisions = textsOf(/^docs\/adr\/\d+-.*\.md$/);
+  const decisions = textsOf(/^docs\/internals\/adr\/\d+-.*\.md$/);
 
-  it('docs/adr/README.md links every decision', () => {
-    const index = read('docs/adr/README.md');
+  it('docs/internals/adr/README.md links every decision', () => {
+    const index = read('docs/internals/adr/README.md');
     const unlinked = decisions.filter(({ name }) => !index.includes(`(${path.basename(name)})`));
     expect(namesOf(unlinked)).toEqual([]);
   });

@@ -25,9 +25,10 @@ function blocksIn(pieces: readonly Piece[]): readonly Block[] {
 
 const files = readdirSync(BUILT);
 const pictures = readdirSync(path.join(ROOT, 'docs/img'));
-const guides = readdirSync(path.join(ROOT, 'docs')).flatMap(
-  (name) => /.*(?=\.md$)/.exec(name) ?? [],
+const sources = ['docs/guides', 'docs/reference'].flatMap((folder) =>
+  readdirSync(path.join(ROOT, folder)).map((name) => path.join(ROOT, folder, name)),
 );
+const guides = sources.map((file) => path.basename(file, '.md'));
 /** All elements of each page, by the name of the page. */
 const pages = new Map(
   files
@@ -41,7 +42,11 @@ function exists(page: string, section: string | undefined): boolean {
 }
 
 describe('the pages of the manual', () => {
-  it('are all in the table of contents, under the topics of the README', () => {
+  it('have different names, because the address of a page has no folder', () => {
+    expect(new Set(guides).size).toBe(guides.length);
+  });
+
+  it('are all in the table of contents, under the topics of the index', () => {
     const topics = built<Topic[]>('contents');
     expect(topics[0]?.title).toBe('Start here');
     expect(topics.flatMap((topic) => topic.pages.map(({ page }) => page))).toEqual(
@@ -50,8 +55,9 @@ describe('the pages of the manual', () => {
   });
 
   it('keep every link and picture of their Markdown', () => {
-    for (const name of guides) {
-      const prose = readFileSync(path.join(ROOT, `docs/${name}.md`), 'utf8')
+    for (const source of sources) {
+      const name = path.basename(source, '.md');
+      const prose = readFileSync(source, 'utf8')
         .replaceAll(/^ *```[\s\S]*?^ *```/gm, '')
         .replaceAll(/`[^`\n]*`/g, '');
       const kept = pages.get(name)?.filter(([, { page, file }]) => page ?? file);

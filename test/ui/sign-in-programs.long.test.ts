@@ -1,4 +1,4 @@
-/** Signing in with Glewlwyd and through oauth2-proxy, in a browser and with the lines of docs/sign-in-recipes.md. */
+/** Signing in with Glewlwyd and through oauth2-proxy, in a browser and with the lines of docs/guides/sign-in-recipes.md. */
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';

@@ -4,7 +4,7 @@
  * The command holds the parsed model, with all inheritance resolved. The fold and the integrations read only this
  * model. The command also holds the text of the file, for `/api/v2/status` and for the history tools. Secrets in the
  * file are therefore in the log, which is why data directories are private. The `*_file` keys keep secrets out of the
- * log (docs/adr/0005).
+ * log (docs/internals/adr/0005).
  */
 
 import { actorField } from '../actor.ts';

@@ -126,7 +126,7 @@ const refreshFields = record({
 
 /**
  * The member that receives a push proposes a refresh for the alerts that its state already holds unchanged
- * (docs/adr/0051).
+ * (docs/internals/adr/0051).
  */
 export type RefreshAlerts = { readonly kind: 'refresh' } & WithOptional<
   typeof refreshFields,

@@ -5,7 +5,7 @@
  * every node assigns the same id.
  *
  * A reading takes twelve bytes. An object for each reading would take a hundred times as long to encode and decode. In
- * usual traffic, the time that the sender gave a point adds at most one byte (docs/adr/0014).
+ * usual traffic, the time that the sender gave a point adds at most one byte (docs/internals/adr/0014).
  */
 
 import { LIMITS } from '../limits.ts';

@@ -1,5 +1,5 @@
 /**
- * The subcommands of `tocsin`, for the program and for docs/cli.md.
+ * The subcommands of `tocsin`, for the program and for docs/reference/cli.md.
  *
  * Loading all commands takes half a second. This list therefore has everything that `tocsin --help` prints, and the
  * code of a command is imported only when that command is called.

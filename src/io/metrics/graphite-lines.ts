@@ -2,7 +2,7 @@
  * Converts the values of `/metrics` to lines of carbon's plaintext protocol.
  *
  * A metric always gets the same path, and a path contains only characters that Graphite accepts. Dashboards depend on
- * these paths, so docs/metrics.md documents how they are formed.
+ * these paths, so docs/reference/metrics.md documents how they are formed.
  */
 
 import { compareStrings } from '../../projections/store/compare-strings.ts';

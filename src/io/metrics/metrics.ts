@@ -1,5 +1,5 @@
 /**
- * The metrics of a node, in the text format of Prometheus. Their names must not change (docs/metrics.md), because
+ * The metrics of a node, in the text format of Prometheus. Their names must not change (docs/reference/metrics.md), because
  * users' dashboards and alerts depend on them.
  *
  * Every possible label set starts at 0 from the first scrape, so that Prometheus misses no increase. Values from the

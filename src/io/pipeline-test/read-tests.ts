@@ -61,7 +61,8 @@ export async function readTests({ config, file }: ReadTestsOptions): Promise<Rea
   const reader = new Reader(text.value, { file, classicNames: false, emptyHint: EMPTY_HINT });
   if (reader.problems.length > 0) return { ok: false, problems: reader.problems };
   if (reader.sections['rule_files'] !== undefined) {
-    const hint = 'run promtool test rules; docs/testing.md has the keys of tests of notifications';
+    const hint =
+      'run promtool test rules; docs/guides/testing.md has the keys of tests of notifications';
     reader.problem(['rule_files'], "these are tests of Prometheus's rules", hint);
     return { ok: false, problems: reader.problems };
   }

@@ -1,6 +1,6 @@
 /**
  * The schema of a test file, built with the same helpers as the schema of the configuration. Its keys are a public
- * interface, which docs/testing.md describes. Each error says how to fix the file.
+ * interface, which docs/guides/testing.md describes. Each error says how to fix the file.
  */
 
 import { z } from 'zod';

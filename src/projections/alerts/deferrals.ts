@@ -1,6 +1,6 @@
 /**
  * Limits the number of alerts that checks can raise, and indexes the deferred breaches, whose alerts wait for capacity
- * (docs/adr/0041). Capacity is measured in rows: an ordinary alert takes one.
+ * (docs/internals/adr/0041). Capacity is measured in rows: an ordinary alert takes one.
  *
  * A deferred breach has no timer. It costs no work until it ends or capacity becomes available.
  */

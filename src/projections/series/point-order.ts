@@ -1,5 +1,5 @@
 /**
- * Handles points that arrive out of order, for plain checks (docs/adr/0014).
+ * Handles points that arrive out of order, for plain checks (docs/internals/adr/0014).
  *
  * A point that is older than the newest point of a breach does not end the breach. A point from before a recovery does
  * not start the breach again. If only older points keep arriving, the sender's clock was set back, and they are treated

@@ -1,6 +1,6 @@
 /**
  * The engine of expression checks from reducer version 10 on. A check with a window or with named inputs is evaluated
- * once for each step, on all series of an instance together (docs/windows.md).
+ * once for each step, on all series of an instance together (docs/reference/expressions.md).
  *
  * A reading only marks its instance, which is evaluated at the end of the entry. Nearly all readings of an instance with
  * one series take a fast path, which gives the same results.

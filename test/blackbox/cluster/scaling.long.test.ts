@@ -1,5 +1,5 @@
 /**
- * 300 hosts behind the real relay, with the files and steps of docs/scaling.md: two shards become three and
+ * 300 hosts behind the real relay, with the files and steps of docs/guides/scaling.md: two shards become three and
  * two again, a leader is killed, and a whole shard dies.
  */
 

@@ -1,4 +1,4 @@
-/** The example of docs/scaling.md, with the real relay. */
+/** The example of docs/guides/scaling.md, with the real relay. */
 
 import { expect, it } from 'vitest';
 import { freePort } from '../../support/ports.ts';

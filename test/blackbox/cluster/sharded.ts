@@ -1,4 +1,4 @@
-/** The files of docs/scaling.md on free ports, and the real carbon-c-relay. */
+/** The files of docs/guides/scaling.md on free ports, and the real carbon-c-relay. */
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import path from 'node:path';
 import { onTestFinished } from 'vitest';
 import { scratch, start, until, type Daemon } from '../program.ts';
 
-const PAGE = path.resolve(import.meta.dirname, '../../../docs/scaling.md');
+const PAGE = path.resolve(import.meta.dirname, '../../../docs/guides/scaling.md');
 
 /** The block of the page that begins by naming this file, with each of these texts replaced. */
 export async function fileOfPage(
@@ -17,7 +17,7 @@ export async function fileOfPage(
 ): Promise<string> {
   const block = (await readFile(PAGE, 'utf8')).split(`\n# ${name}\n`)[1]?.split('```')[0] ?? '';
   return Object.entries(changes).reduce((text, [from, to]) => {
-    if (!text.includes(from)) throw new Error(`${name} of docs/scaling.md has no "${from}"`);
+    if (!text.includes(from)) throw new Error(`${name} of docs/guides/scaling.md has no "${from}"`);
     return text.replaceAll(from, to);
   }, block);
 }

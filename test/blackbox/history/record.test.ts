@@ -1,5 +1,5 @@
 /**
- * The questions of the table in docs/history.md, each answered by one command.
+ * The questions of the table in docs/guides/history.md, each answered by one command.
  * Every JSON document is validated against its schema.
  */
 
@@ -27,7 +27,7 @@ async function hasSchema(...args: readonly string[]): Promise<void> {
   );
 }
 
-const GUIDE = path.resolve(import.meta.dirname, '../../../docs/history.md');
+const GUIDE = path.resolve(import.meta.dirname, '../../../docs/guides/history.md');
 
 /** The commands of the table of questions, as arguments. */
 async function questions(): Promise<readonly string[]> {

@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { command, configFile, listening, PROGRAM, scratch, until } from '../program.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
-const UNITS = ['packaging/debian/tocsin.service', 'docs/getting-started.md'];
+const UNITS = ['packaging/debian/tocsin.service', 'docs/guides/getting-started.md'];
 const FREE = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
 const APPLIED = '"msg":"configuration applied"';
 const onLinux = it.skipIf(process.platform !== 'linux');

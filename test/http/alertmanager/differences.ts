@@ -1,5 +1,5 @@
 /**
- * Answers that differ from those of Alertmanager 0.25 on purpose. docs/from-alertmanager.md lists the
+ * Answers that differ from those of Alertmanager 0.25 on purpose. docs/guides/from-alertmanager.md lists the
  * same differences with their reasons; the comparison fails on any other.
  */
 
@@ -14,7 +14,7 @@ export interface Case {
 }
 
 export interface Difference {
-  /** Its name in docs/from-alertmanager.md. */
+  /** Its name in docs/guides/from-alertmanager.md. */
   readonly name: string;
   readonly explains: (each: Case) => boolean;
 }

@@ -1,5 +1,5 @@
 /**
- * The recipes of docs/sign-in-recipes.md, each against a provider that sends what its vendor sends after the steps of the
+ * The recipes of docs/guides/sign-in-recipes.md, each against a provider that sends what its vendor sends after the steps of the
  * recipe. Ana is in the team sre, Ben only works at the company, and Eve is a stranger.
  */
 

@@ -8,7 +8,7 @@ import { definitionsText } from '../../../src/io/importer/write/file-text.ts';
 import { accountOf, FETCHED_AT, person, PHONE, rule, secretFor, templateOf } from './accounts.ts';
 
 it('the template of the guide gives a push message, an SMS and a call, and needs nothing in global', () => {
-  const guide = readFileSync('docs/moving-in.md', 'utf8');
+  const guide = readFileSync('docs/guides/moving-in.md', 'utf8');
   const [, example = ''] = /```yaml\n(# person\.yml\n[^]*?)```/.exec(guide) ?? [];
   const ana = person('ana', {
     rules: [rule('app'), rule('email'), rule('sms', 2), rule('call', 5)],

@@ -108,7 +108,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
 
     const dead = await startNtfyMock();
     dead.refusal.status = 503;
-    const manual = await readFile(path.join(ROOT, 'docs/first-hour.md'), 'utf8');
+    const manual = await readFile(path.join(ROOT, 'docs/guides/first-hour.md'), 'utf8');
     const recipe = (/## Watch Prometheus itself.*?```yaml(.*?)```/s.exec(manual)?.[1] ?? '')
       .replace('http://prometheus:9090', dead.url)
       .replace('for: 2m', 'for: 0s')

@@ -68,7 +68,7 @@ export function testCommand(io: CommandIo): Command {
 
 const HELP = `
 A test lists its inputs with their times: readings, pushed alerts, actions of users, and failures of
-receivers. It also lists the expected results. docs/testing.md describes the format.
+receivers. It also lists the expected results. docs/guides/testing.md describes the format.
 
 With --record, the command writes a new test from a range of the recorded history. It also writes
 the recorded configuration, without secrets, next to the test. With --config, the test refers to

@@ -212,7 +212,7 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
       toggle(
         new Option(
           '--peer-insecure',
-          'accept other members without authentication; see docs/security.md',
+          'accept other members without authentication; see docs/guides/security.md',
         ),
       ),
     )

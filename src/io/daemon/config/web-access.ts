@@ -320,7 +320,7 @@ export function exposure(host: string, settings: WebSettings | null): string[] {
   if (/^(?:127\.|::1$|\[::1\]$|::ffff:127\.|localhost$)/.test(host)) return [];
   if (settings === null) {
     return [
-      'anyone who can reach the HTTP port has full access: set --web-config FILE, see docs/security.md',
+      'anyone who can reach the HTTP port has full access: set --web-config FILE, see docs/guides/security.md',
     ];
   }
   const { tls } = settings;

@@ -1,6 +1,6 @@
 /**
  * Recovers from the permanent loss of a majority, by turning this node's data into a single-node cluster. The operator
- * asks for that with `--standalone`, or with a peer list that names only this node. docs/runbooks.md has the procedure.
+ * asks for that with `--standalone`, or with a peer list that names only this node. docs/guides/runbooks.md has the procedure.
  *
  * `--standalone` is refused while the cluster is running. It takes effect once each time the flag is added to the
  * command line, however often the process restarts, even during the recovery. Each recovery logs what may be missing,

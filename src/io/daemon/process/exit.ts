@@ -1,4 +1,4 @@
-/** Defines the daemon's exit codes, for supervisors and scripts. docs/runbooks.md has the table. */
+/** Defines the daemon's exit codes, for supervisors and scripts. docs/guides/runbooks.md has the table. */
 
 export const EXIT = {
   /** The daemon was asked to stop. */
@@ -17,7 +17,7 @@ export const EXIT = {
   disk: 6,
   /** Another process uses the data directory. */
   inUse: 7,
-  /** The leader's entries conflict with entries that this node has committed. See docs/runbooks.md. */
+  /** The leader's entries conflict with entries that this node has committed. See docs/guides/runbooks.md. */
   conflict: 8,
   /** An internal error of Tocsin. The process log has the stack trace. */
   fault: 70,

@@ -13,7 +13,7 @@ import { MustRejoin, StartupError } from './startup-error.ts';
 
 const CONFLICT_HINT =
   'the cluster has lost acknowledged entries: keep the data directories of all members, and follow ' +
-  '"Committed entries that conflict" in docs/runbooks.md';
+  '"Committed entries that conflict" in docs/guides/runbooks.md';
 
 /** Logs why the daemon exits: the message of an expected error, or the stack trace of any other error. */
 export function logFailure(error: Error, logger: Logger): void {

@@ -2,7 +2,7 @@
  * Converts the JSON of `POST /api/v2/alerts` to commands, and validates alerts as Alertmanager does.
  *
  * An invalid alert is reported with its index, and does not affect the others. Unset times stay unset. The fold fills
- * them in, because only the fold knows the time of the log entry (docs/adr/0002).
+ * them in, because only the fold knows the time of the log entry (docs/internals/adr/0002).
  */
 
 import type { PushAlerts, PushedAlert } from '../../../commands/input/alerts.ts';

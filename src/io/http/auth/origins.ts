@@ -1,6 +1,6 @@
 /**
  * Decides which host names this server answers to, and which web pages may make changes. The same policy applies to all
- * routes; see docs/security.md.
+ * routes; see docs/guides/security.md.
  *
  * A page on another site can reach a server behind a firewall in two ways. It can send cross-origin requests, which
  * have its name in `Origin`. Or it can make its own host name resolve to this server (DNS rebinding), and its name is

@@ -26,7 +26,7 @@ export interface Reading {
   readonly value: number;
   /** The sender's timestamp in epoch milliseconds. Absent or `NO_TIME` if the sender gave none. */
   readonly time?: number;
-  /** True if the timestamp is too old, so that the reading is not evaluated (docs/adr/0014). */
+  /** True if the timestamp is too old, so that the reading is not evaluated (docs/internals/adr/0014). */
   readonly isLate: boolean;
 }
 
@@ -163,7 +163,7 @@ function ofLine(line: string, names: Names): Reading | string {
 
 /**
  * Validates the name and the timestamp, and returns the reading or an error message. A reading whose timestamp is too
- * old is marked as late (docs/adr/0014).
+ * old is marked as late (docs/internals/adr/0014).
  */
 function toReading(
   series: string,

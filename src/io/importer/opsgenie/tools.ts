@@ -28,7 +28,7 @@ export function toolOf(type: string, emailAddress: string): Tool {
   } as const;
   const webhook = { format: 'private', oldUrl, path: '/in/webhook/KEY' } as const;
   const script = { ...webhook, path: '/in/pagerduty/v2/enqueue' };
-  const recipe = (title: string): string => `See "${title}" in docs/intake-recipes.md.`;
+  const recipe = (title: string): string => `See "${title}" in docs/guides/intake-recipes.md.`;
   if (word.includes('email'))
     return {
       ...webhook,
@@ -84,7 +84,7 @@ export function toolOf(type: string, emailAddress: string): Tool {
       return {
         ...webhook,
         advice:
-          'Tocsin does not read the format that this tool sends to Opsgenie. Let the tool post a JSON webhook to the new URL, and give the intake a mapping. See "Mapping" in docs/intakes.md.',
+          'Tocsin does not read the format that this tool sends to Opsgenie. Let the tool post a JSON webhook to the new URL, and give the intake a mapping. See "Mapping" in docs/guides/intakes.md.',
       };
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Truncates labels and annotations to the limits of the log, so that no alert is lost because of its size
- * (docs/adr/0021).
+ * (docs/internals/adr/0021).
  *
  * A string within the limits is unchanged. A truncated string ends in a hash of the original string. So different
  * alerts stay different, and a later push of the same alert gets the same labels.

@@ -1,7 +1,7 @@
 /**
  * Interprets the timestamp of a Graphite point, and decides whether the point is recent enough to be evaluated.
  *
- * A point is logged with its own timestamp, unless that is older than a limit (docs/adr/0014). A timestamp in the
+ * A point is logged with its own timestamp, unless that is older than a limit (docs/internals/adr/0014). A timestamp in the
  * future means that the sender's clock is wrong, so such a point is never late.
  */
 

@@ -3,7 +3,7 @@
  *
  * The readings do not depend on how the bytes are split into chunks. At most one line is buffered, and an invalid line
  * does not affect other lines. No string is created for the name of a known series; see {@link SeriesTable}. A reading
- * keeps its own timestamp, and is dropped if it arrives too late (docs/adr/0014).
+ * keeps its own timestamp, and is dropped if it arrives too late (docs/internals/adr/0014).
  */
 
 import type { Shard } from '../../../commands/config/config.ts';

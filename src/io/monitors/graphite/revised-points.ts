@@ -3,7 +3,7 @@
  * when a bucket is filled after a poll, or when a host sends a line late.
  *
  * If only a revised point shows a breach, the poll ends with that point. The alert then lasts until the next poll, and
- * is notified (docs/adr/0014). This is not done if the revised point would end a breach that the newest point shows.
+ * is notified (docs/internals/adr/0014). This is not done if the revised point would end a breach that the newest point shows.
  */
 
 import type { Condition } from '../../../commands/config/config.ts';

@@ -1,6 +1,6 @@
 /**
  * Tells the fold how many alerts and groups fit into the members' heaps, and logs while alerts of checks are deferred
- * (docs/adr/0041). A single entry can make all series fire, so the capacity must be in the log before they breach.
+ * (docs/internals/adr/0041). A single entry can make all series fire, so the capacity must be in the log before they breach.
  *
  * Alerts of checks get half of the memory that is free for them, and none while new pushed alerts are refused for lack
  * of memory. So they cannot fill the heap so far that the readings that would resolve them are refused.

@@ -36,7 +36,7 @@ const REMIND_MS = 30_000;
 
 const IF_MAJORITY_IS_LOST =
   'no new cluster is created beside a node with data. If its cluster has lost its majority for good, restart that ' +
-  'node with --standalone, or save its silences and delete its data: see "The majority is lost" in docs/runbooks.md';
+  'node with --standalone, or save its silences and delete its data: see "The majority is lost" in docs/guides/runbooks.md';
 
 export class Creation {
   readonly #options: PeerListOptions;

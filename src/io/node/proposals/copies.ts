@@ -1,6 +1,6 @@
 /**
  * Keeps copies of pushed alerts out of the log. Prometheus sends each alert to every member, but the log needs it only
- * once (docs/adr/0051).
+ * once (docs/internals/adr/0051).
  *
  * The leader drops two things from an entry. The first is a push that would only advance `updatedAt`, by at most {@link
  * COPY_MS}. The second is a refresh, whose result the proposing member verifies after the commit. The entry comes after

@@ -1,5 +1,5 @@
 /**
- * Handles pushed alerts at the member that receives them (docs/adr/0051). An unchanged alert is proposed as a refresh. A
+ * Handles pushed alerts at the member that receives them (docs/internals/adr/0051). An unchanged alert is proposed as a refresh. A
  * push that only repeats what the state holds is a copy, and is answered without a log entry.
  *
  * Prometheus sends each alert to every member at once. A follower that has noticed this waits for the leader's entry

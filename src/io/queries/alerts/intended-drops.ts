@@ -2,7 +2,7 @@
  * Tells a route that drops alerts on purpose from a route that has lost or never had its channel.
  *
  * Alertmanager's file has no key for that: both are routes to a receiver without integrations. So the intent is read
- * from the customs of real files. docs/routing.md states the rule.
+ * from the customs of real files. docs/guides/routing.md states the rule.
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';

@@ -1,4 +1,4 @@
-/** Collects the alerts of checks that were deferred during the range (docs/adr/0041), and what became of each. */
+/** Collects the alerts of checks that were deferred during the range (docs/internals/adr/0041), and what became of each. */
 
 import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
 import { limitReached } from '../../../projections/alerts/deferrals.ts';

@@ -1,5 +1,5 @@
 /**
- * Counts the alerts that one fold of a what-if defers (docs/adr/0041), and finds the alerts that only the second fold
+ * Counts the alerts that one fold of a what-if defers (docs/internals/adr/0041), and finds the alerts that only the second fold
  * (B) defers.
  *
  * B gets only the recorded `room` commands. A leader grants capacity bit by bit as alerts use it, so the record of a

@@ -10,7 +10,7 @@ import { Icon } from './icon.tsx';
  * the place exists.
  */
 export interface Place {
-  /** The name of a file in `docs`, without `.md`. */
+  /** The name of a file in `docs/guides` or `docs/reference`, without `.md`. */
   readonly page: string;
   /** The anchor of a heading, as GitHub makes it. Without it, the link leads to the top of the page. */
   readonly section?: string | undefined;
@@ -22,7 +22,7 @@ export const HELP_OF_KIND: Readonly<Record<DefinitionKind | 'subscriptions', Pla
   heartbeats: { page: 'heartbeats' },
   intakes: { page: 'intakes' },
   monitors: { page: 'monitors' },
-  receivers: { page: 'integrations' },
+  receivers: { page: 'channels' },
   time_intervals: { page: 'silences', section: 'time-intervals' },
   people: { page: 'on-call-reference', section: 'keys' },
   schedules: { page: 'schedules', section: 'rotations' },

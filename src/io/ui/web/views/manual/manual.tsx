@@ -17,8 +17,8 @@ import './manual.css';
 const Results = lazy(async () => (await import('./results.tsx')).Results);
 
 export function Manual({ path, query }: Route) {
-  // Messages of the program name a page by its file, such as `docs/security.md`.
-  const name = path.join('/').replace(/^docs\/|\.md$/g, '');
+  // Messages of the program name a page by its file, such as `docs/guides/security.md`.
+  const name = path.join('/').replace(/^docs\/(guides\/|reference\/)?|\.md$/g, '');
   const typed = name === '' ? (query.get('q') ?? '') : '';
   const isSearch = typed.trim() !== '';
   useLayoutEffect(() => {
