@@ -161,7 +161,7 @@ export type FirstAttempts = (index: number) => readonly Attempt[];
 
 /**
  * Prepares attempts to append to the same entry as the decisions in `commands`, which saves the notifications one
- * commit (docs/internals/adr/0042). Returns null if the attempts need a later entry. `commands` must be the result of
+ * commit (docs/internals/adr/0036). Returns null if the attempts need a later entry. `commands` must be the result of
  * {@link nextCommandsInSteps} for `state` and `queue`.
  *
  * Either all notifications of the entry get an attempt or none does. The fold numbers the notifications and skips

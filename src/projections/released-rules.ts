@@ -9,9 +9,9 @@ import type { RuleDefinition } from './rule-definition.ts';
 import { FAILURES_SERIES } from './tables/failures.ts';
 
 export const RELEASED_RULES = {
-  /** Time in which no node listened does not count towards `for`, `missing` and repeats (ADR 18). */
+  /** Time in which no node listened does not count towards `for`, `missing` and repeats (ADR 2). */
   gaps: { since: 2 },
-  /** Commands carry the clock offset of the node that proposed them, and log time can jump forward (ADR 18). */
+  /** Commands carry the clock offset of the node that proposed them, and log time can jump forward (ADR 2). */
   clockOffsets: { since: 2 },
   /**
    * A receiver whose responses cannot be parsed gets three copies of a notification, and then one per
@@ -21,7 +21,7 @@ export const RELEASED_RULES = {
   /** Annotations with an empty value are kept. */
   emptyAnnotations: { since: 2 },
 
-  /** The audit table records actions with their actors (ADR 25). */
+  /** The audit table records actions with their actors (ADR 22). */
   actors: { since: 3, kind: 'admin', fields: ['actor'] },
 
   /** Outcomes carry a receipt, and the delay that the receiver asks for. */
@@ -37,7 +37,7 @@ export const RELEASED_RULES = {
     fields: ['limits', 'generation'],
     setting: 'max_series, series_expiry, max_alerts or max_silences',
   },
-  /** The state tracks failing integrations, and the retry back-off has jitter (ADR 30). */
+  /** The state tracks failing integrations, and the retry back-off has jitter (ADR 28). */
   failures: {
     since: 4,
     setting: 'delivery_failures',
@@ -61,10 +61,7 @@ export const RELEASED_RULES = {
   /** The state counts what each silence has withheld. */
   withheldCounts: { since: 5 },
 
-  /**
-   * Resolved alerts that no receiver accepts are eventually dropped. Large notifications and imports expire too (ADR
-   * 38).
-   */
+  /** Resolved alerts that no receiver accepts are eventually dropped. Large notifications and imports expire too. */
   rowExpiry: { since: 6 },
   /** A reload that changes no `missing` check leaves the timers of these checks unchanged. */
   stableMissingTimers: { since: 6 },
@@ -105,7 +102,7 @@ export const RELEASED_RULES = {
   },
   /** A silence also counts the notifications that it has withheld. */
   withheldNotifications: { since: 8 },
-  /** The audit table records when a node merges into the cluster (ADR 46). */
+  /** The audit table records when a node merges into the cluster (ADR 29). */
   merges: { since: 8 },
   /** Checks have expressions, named inputs, levels and policies, with the tables `tracks` and `instances`. */
   expressionChecks: {

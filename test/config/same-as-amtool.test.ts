@@ -1,6 +1,6 @@
 /**
  * The reader against Debian's `amtool check-config`: generated configurations with one result each.
- * Each test has a table of intended differences with their reasons; docs/internals/adr/0017 explains them.
+ * Each test has a table of intended differences with their reasons.
  * `TOCSIN_TEST_SEED=7 npx vitest run test/config/same-as-amtool.test.ts` tries other URLs.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Members get frames that no correct member sends, from non-members and from each other. None may throw or
- * end a process; only a conflict with what is committed does that (ADR 20). The cluster must keep
+ * end a process; only a conflict with what is committed does that (ADR 7). The cluster must keep
  * working.
  */
 

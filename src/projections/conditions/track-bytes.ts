@@ -1,5 +1,5 @@
 /**
- * Estimates the heap that the rows of expression checks use, for the memory budget (docs/internals/adr/0044).
+ * Estimates the heap that the rows of expression checks use, for the memory budget (docs/internals/adr/0041).
  *
  * Nothing here changes the state or reads a track. The sizes follow from the names of the series and from the checks.
  */

@@ -1,5 +1,5 @@
 /**
- * Checks the laws of a cluster whose membership follows a list of peers (ADR 46).
+ * Checks the laws of a cluster whose membership follows a list of peers (ADR 29).
  *
  * The first event that breaks a law throws {@link LawBroken}. The checker never affects the pods.
  */

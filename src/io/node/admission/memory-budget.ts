@@ -3,7 +3,7 @@
  * that all members have this node's heap limit. If the heap is not measured, nothing is refused.
  *
  * The fold never refuses or defers a breach, and a single entry can start all possible breaches. So the budget always
- * reserves memory for all of them (docs/internals/adr/0044).
+ * reserves memory for all of them (docs/internals/adr/0041).
  *
  * New series and reloads are accepted only if the heap would stay under 80 % with all possible breaches. That includes
  * breaches of the series that this node has accepted but not yet folded.

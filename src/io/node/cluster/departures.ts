@@ -1,5 +1,5 @@
 /**
- * Coordinates members that are stopping, so that the cluster keeps a majority (ADR 46).
+ * Coordinates members that are stopping, so that the cluster keeps a majority (ADR 29).
  *
  * A stopping member sends a notice to all other members on each tick. If a peer list defines the membership, the member
  * also waits until the leader releases it, so that one node decides about all overlapping stops. To "hand a vote back"

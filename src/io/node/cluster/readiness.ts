@@ -1,5 +1,5 @@
 /**
- * Computes the answer of `/-/ready`, which tells a rolling update that it may stop the next member (ADR 46).
+ * Computes the answer of `/-/ready`, which tells a rolling update that it may stop the next member (ADR 29).
  *
  * A node becomes ready only when all of these hold:
  * - It is a voter in a committed Raft configuration.

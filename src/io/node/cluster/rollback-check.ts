@@ -4,7 +4,7 @@
  *
  * Until every other voter has answered, or one election timeout has passed, this node takes no part in elections and
  * accepts messages only from members that have answered. A member whose build cannot answer counts as having answered.
- * Late answers are still checked. A rollback that no member remembers is not detected (ADR 20).
+ * Late answers are still checked. A rollback that no member remembers is not detected (ADR 7).
  */
 
 import { TERM_LIMIT } from '../../../raft/guard.ts';

@@ -1,5 +1,5 @@
 /**
- * Asks the leader to remove silent members that the peer list does not name (ADR 46).
+ * Asks the leader to remove silent members that the peer list does not name (ADR 29).
  *
  * It asks only while every listed address answers as a voter, and for one member at a time. It never asks a leader
  * whose build cannot read the request. The leader checks again that the member is silent.

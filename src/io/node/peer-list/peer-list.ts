@@ -1,6 +1,6 @@
 /**
  * Follows a node's peer list. It surveys the listed nodes, answers their surveys, and decides when the node must
- * create, join, leave or recover a cluster. ADR 46 has the rules.
+ * create, join, leave or recover a cluster. ADR 29 has the rules.
  *
  * It depends only on ports, so the simulator runs it too. It changes neither the membership nor the log: the caller
  * acts on its verdicts.
