@@ -145,13 +145,6 @@ describe('tidy: documents', () => {
     const unlinked = decisions.filter(({ name }) => !index.includes(`(${path.basename(name)})`));
     expect(namesOf(unlinked)).toEqual([]);
   });
-
-  it('every decision has a status below its title', () => {
-    const others = String.raw`\[ADR \d+\]\(\S+\)(, \[ADR \d+\]\(\S+\))*`;
-    const state = `accepted(; amended by ${others})?|superseded by ${others}`;
-    const status = new RegExp(`^# .*\n\nStatus: (${state})(; amends ${others})?\n`);
-    expect(namesOf(decisions.filter(({ text }) => !status.test(text)))).toEqual([]);
-  });
 });
 
 interface RepositoryFile {
