@@ -15,6 +15,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { startNode, type Member } from './cluster/members.ts';
 import { inScratch, kill, mainThreadMs, pause, percentile, until } from './cluster/process.ts';
+import { onThisMachine } from './cluster/yardstick.ts';
 import { stallsSince } from './storm/stalls.ts';
 
 const { values: flags } = parseArgs({
@@ -24,8 +25,8 @@ const { values: flags } = parseArgs({
     only: { type: 'string' },
   },
 });
-const ANSWER_MS_MAX = 200;
-const STALL_MS_MAX = 100;
+const ANSWER_MS_MAX = onThisMachine(200);
+const STALL_MS_MAX = onThisMachine(100);
 /** Spread evenly among the others. */
 const OWN_SERIES = 100;
 const LINES_PER_WRITE = 1_000;

@@ -25,6 +25,7 @@ import { programToMeasure } from './cluster/program.ts';
 import { stallsSince } from './storm/stalls.ts';
 import { SlackMock } from '../test/chat/slack-mock.ts';
 import { pressAll, type PressFigures } from './cluster/presses.ts';
+import { onThisMachine } from './cluster/yardstick.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -42,10 +43,10 @@ const PEOPLE = 1_000;
 const SCHEDULES = 200;
 const ZONES = ['Europe/Berlin', 'America/New_York', 'Asia/Kolkata', 'Australia/Sydney'];
 const ALERTS_PER_PUSH = 500;
-const LATE_MS_MAX = 1_000;
-const STALL_MS_MAX = 100;
+const LATE_MS_MAX = onThisMachine(1_000);
+const STALL_MS_MAX = onThisMachine(100);
 const CHAT_GROUPS = 100;
-const REPLY_MS_MAX = 1_000;
+const REPLY_MS_MAX = onThisMachine(1_000);
 
 const slack = flags.chat === true ? await new SlackMock().start() : undefined;
 if (slack !== undefined) slack.postsPerMinute = CHAT_GROUPS;

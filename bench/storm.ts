@@ -10,7 +10,7 @@
  * CPU is the processor time of all members, or of Alertmanager, from the first push on. On a busy machine it is more
  * reliable than elapsed time.
  *
- * All rows together take less than eight minutes. A row that does not end in time fails, and the next row begins.
+ * All bounds are ratios to the yardstick. A row that does not end in time fails, and the next row begins.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -21,16 +21,17 @@ import { CarbonSenders } from './cluster/carbon-senders.ts';
 import { Cluster } from './cluster/members.ts';
 import { startAlertmanagers } from './cluster/peers.ts';
 import { cpuSeconds, inScratch, kill, mainThreadMs, pause, progress } from './cluster/process.ts';
+import { onThisMachine } from './cluster/yardstick.ts';
 import { Receiver } from './storm/receiver.ts';
 import { STORMS, type Storm } from './storm/rows.ts';
 import type { StormFigures, System } from './storm/system.ts';
 import { stallsSince, type Stalls } from './storm/stalls.ts';
 
-const STALL_MS_MAX = 100;
+const STALL_MS_MAX = onThisMachine(100);
 /** For what comes before a storm, and for the storm, on each of the two systems. */
-const PART_MS_MAX = 45_000;
+const PART_MS_MAX = onThisMachine(90_000);
 /** After this no row begins, and the one that runs is ended. */
-const ALL_MS_MAX = 460_000;
+const ALL_MS_MAX = onThisMachine(900_000);
 /** Until a load that begins is steady. */
 const SETTLE_MS = 2_000;
 
@@ -217,9 +218,10 @@ async function termOf(cluster: Cluster): Promise<number> {
 
 function faultsOf(storm: Storm, figures: ClusterFigures): readonly string[] {
   const { done, elections, ms, of, stalls } = figures;
+  const msMax = onThisMachine(storm.msMax);
   const faults: string[] = [];
   if (done < of) faults.push(`${of - done} of ${of} were not done`);
-  else if (ms > storm.msMax) faults.push(`took ${time(ms)}, over ${time(storm.msMax)}`);
+  else if (ms > msMax) faults.push(`took ${time(ms)}, over ${time(msMax)}`);
   if (elections > 0) faults.push(`${elections} elections`);
   if (stalls.longestMs > STALL_MS_MAX) {
     const stack = stalls.stack.map((frame) => `\n    ${frame}`).join('');

@@ -2,7 +2,8 @@
  * Measures the web interface in Chromium, served by a real node with 10,000 alerts in 2,000 groups. The same run
  * measures a bare table of the same alerts (`ui/bare-table.ts`) as a baseline, because the load of the machine varies.
  *
- * `--share=10` uses a tenth of the alerts. Prints each figure with its target, and one JSON line.
+ * `--share=10` uses a tenth of the alerts. `--release=COMMIT` measures a release. Prints each figure with its target, and
+ * one JSON line.
  */
 
 import { mkdir } from 'node:fs/promises';
@@ -11,7 +12,9 @@ import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { openBrowser } from '../test/ui/browser.ts';
 import { Cluster } from './cluster/members.ts';
+import { programToMeasure } from './cluster/program.ts';
 import { cpuSeconds, inScratch, pause, percentile } from './cluster/process.ts';
+import { onThisMachine } from './cluster/yardstick.ts';
 import { pushAlerts, scaled } from './storm/load.ts';
 import { stallsSince } from './storm/stalls.ts';
 import { serveBareTable } from './ui/bare-table.ts';
@@ -34,6 +37,9 @@ const SETTLE_MS = 5_000;
 /** Alerts that one update changes. */
 const UPDATED = 100;
 
+const main = await programToMeasure(
+  process.argv.find((arg) => arg.startsWith('--release='))?.slice('--release='.length),
+);
 const figures: Record<string, number> = {};
 let [updates, failed] = [0, 0];
 
@@ -43,7 +49,7 @@ await inScratch(async (folder) => {
   await mkdir(notes);
   process.env['TOCSIN_BENCH_WATCH'] = notes;
   const watch = pathToFileURL(path.resolve('dist-bench/bench/storm/watch.js')).href;
-  const cluster = await Cluster.start(folder, CONFIG, [`--import=${watch}`], 1);
+  const cluster = await Cluster.start(folder, CONFIG, [`--import=${watch}`], 1, main);
   const browser = await openBrowser();
   try {
     const url = cluster.members[0]?.url ?? '';
@@ -162,10 +168,11 @@ async function update(url: string, count: number): Promise<void> {
 function report(
   what: string,
   measured: number,
-  target: number,
+  referenceTarget: number,
   bare: number | null = null,
   unit = 'ms',
 ): void {
+  const target = onThisMachine(referenceTarget);
   const text = (value: number): string => `${value.toFixed(value < 10 ? 1 : 0)} ${unit}`;
   const ratio = bare === null ? '' : `${(measured / bare).toFixed(2)} ×`;
   const verdict = measured <= target ? 'met' : 'MISSED';

@@ -10,11 +10,12 @@ import { Pool } from 'undici';
 import { Cluster, type Member } from '../cluster/members.ts';
 import { inScratch, pause } from '../cluster/process.ts';
 import { writeOne } from '../cluster/pushes.ts';
+import { onThisMachine } from '../cluster/yardstick.ts';
 import { Receiver } from '../storm/receiver.ts';
 import { stallsSince } from '../storm/stalls.ts';
 import { Client, KEY, TRIGGERS } from './senders.ts';
 
-const STALL_MS_MAX = 100;
+const STALL_MS_MAX = onThisMachine(100);
 const CONNECTIONS = 64;
 /** So many alerts are open for each deferred alert. */
 const OPEN_PER_DEFERRED = 10;

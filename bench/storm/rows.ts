@@ -11,7 +11,7 @@ import type { StormFigures, System } from './system.ts';
 
 export interface Storm {
   readonly what: string;
-  /** What `ms` is, and how long it may take. */
+  /** What `ms` is, and how long it may take on the reference machine. */
   readonly measures: string;
   readonly msMax: number;
   readonly config: (webhook: string) => string;

@@ -4,10 +4,11 @@
  */
 
 import { openSync, readSync } from 'node:fs';
+import { onThisMachine } from '../cluster/yardstick.ts';
 
 /** As long as the shortest turn of a node: the clock is read between two steps, and the core after it. */
 const PIECE_MS = 5;
-export const PIECE_MS_MAX = 100;
+export const PIECE_MS_MAX: number = onThisMachine(100);
 
 const file = openSync('/proc/self/schedstat', 'r');
 const bytes = Buffer.alloc(96);
