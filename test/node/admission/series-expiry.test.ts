@@ -67,10 +67,10 @@ class Member {
   }
 }
 
-it('a series without a reading for a day is forgotten, one that is read is kept', async () => {
+it('a series without a reading for 26 hours is forgotten, one that is read is kept', async () => {
   const member = new Member();
   await member.hours(2, 'pods.a', 'pods.b');
-  await member.hours(22, 'pods.b');
+  await member.hours(25, 'pods.b');
   expect(member.names()).toEqual(['up', 'pods.a', 'pods.b']);
   await member.hours(4, 'pods.b');
   expect(member.names()).toEqual(['up', 'pods.b']);

@@ -283,7 +283,7 @@ describe('other parts', () => {
     [{ when: 'missing(series, 2d)' }, '4d'],
     [{ value: 'sum(series, 1d)', above: 1, for: '1d' }, '4d'],
     [{ above: 1, staleAfter: '3d', noData: 'fire' }, '6d'],
-    [{ above: 1, staleAfter: '3d' }, '1d'],
+    [{ above: 1, staleAfter: '3d' }, '3d'],
   ] as const)('keep the series of %j for %s', (sketch, expiry) => {
     expect(seriesExpiryMs(deskWith(sketch).state)).toBe(span(expiry));
   });
