@@ -1,11 +1,17 @@
-/** What an open data directory keeps in memory. */
+/** Which data directories a node opens, and what an open directory keeps in memory. */
 
 import { randomUUID } from 'node:crypto';
+import { readdir } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { exportCommand } from '../../src/io/cli/history/export.ts';
 import { openStorage, type Storage } from '../../src/io/daemon/data/storage.ts';
 import { SYSTEM_PORTS } from '../../src/io/daemon/process/system-ports.ts';
 import { scratch } from '../blackbox/program.ts';
+import { ask, incident, recorded } from '../replay/incident.ts';
 import { collectGarbage } from '../support/garbage.ts';
+
+const ignore = (): void => undefined;
+const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 async function projectionOf(storage: Storage): Promise<WeakRef<object>> {
   const opened = await storage.openData(randomUUID(), 1 << 20);
@@ -14,8 +20,6 @@ async function projectionOf(storage: Storage): Promise<WeakRef<object>> {
 }
 
 it('does not keep the state of the start, which a received snapshot replaces', async () => {
-  const ignore = (): void => undefined;
-  const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const opened = await openStorage(`${await scratch()}/data`, { ...SYSTEM_PORTS, logger });
   if (!opened.ok) throw new Error(opened.message);
   const projection = await projectionOf(opened.storage);
@@ -23,4 +27,19 @@ it('does not keep the state of the start, which a received snapshot replaces', a
   const isKept = () => collectGarbage().then(() => projection.deref() !== undefined);
   await expect.poll(isKept).toBe(false);
   await opened.storage.close();
+});
+
+it('refuses an export, and leaves it unchanged', async () => {
+  const out = `${await scratch()}/incident`;
+  await ask(exportCommand, await recorded(incident(), []), '--out', out);
+  const files = await readdir(out, { recursive: true });
+
+  const opened = await openStorage(out, { ...SYSTEM_PORTS, logger });
+
+  expect(opened).toMatchObject({
+    ok: false,
+    exit: 1,
+    message: expect.stringMatching(/is an export/),
+  });
+  expect(await readdir(out, { recursive: true })).toEqual(files);
 });

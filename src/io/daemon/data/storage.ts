@@ -29,6 +29,7 @@ import { openData, type OpenedData } from '../../node/storage/open.ts';
 import { START_ANEW } from '../../node/storage/restore.ts';
 import type { Clock, Logger, Random } from '../../ports/system.ts';
 import type { SnapshotStore } from '../../ports/snapshots.ts';
+import { exportNoteIn } from '../../replay/recording/export-note.ts';
 import {
   beginMerge,
   completeMerge,
@@ -66,6 +67,12 @@ export async function openStorage(
   modules: StorageModules,
   remedy?: Remedy,
 ): Promise<StorageResult> {
+  if ((await exportNoteIn(directory)) !== null) {
+    const message =
+      `${directory} is an export, and a node cannot start on it. Read it with tocsin replay, or start with another ` +
+      '--data-dir. To copy the state of a node, use tocsin backup and tocsin restore.';
+    return { ok: false, exit: EXIT.refused, message };
+  }
   const locked = await lockDataDirectory(directory);
   if (!locked.ok) {
     const exit = locked.code === 'in-use' ? EXIT.inUse : EXIT.refused;
