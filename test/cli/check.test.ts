@@ -128,6 +128,24 @@ describe('tocsin check shards', () => {
     ]);
   });
 
+  const twice = `${GOOD}${GOOD.slice(GOOD.indexOf('  - {name: HighCpu'))}`;
+  const withVariable = (text: string): string => text.replace('http://127.0.0.1:9095/', '${URL}');
+
+  test.each([twice, GOOD.replace('receiver: team', 'receiver: taem')])(
+    'refuses a file as check config does: %j',
+    async (text) => {
+      const at = await file(text);
+      const refused = await check('shards', at);
+      expect(refused.code).toBe(1);
+      expect(refused).toEqual(await check('config', at));
+    },
+  );
+
+  test('needs no variable of the environment to validate the checks', async () => {
+    expect((await check('shards', await file(withVariable(GOOD)))).code).toBe(0);
+    expect((await check('shards', await file(withVariable(twice)))).code).toBe(1);
+  });
+
   test('and check config take a sharding file', async () => {
     const args = [await file(shared), '--sharding-config'];
     const placed = await check('shards', ...args, await file('keep_checks: [HighCpu]'));

@@ -45,7 +45,7 @@ the relay's configuration before the "match *" rule.
 
 Exit codes:
   0  success
-  1  the configuration cannot be divided among the clusters, or the relay rules cannot be written
+  1  the configuration is invalid or cannot be divided, or the relay rules cannot be written
   2  invalid command line
 
 Examples:

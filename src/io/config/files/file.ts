@@ -92,15 +92,28 @@ async function readWholeOrPart(source: string, options: ConfigFileOptions): Prom
 
 /**
  * Reads a file that all shards share, and returns where each of its checks is evaluated. The files and secrets that the
- * configuration names need not exist.
+ * configuration names need not exist, but the file must otherwise be valid.
  */
 export async function readDivision(file: string, shardingFile?: string): Promise<Division> {
   const shared = await readConfigText(file, 'the command line');
   if (!shared.ok) return { ok: false, problems: [shared.problem] };
+  const problems = problemsOfShared(file, shared.value);
+  if (problems.length > 0) return { ok: false, problems };
   if (shardingFile === undefined) return divide({ file, text: shared.value }, null);
   const sharding = await readConfigText(shardingFile, SHARDING_FLAG);
   if (!sharding.ok) return { ok: false, problems: [sharding.problem] };
   return divide({ file, text: shared.value }, { file: shardingFile, text: sharding.value });
+}
+
+/**
+ * A file with `${NAME}` may be valid only in the environment of its nodes. For such a file, only the problems of its
+ * checks are returned, because checks have no secrets.
+ */
+function problemsOfShared(file: string, text: string): readonly Problem[] {
+  const read = readConfig(text, { file });
+  if (read.ok) return [];
+  const hasVariables = /\$\{\w+\}/.test(text);
+  return read.problems.filter(({ path }) => !hasVariables || path.startsWith('checks'));
 }
 
 export type ConfigText =
