@@ -9,7 +9,7 @@ import { exportCommand } from '../../src/io/cli/history/export.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
-import { ask, deskWith, recorded as stored } from '../replay/incident.ts';
+import { ask, configOf, deskWith, recorded as stored } from '../replay/incident.ts';
 import { Desk } from '../support/scenario.ts';
 import { thorough } from '../support/thorough.ts';
 
@@ -95,6 +95,32 @@ const action = fc.oneof(
 const RANGE = ['--from', '2026-01-05T00:04:00Z', '--to', '2026-01-05T00:20:00Z'];
 
 describe('tocsin test --record', () => {
+  test('leaves out a heartbeat and a failing receiver that a reload in the range has added', async () => {
+    const fileWith = (receiver: string): string => `
+route: {receiver: ${receiver}, group_wait: 0s}
+receivers: [{name: ${receiver}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+`;
+    const source = `${fileWith('pager')}heartbeats: [{name: backup, interval: 1h, grace: 1m}]`;
+    const desk = deskWith(fileWith('team')).at('5:00');
+    desk.append({
+      kind: 'config',
+      origin: 'tocsin.yml',
+      source,
+      externalUrl: null,
+      config: configOf(source),
+    });
+    desk.at('6:00').ping('backup').answers('pager', 503).push({ alertname: 'Down' }).at('21:00');
+    const file = path.join(await temporaryFolder(), 'reload.yml');
+
+    const { code, talk } = await run('--record', await stored(desk, []), ...RANGE, file);
+
+    expect(talk).toContain(
+      'pings are left out if the configuration of the test lacks their heartbeat',
+    );
+    expect(talk).toContain('outages and delays are left out');
+    expect(code).toBe(0);
+  });
+
   test('keeps two inputs in step if one of them always arrives late', async () => {
     const desk = deskWith(`
 route: {receiver: team, group_wait: 0s, group_interval: 10s}

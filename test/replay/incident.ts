@@ -30,7 +30,7 @@ checks:
   - {name: HighCpu, series: 'servers.*.cpu', above: 90, for: 10s, labels: {team: web}}
 `;
 
-function configOf(source: string): Config {
+export function configOf(source: string): Config {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   return read.command.config;

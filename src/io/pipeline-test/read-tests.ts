@@ -109,10 +109,7 @@ class TestReader {
     this.#reader = reader;
     this.#path = path;
     this.#config = config;
-    this.#receivers = config.receivers.flatMap(({ integrations, name }) => [
-      name,
-      ...integrations.map((each) => integrationKey(name, each)),
-    ]);
+    this.#receivers = receiverNamesIn(config);
   }
 
   test(written: WrittenTest): PipelineTest {
@@ -417,4 +414,12 @@ function endOf(test: Omit<PipelineTest, 'endMs'>, config: Config): number {
   const waits = routingOf(config).nodes.map(({ route }) => route.groupWaitMs);
   const last = moments.reduce((max, each) => Math.max(max, each), 0);
   return last + waits.reduce((max, each) => Math.max(max, each), SECOND_MS);
+}
+
+/** Returns the names by which a test can refer to a receiver, or to one of its integrations. */
+export function receiverNamesIn({ receivers }: Config): readonly string[] {
+  return receivers.flatMap(({ integrations, name }) => [
+    name,
+    ...integrations.map((each) => integrationKey(name, each)),
+  ]);
 }

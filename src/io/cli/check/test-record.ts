@@ -9,12 +9,6 @@
 import { open } from 'node:fs/promises';
 import path from 'node:path';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { overridePeopleFields } from '../../../commands/on-call/overrides.ts';
-import { directoryOf } from '../../../projections/on-call/directory.ts';
-import {
-  isOverrideInEffect,
-  remainingPeople,
-} from '../../../projections/on-call/schedules/schedules.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
@@ -22,6 +16,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { expectationsOf } from '../../pipeline-test/expectations-of-run.ts';
 import { readIncident, type Incident } from '../../pipeline-test/incident.ts';
+import { withKnownNames } from '../../pipeline-test/known-names.ts';
 import { compareRun } from '../../pipeline-test/compare.ts';
 import { similarityText } from '../../pipeline-test/similarity.ts';
 import { runTest } from '../../pipeline-test/run-test.ts';
@@ -135,23 +130,11 @@ async function writeTest(
 }
 
 function textOf(incident: Incident, name: string, config: string, command: ApplyConfig) {
-  const recorded = testOfIncident(name, incident);
-  const { schedules } = directoryOf(command.config);
-  const overrides = recorded.overrides.flatMap((each) => {
-    const stored = overridePeopleFields(each.people);
-    if (!schedules.has(each.schedule) || !isOverrideInEffect(command.config, stored)) return [];
-    return { ...each, people: remainingPeople(command.config, stored) };
-  });
-  const inputs = { ...recorded, overrides };
+  const { inputs, omissions } = withKnownNames(testOfIncident(name, incident), command.config);
   const run = runTest(inputs, command, { localTimeIn });
   const test = { ...inputs, expect: expectationsOf(run, command.config) };
   const range = `Recorded from ${timeText(incident.from)} to ${timeText(incident.to)}.`;
-  const remarks = [similarityText(incident, test, run), ...incident.remarks];
-  if (overrides.length < recorded.overrides.length) {
-    remarks.push(
-      'overrides are left out if the configuration of the test lacks their schedule or their person',
-    );
-  }
+  const remarks = [similarityText(incident, test, run), ...incident.remarks, ...omissions];
   return { remarks, text: testText(test, { config, remarks: [range, ...remarks] }) };
 }
 

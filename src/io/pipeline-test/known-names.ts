@@ -1,0 +1,48 @@
+/**
+ * Fits a recorded test to its configuration. A reload during the incident may have added heartbeats, intakes, receivers
+ * or schedules, and the file that `--config` names may lack any of them. A test that names them would be invalid.
+ */
+
+import type { Config } from '../../commands/config/config.ts';
+import { overridePeopleFields } from '../../commands/on-call/overrides.ts';
+import { intakesIn } from '../../projections/intakes/definitions.ts';
+import { directoryOf } from '../../projections/on-call/directory.ts';
+import {
+  isOverrideInEffect,
+  remainingPeople,
+} from '../../projections/on-call/schedules/schedules.ts';
+import type { PipelineTest } from './pipeline-test.ts';
+import { receiverNamesIn } from './read-tests.ts';
+
+/** Leaves out the inputs that name something which `config` lacks. `omissions` has a sentence for each kind of them. */
+export function withKnownNames(
+  recorded: PipelineTest,
+  config: Config,
+): { readonly inputs: PipelineTest; readonly omissions: readonly string[] } {
+  const heartbeats = new Set(config.heartbeats?.map(({ name }) => name));
+  const intakes = intakesIn(config);
+  const receivers = new Set(receiverNamesIn(config));
+  const { schedules } = directoryOf(config);
+  const inputs = {
+    ...recorded,
+    pings: recorded.pings.filter(({ ping }) => heartbeats.has(ping.heartbeat)),
+    intakes: recorded.intakes.filter(({ request }) => intakes.has(request.intake)),
+    receivers: recorded.receivers.filter(({ name }) => receivers.has(name)),
+    overrides: recorded.overrides.flatMap((each) => {
+      const stored = overridePeopleFields(each.people);
+      if (!schedules.has(each.schedule) || !isOverrideInEffect(config, stored)) return [];
+      return { ...each, people: remainingPeople(config, stored) };
+    }),
+  };
+  const omissions = KINDS.filter(([key]) => inputs[key].length < recorded[key].length).map(
+    ([, what, lacking]) => `${what} are left out if the configuration of the test lacks ${lacking}`,
+  );
+  return { inputs, omissions };
+}
+
+const KINDS = [
+  ['pings', 'pings', 'their heartbeat'],
+  ['intakes', 'events', 'their intake'],
+  ['receivers', 'outages and delays', 'their channel'],
+  ['overrides', 'overrides', 'their schedule or their person'],
+] as const;
