@@ -14,7 +14,12 @@ import type { Notification } from '../../src/projections/state.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { HandClock } from '../support/hand-clock.ts';
-import { check, config } from '../support/scenario-config.ts';
+import {
+  check,
+  config,
+  expressionCheck,
+  type ExpressionSketch,
+} from '../support/scenario-config.ts';
 import { Desk } from '../support/scenario.ts';
 import { onOtherChannels } from './other-channels.ts';
 
@@ -67,6 +72,33 @@ test.each([[[]], [['summary', 'Too hot']]])(
       );
   },
 );
+
+/** Six hosts report every 10 seconds. `web0` stops after two minutes, and `stopping` more hosts stop after four. */
+function fleet(sketch: ExpressionSketch, stopping: number): Desk {
+  const series = { load: 'collectd.<dc>.web*.load' };
+  const desk = new Desk({
+    config: config({ expressionChecks: [expressionCheck({ series, ...sketch })] }),
+  });
+  for (let step = 0; step < 42; step++) {
+    const hosts = [0, 1, 2, 3, 4, 5].slice(step < 12 ? 0 : step < 24 ? 1 : 1 + stopping);
+    desk.wait('10s').points(hosts.map((i) => [`collectd.eu.web${i}.load`, 9, desk.now]));
+  }
+  return desk;
+}
+
+test.each([
+  [{ value: 'count(load)', below: 5 }, 1, 'web1, web0'],
+  [{ when: 'count(load) < 5' }, 1, 'web1, web0'],
+  [{ value: 'sum(load)', below: 40 }, 4, 'web1, web2, web3 and 2 more'],
+])('with %j, every channel names the silent hosts of a fleet', async (sketch, stopping, hosts) => {
+  for (const text of await textsOf(fleet(sketch, stopping)))
+    expect(text).toContain(`No data from ${hosts} since 00:04 UTC (3 minutes ago)`);
+});
+
+test('a total that is too high names no silent host, because silence is not its cause', async () => {
+  for (const text of await textsOf(fleet({ value: 'sum(load)', above: 20 }, 1)))
+    expect(text).not.toContain('No data');
+});
 
 async function ask(
   command: (io: CommandIo) => Command,

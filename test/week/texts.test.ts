@@ -1,7 +1,7 @@
 /** A week on call: what a page says. `week.ts` describes the team and the ledgers. */
 
 import { expect, test } from 'vitest';
-import { disk, host, hosts, play } from './week.ts';
+import { disk, host, hosts, play, type Week } from './week.ts';
 
 const INHIBITION = {
   sections:
@@ -288,6 +288,25 @@ test('a host leaves: later pages say since when it has sent nothing, and the las
   expect(ledger).toContain('1 of 2 alerts ended, series forgotten by ben');
   expect(ledger).toContain(
     'ana ntfy 2   [ENDED] DiskFull on db-1.disk (critical) was ended by ben, who told Tocsin to forget its series. The problem may remain.',
+  );
+});
+
+test('a fleet loses a host: the page names the host', async () => {
+  const reports = (names: readonly string[]) => (week: Week) =>
+    week.posts(
+      '/tocsin/v1/observations',
+      names.map((name) => ({ series: `${name}.load`, value: 1 })),
+    );
+  const minutes = Array.from({ length: 10 }, (_, i) => [
+    `03:0${i}`,
+    reports(i < 5 ? ['web1', 'web2', 'web3'] : ['web1', 'web2']),
+  ]);
+  const { ledger } = await play(Object.fromEntries(minutes), {
+    sections:
+      "checks: [{name: TooFewHosts, series: {load: 'web*.load'}, value: count(load), below: 3}]",
+  });
+  expect(ledger).toMatch(
+    /ana SMS +FIRING TooFewHosts: Value 2 is below the threshold 3, computed as count\(load\)\. No data from web3 since 03:04 UTC/,
   );
 });
 

@@ -33,8 +33,9 @@ import type { OnCallData } from '../template/on-call-data.ts';
 import { summaryValue, type SummaryTexts } from '../template/summary-data.ts';
 import type { GoStruct, GoValue } from '../template/values.ts';
 import { NoDataFinder } from '../../projections/census/no-data.ts';
+import { silentMembersOf, type SilentMembers } from '../../projections/census/silent-members.ts';
 import { get } from '../../projections/store/table.ts';
-import { oneLine, timeText } from '../lib/text/message-words.ts';
+import { listText, oneLine, timeText } from '../lib/text/message-words.ts';
 import type { Delivery } from '../ports/notifier.ts';
 
 /** The summary of a notification, which `summary/summary.ts` builds. */
@@ -75,18 +76,28 @@ export function* withBreaches(
     const row = state && get(state.alerts, alert.fingerprint);
     const missing = row && noData && !alert.resolved ? yield* noData.of(row) : null;
     const forgottenBy = alert.resolved ? row?.forgottenBy : undefined;
+    const mayHaveData = row !== undefined && state !== undefined && !alert.resolved && !missing;
+    const members = mayHaveData ? yield* silentMembersOf(state, row, decidedAt) : null;
+    const silentMembers = members && silentMembersText(members, decidedAt);
+    const silence = missing ? `No data since ${timeText(missing.since, decidedAt)}` : silentMembers;
     const note = forgottenBy
       ? `Ended by ${oneLine(forgottenBy.author)}, who told Tocsin to forget its series. The problem may remain.`
-      : missing && `No data since ${timeText(missing.since, decidedAt)}.`;
+      : silence && `${silence}.`;
     alerts.push({
       ...alert,
       ...(breach && { breach }),
       ...(missing && { noDataSince: missing.since }),
+      ...(silentMembers && { silentMembers }),
       ...(note && { note }),
     });
     yield;
   }
   return { ...notification, alerts };
+}
+
+function silentMembersText({ count, names, since }: SilentMembers, now: number): string {
+  const shown = names.map((name) => oneLine(name));
+  return `No data from ${listText(shown, count)} since ${timeText(since, now)}`;
 }
 
 /** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. */

@@ -12,7 +12,7 @@ import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake } from './alert-places.ts';
 import { intakeProblem, isNamedBySummary } from './intake-text.ts';
 import type { DescribedBreach } from './breach-text.ts';
-import { oneLine, timeText } from './message-words.ts';
+import { oneLine, sentence, timeText } from './message-words.ts';
 
 /** An alert of a notification. */
 export interface DescribedAlert extends NotifiedAlert {
@@ -20,6 +20,8 @@ export interface DescribedAlert extends NotifiedAlert {
   readonly breach?: DescribedBreach;
   /** Since when the series of a firing alert have had no reading. Present once that has lasted for `stale_after`. */
   readonly noDataSince?: number;
+  /** Words that name the silent series of a fleet, such as `No data from web4 since 03:00 UTC (6 minutes ago)`. */
+  readonly silentMembers?: string;
   /** A sentence that says what has happened to the series of the alert, if anything has. */
   readonly note?: string;
 }
@@ -57,7 +59,8 @@ export function problemOf(alert: DescribedAlert, state: State | undefined, now: 
   // An intake gives an item without any text a summary that only repeats the item's name and instance.
   const fillers = [name, `${name} on ${labelValue(alert.labels, 'instance')}`];
   if (isOfIntake(alert.labels) && fillers.includes(text)) return { text: '', annotations };
-  return { text: oneLine(text, PROBLEM_MAX), annotations };
+  const whole = alert.silentMembers ? `${sentence(text.trim())} ${alert.silentMembers}` : text;
+  return { text: oneLine(whole, PROBLEM_MAX), annotations };
 }
 
 function jobProblem(
