@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
+import { ROUTES } from '../../src/io/http/route-table.ts';
 import { configFile, scratch, start, until } from '../blackbox/program.ts';
 import { freePort } from '../support/ports.ts';
 import { CLIENT_SECRET, startProvider } from '../support/provider.ts';
@@ -15,9 +16,13 @@ import { expectUsableOnScreens } from './expectations.ts';
 import { GLEWLWYD_FILES, PASSWORD, startGlewlwyd } from './glewlwyd.ts';
 import { signInLink } from './sign-in.ts';
 
+const PING_KEY = 'key-of-the-heartbeat-0123456789';
+const INTAKE_KEY = '0123456789abcdef0123456789abcdef';
 const CONFIG = `route: {receiver: nobody}
 receivers: [{name: nobody}]
-people: [{name: ana-lopes, email: ana@example.com, webhook_configs: [{url: 'http://127.0.0.1:1'}]}]`;
+people: [{name: ana-lopes, email: ana@example.com, webhook_configs: [{url: 'http://127.0.0.1:1'}]}]
+heartbeats: [{name: tool, interval: 1h, grace: 1h, key: ${PING_KEY}}]
+intakes: [{name: tool, key: ${INTAKE_KEY}}]`;
 const TOKEN = 'token-of-prometheus-0123456789';
 
 /** Starts a node with the web configuration `web`. Its folder has the files that the recipes name. */
@@ -80,8 +85,8 @@ it.skipIf(CHROMIUM === '' || !existsSync(GLEWLWYD_FILES))(
   },
 );
 
-/** Runs the manual's commands in front of a node. Returns the proxy's URL. */
-async function startBehindProxy(moreFlags: string): Promise<string> {
+/** Runs the manual's commands in front of a node. Returns the URLs of the proxy and of the node. */
+async function startBehindProxy(moreFlags: string): Promise<{ root: string; direct: string }> {
   const address = `127.0.0.1:${await freePort()}`;
   const root = `http://${address}`;
   const provider = await startProvider(`${root}/oauth2/callback`);
@@ -111,7 +116,7 @@ async function startBehindProxy(moreFlags: string): Promise<string> {
       () => false,
     );
   });
-  return root;
+  return { root, direct: daemon.url('') };
 }
 
 async function signInAtProxy(page: Page, account: string): Promise<void> {
@@ -133,7 +138,7 @@ const WITH_TOKEN = { authorization: `Bearer ${TOKEN}` };
 it.skipIf(CHROMIUM === '' || !hasTool('oauth2-proxy'))(
   'through oauth2-proxy, a user is their person, programs keep their tokens, and the page notices the end of the sign-in',
   async () => {
-    const root = await startBehindProxy('');
+    const { root } = await startBehindProxy('');
     expect(await push(root, 'DiskFull', WITH_TOKEN)).toBe(200);
     // The proxy removes a client's own claim to be a user, also on a skipped route.
     expect(await push(root, 'Claimed', { 'x-forwarded-email': 'ana@example.com' })).toBe(401);
@@ -175,7 +180,71 @@ it.skipIf(CHROMIUM === '' || !hasTool('oauth2-proxy'))(
 it.skipIf(!hasTool('oauth2-proxy'))(
   'oauth2-proxy with --pass-authorization-header removes the token of a program, as the manual warns',
   async () => {
-    const root = await startBehindProxy('--pass-authorization-header');
+    const { root } = await startBehindProxy('--pass-authorization-header');
     expect(await push(root, 'DiskFull', WITH_TOKEN)).toBe(401);
+  },
+);
+
+/** The routes that programs and links use. The other public routes belong to the web interface. */
+const WITHOUT_LOGIN = Object.entries(ROUTES)
+  .filter(([key, { carriesAlerts, hasSecretPath }]) => {
+    const isProbe = /^GET \/(?:-\/healthy|-\/ready|metrics)$/.test(key);
+    return carriesAlerts === true || hasSecretPath === true || isProbe;
+  })
+  .map(([key]) => key.replaceAll(/:\w+/g, 'x').split(' ') as [method: string, path: string]);
+
+it.skipIf(!hasTool('oauth2-proxy'))(
+  'oauth2-proxy lets Tocsin answer each route of programs and links, and asks for a login elsewhere',
+  async () => {
+    const { direct, root } = await startBehindProxy('');
+    const answerOf = async (url: string, method: string) => {
+      const { headers, status } = await fetch(url, { method, redirect: 'manual' });
+      return { status, type: headers.get('content-type') };
+    };
+    expect(WITHOUT_LOGIN.length).toBeGreaterThan(20);
+    for (const [method, path] of WITHOUT_LOGIN) {
+      const wanted = await answerOf(direct + path, method);
+      // The proxy's own refusal has the status 403.
+      expect.soft(wanted.status, path).not.toBe(403);
+      expect.soft(await answerOf(root + path, method), `${method} ${path}`).toEqual(wanted);
+    }
+    for (const path of ['/', '/api/v2/alerts', '/tocsin/v1/intakes', '/tocsin/v1/status?a=/in/'])
+      expect(await (await fetch(root + path)).text()).toContain('Sign in with OpenID Connect');
+  },
+);
+
+it.skipIf(!hasTool('oauth2-proxy'))(
+  'through oauth2-proxy, each kind of sender is accepted with its own credential',
+  async () => {
+    const { root } = await startBehindProxy('');
+    const genie = { authorization: `GenieKey ${INTAKE_KEY}` };
+    const basic = { authorization: `Basic ${btoa(`any:${INTAKE_KEY}`)}` };
+    const payload = { summary: 'Down', source: 'db-1', severity: 'critical' };
+    const requests: readonly (readonly [path: string, body: object, headers?: object])[] = [
+      ['/in/pagerduty/v2/enqueue', { routing_key: INTAKE_KEY, event_action: 'trigger', payload }],
+      ['/in/opsgenie/v2/alerts', { message: 'Down', alias: 'db-1/disk' }, genie],
+      ['/in/opsgenie/v2/alerts', { message: 'Down', alias: 'db-2' }, basic],
+      [`/in/opsgenie/v2/alerts?apiKey=${INTAKE_KEY}`, { message: 'Down', alias: 'db-3' }],
+      ['/in/opsgenie/v2/alerts/db-1%2Fdisk/close?identifierType=alias', {}, genie],
+      ['/in/opsgenie/v2/heartbeats/tool/ping', {}, genie],
+      [`/in/webhook/${INTAKE_KEY}`, { alert_uid: 'a', title: 'Down' }],
+      [`/integrations/v1/formatted_webhook/${INTAKE_KEY}/`, { alert_uid: 'b', title: 'Down' }],
+      [`/integrations/v1/formatted_webhook/${INTAKE_KEY}/heartbeat/`, {}],
+      [`/ping/${PING_KEY}`, {}],
+      ['/ping/tool/0', {}, WITH_TOKEN],
+      ['/tocsin/v1/observations', [{ series: 'a.load', value: 1 }], WITH_TOKEN],
+    ];
+    for (const [path, body, headers] of requests) {
+      const { status } = await fetch(root + path, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json', ...headers },
+        body: JSON.stringify(body),
+        redirect: 'manual',
+      });
+      expect.soft([200, 202, 204], path).toContain(status);
+    }
+    // The manual warns that the proxy redirects these paths.
+    for (const path of ['/in/opsgenie//v2/alerts', '/in/opsgenie/v2/alerts/%2Fvar/close'])
+      expect((await fetch(root + path, { method: 'POST', redirect: 'manual' })).status).toBe(301);
   },
 );
