@@ -1,7 +1,8 @@
 /**
  * Measures the capacity of a shard of three members behind the real carbon-c-relay: the processor time for a reading,
  * the memory for a series, and the processor time of the relay. Each figure comes from the member that needed the most.
- * `--series=N` sets the number of series in both cases.
+ * `--series=N` sets the number of series in both cases, `--only=window` runs one case, and `--release=COMMIT` measures a
+ * release.
  */
 
 import { once } from 'node:events';
@@ -12,6 +13,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { Cluster, type Member } from './cluster/members.ts';
 import { cpuSeconds, freePort, inScratch, kill, launch, until } from './cluster/process.ts';
+import { programToMeasure } from './cluster/program.ts';
 
 const ROUNDS = 5;
 /** Lines that are sent before the members must have applied them; fewer than the relay's queue holds. */
@@ -21,9 +23,15 @@ const CASES = [
   { name: 'window', series: 300_000, keys: ", value: 'avg(series, 5m)'" },
 ];
 
-const { values } = parseArgs({ options: { series: { type: 'string' } }, strict: false });
+const TEXT = { type: 'string' } as const;
+const { values } = parseArgs({
+  options: { series: TEXT, only: TEXT, release: TEXT },
+  strict: false,
+});
+const main = await programToMeasure(values.release === undefined ? undefined : `${values.release}`);
 console.log('CHECK   SERIES    READINGS/CORE-S  RSS MB  BYTES/SERIES  RELAY LINES/CORE-S');
 for (const { name, keys, ...given } of CASES) {
+  if ((values.only ?? name) !== name) continue;
   const series = Number(values['series'] ?? given.series);
   const result = await inScratch((folder) => measure(folder, keys, series));
   const widths = [16, 7, 13, 0];
@@ -45,6 +53,9 @@ async function measure(
 route: {receiver: nobody}
 receivers: [{name: nobody}]
 checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h${keys}}]`,
+    [],
+    3,
+    main,
   );
   const [port, file] = [await freePort(), path.join(folder, 'relay.conf')];
   await writeFile(

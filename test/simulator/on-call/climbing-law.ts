@@ -56,6 +56,7 @@ export class ClimbingLaw {
     for (const transition of transitions) {
       if (transition.kind === 'decision') this.#onDecision(transition.flush, state);
       else if (transition.kind === 'acknowledged') this.#forgetGroupOf(transition.fingerprint);
+      else if (transition.kind === 'escalationMoved') this.#follow(transition.from, transition.group);
       else if (transition.kind === 'firing') begun.add(transition.fingerprint);
       // A decision between ticks may end an escalation because of a silence, without listing the alerts as muted.
       else if (transition.kind === 'escalationEnded' && transition.cause === 'muted')
@@ -95,6 +96,11 @@ export class ClimbingLaw {
     const group = this.#groups.get(fingerprint);
     for (const alert of this.#climbs.keys())
       if (this.#groups.get(alert) === group) this.#climbs.delete(alert);
+  }
+
+  /** No decision names an alert during its dip, so such an alert would keep the group from before a reload. */
+  #follow(from: string, to: string): void {
+    for (const [alert, group] of this.#groups) if (group === from) this.#groups.set(alert, to);
   }
 
   #expectLastStep(state: State, alert: string, { openMs }: Climb, lastStep: number): void {
