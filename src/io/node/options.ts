@@ -22,9 +22,13 @@ export interface NodeConfiguration {
   readonly hash: (state: State) => string;
   /**
    * Returns the command that applies the file, or null if there is nothing to apply. `announced` is the hash that the
-   * log holds for this node's file.
+   * log holds for this node's file. `isUpgraded` is true if another release of the program has computed that hash.
    */
-  readonly commandFor: (state: State, announced: string | null) => ApplyConfig | null;
+  readonly commandFor: (
+    state: State,
+    announced: string | null,
+    isUpgraded: boolean,
+  ) => ApplyConfig | null;
   /**
    * Returns why `command` would break a definition of the API, or null if it would not. This covers the checks that
    * only the node that read the file can make.

@@ -56,7 +56,8 @@ export class ClimbingLaw {
     for (const transition of transitions) {
       if (transition.kind === 'decision') this.#onDecision(transition.flush, state);
       else if (transition.kind === 'acknowledged') this.#forgetGroupOf(transition.fingerprint);
-      else if (transition.kind === 'escalationMoved') this.#follow(transition.from, transition.group);
+      else if (transition.kind === 'escalationMoved')
+        this.#follow(transition.from, transition.group);
       else if (transition.kind === 'firing') begun.add(transition.fingerprint);
       // A decision between ticks may end an escalation because of a silence, without listing the alerts as muted.
       else if (transition.kind === 'escalationEnded' && transition.cause === 'muted')

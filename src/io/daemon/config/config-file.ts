@@ -33,6 +33,7 @@ import {
   asReadBy,
   commandFor,
   configHash,
+  isOutdated,
   readConfiguration,
   type ConfigurationOptions,
   type ReadConfiguration,
@@ -58,6 +59,10 @@ const NOT_READY =
 
 /** The error codes of a proposal that do not mean that the file is invalid. */
 const TEMPORARY: readonly string[] = ['busy', 'stopping', 'not-leader', 'indeterminate'];
+
+const OUTDATED =
+  'this file is not applied, because the cluster has another configuration, which may be newer ' +
+  '(hint: copy the current file to this member, or run `tocsin reload` on this member to apply its file)';
 
 const HELD_BACK =
   'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
@@ -188,8 +193,12 @@ export class ConfigFile implements NodeConfiguration {
     return configHash(this.#command, state);
   }
 
-  commandFor(state: State, announced: string | null): ApplyConfig | null {
-    return commandFor(this.#command, state, announced);
+  commandFor(state: State, announced: string | null, isUpgraded = false): ApplyConfig | null {
+    const command = commandFor(this.#command, state, announced);
+    if (command === null || !isUpgraded || !isOutdated(this.#command, state, announced))
+      return command;
+    this.#warn([OUTDATED]);
+    return null;
   }
 
   /**

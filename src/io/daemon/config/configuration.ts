@@ -92,6 +92,19 @@ export function commandFor(
   return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
 }
 
+/**
+ * Whether a member that has just been upgraded must keep its file to itself. A new release can read the same text
+ * differently, so the file's new hash does not show that anybody has edited it. If the cluster had already replaced the
+ * member's earlier file, applying this file could undo that reload. `announced` is the hash of the earlier file.
+ */
+export function isOutdated(file: ApplyConfig, state: State, announced: string | null): boolean {
+  if (state.config === null || state.config.command.source === file.source) return false;
+  // Members may have the same file under different paths, and with different URLs.
+  const { origin, externalUrl } = file;
+  const applied = fileCommandOf(state.config);
+  return [applied, { ...applied, origin, externalUrl }].every((each) => hashOf(each) !== announced);
+}
+
 /** Whether `command` is byte for byte the configuration that the cluster has applied. */
 function isApplied(command: ApplyConfig, { config }: State): boolean {
   return config !== null && hashOf(fileCommandOf(config)) === hashOf(command);

@@ -111,7 +111,10 @@ export class Announcement {
     const isKnown = row !== undefined && isRecorded(row, record);
     const isTouched = row !== undefined && row.configHash !== record.configHash;
     const isWanted = state.config === null || isTouched;
-    const config = isWanted ? configuration.commandFor(state, row?.configHash ?? null) : null;
+    const isUpgraded = row !== undefined && row.version !== record.version;
+    const config = isWanted
+      ? configuration.commandFor(state, row?.configHash ?? null, isUpgraded)
+      : null;
     if (config !== null && row !== undefined && record.configHash === this.#refusedHash) {
       const withoutFile = { ...record, configHash: row.configHash };
       return isRecorded(row, withoutFile) ? [] : [withoutFile];
