@@ -6,6 +6,7 @@
 import { labelPairs, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
 import { peopleOfOverride } from '../../commands/on-call/overrides.ts';
+import { groupBy } from '../../projections/store/collections.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
@@ -246,12 +247,8 @@ function overridesOf({ overrides, to }: Incident, startAt: number): readonly Tes
 }
 
 function receiversOf({ tries }: Incident, startAt: number): readonly TestReceiver[] {
-  const byIntegration = new Map<string, RecordedAttempt[]>();
-  for (const each of tries.toSorted((a, b) => a.at - b.at)) {
-    const known = byIntegration.get(each.integration);
-    if (known === undefined) byIntegration.set(each.integration, [each]);
-    else known.push(each);
-  }
+  const oldestFirst = tries.toSorted((a, b) => a.at - b.at);
+  const byIntegration = groupBy(oldestFirst, ({ integration }) => integration);
   return [...byIntegration].flatMap(([name, all]) => {
     const down = outagesOf(all, startAt);
     const latencyMs = latencyOf(all);

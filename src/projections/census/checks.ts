@@ -25,6 +25,7 @@ import { shardOf } from '../match/ownership.ts';
 import type { AppliedConfig, State } from '../state.ts';
 import { instanceKey } from '../conditions/instance-rows.ts';
 import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';
+import { addToList } from '../store/collections.ts';
 import { listChanges } from '../store/list-changes.ts';
 import { EMPTY_LIST, itemsOf } from '../store/sorted-list.ts';
 import { comparedRows, pagesIn, rowAt } from '../store/pages.ts';
@@ -62,11 +63,7 @@ export function checksByName(state: Configured): ReadonlyMap<string, readonly An
   const known = config === null ? undefined : byNameOf.get(config);
   if (known !== undefined) return known;
   const byName = new Map<string, AnyCheck[]>();
-  for (const each of [...checksOf(config, facts).all, ...expressionChecksOf(state).byId.values()]) {
-    const same = byName.get(each.check.name);
-    if (same === undefined) byName.set(each.check.name, [each]);
-    else same.push(each);
-  }
+  for (const each of [...checksOf(config, facts).all, ...expressionChecksOf(state).byId.values()]) addToList(byName, each.check.name, each);
   if (config !== null) byNameOf.set(config, byName);
   return byName;
 }

@@ -18,6 +18,7 @@ import {
 import { isSameData } from '../conditions/compiled-checks.ts';
 import { compileFormula } from '../conditions/formula.ts';
 import { nodeOf, type RouteNode } from '../match/route-nodes.ts';
+import { addToList } from '../store/collections.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import type { Steps } from '../store/steps.ts';
 import type { DefinedRoute, MergedConfig } from '../tables/config.ts';
@@ -49,7 +50,7 @@ export function* fileComparison(
   );
   const ofIntakes = new Map<string, RouteNode[]>();
   for (const node of nodes)
-    if (node.route.intake !== undefined) addTo(ofIntakes, node.route.intake, node);
+    if (node.route.intake !== undefined) addToList(ofIntakes, node.route.intake, node);
   const nodesByKind = {
     checks: ownRoutes,
     heartbeats: ownRoutes,
@@ -79,7 +80,7 @@ function* itemsByName(itemsOf: (list: ListName) => readonly Named[]): Steps<Item
   for (const list of LIST_NAMES) {
     for (const [i, item] of itemsOf(list).entries()) {
       if (i % ITEMS_PER_YIELD === 0) yield;
-      addTo(byName, `${list}/${item.name}`, item);
+      addToList(byName, `${list}/${item.name}`, item);
     }
   }
   return byName;
@@ -95,16 +96,11 @@ function* ownRoutesByName(root: RouteNode): Steps<ReadonlyMap<string, readonly R
     if (node.route.isOfDefinition !== true || node.route.intake !== undefined) continue;
     yield;
     const selector = node.route.matchers.find(({ name, op }) => name === 'alertname' && op === '=');
-    if (selector !== undefined) addTo(byName, selector.value, node);
+    if (selector !== undefined) addToList(byName, selector.value, node);
   }
   return byName;
 }
 
-function addTo<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
-}
 
 function meaningOf(list: ListName, item: Named): object {
   if (list === 'expressionChecks') return checkMeaning(item as ExpressionCheck);

@@ -2,6 +2,7 @@
 
 import type { Heartbeat } from '../../commands/input/heartbeats.ts';
 import { labelPairs } from '../../commands/labels.ts';
+import { addToList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 
 function scheduleOf({ cron, intervalMs }: Heartbeat): unknown {
@@ -57,10 +58,7 @@ function* groupBySignature(
   for (const heartbeat of heartbeats) {
     yield;
     const signature = signatureOf(heartbeat);
-    if (signature === null) continue;
-    const same = all.get(signature) ?? [];
-    same.push(heartbeat);
-    all.set(signature, same);
+    if (signature !== null) addToList(all, signature, heartbeat);
   }
   return all;
 }

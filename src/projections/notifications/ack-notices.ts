@@ -13,6 +13,7 @@ import { recordedKeys } from '../on-call/announced.ts';
 import { directoryOf, policyOfGroup } from '../on-call/directory.ts';
 import { serves } from '../on-call/urgency.ts';
 import type { Group } from '../state.ts';
+import { addToList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
@@ -114,7 +115,7 @@ export function* announceAcks(tx: Transaction): Steps<void> {
 function addAlert({ alerts, byGroup }: Telling, group: Group, fingerprint: string): void {
   if (alerts.has(fingerprint)) return;
   alerts.add(fingerprint);
-  if (byGroup.get(group)?.push(fingerprint) === undefined) byGroup.set(group, [fingerprint]);
+  addToList(byGroup, group, fingerprint);
 }
 
 /** Returns the entry's acknowledgements by hand that are still in force, by group key and by fingerprint. */

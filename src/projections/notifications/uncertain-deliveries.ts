@@ -6,6 +6,7 @@
  * the idempotency key only if nothing is lost when the receiver drops it as a duplicate.
  */
 
+import { isSameList } from '../store/collections.ts';
 import { logTimeOf } from '../time/client-time.ts';
 import type {
   Group,
@@ -113,8 +114,4 @@ export function repeatsContent(
     content.alerts.every((alert) => logTimeOf(alert.startsAt, alert) <= before.decidedAt) &&
     configAt < before.decidedAt
   );
-}
-
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((each, i) => each === b[i]);
 }

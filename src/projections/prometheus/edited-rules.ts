@@ -4,6 +4,7 @@
  */
 
 import { labelPairs, sameLabels, type Labels } from '../../commands/labels.ts';
+import { groupByInSteps } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleEdit, RuleRow } from '../tables/prometheus.ts';
 import type { ConfiguredRule, RuleIndex } from './definitions.ts';
@@ -73,8 +74,8 @@ export function* continuationsOf(
       if (left.size === 0 || free.size === 0) return continuations;
       const keyOf = (configured: ConfiguredRule): string =>
         JSON.stringify([scope(configured), key(configured)]);
-      const candidates = yield* groupBy(free, keyOf);
-      for (const [shared, alike] of yield* groupBy(left, keyOf)) {
+      const candidates = yield* groupByInSteps(free, keyOf);
+      for (const [shared, alike] of yield* groupByInSteps(left, keyOf)) {
         const lasts = alike.filter((last) => !needsLostQuery || !queries.has(queryOf(last).text));
         for (const { last, next } of yield* rankedPairs(
           lasts,
@@ -123,20 +124,6 @@ function* rankedPairs(
   return pairs.sort((a, b) => bySimilarity(a.similarity, b.similarity));
 }
 
-export function* groupBy<Item>(
-  items: Iterable<Item>,
-  keyOf: (item: Item) => string,
-): Steps<ReadonlyMap<string, Item[]>> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    yield;
-    const key = keyOf(item);
-    const group = groups.get(key) ?? [];
-    groups.set(key, group);
-    group.push(item);
-  }
-  return groups;
-}
 
 /**
  * Returns the `edit` to store in the row of a continued rule, where `at` is the time of the reload. If the reload

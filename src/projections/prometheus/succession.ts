@@ -7,12 +7,12 @@
  */
 
 import { fingerprint, labelPairs, type Labels } from '../../commands/labels.ts';
+import { groupByInSteps } from '../store/collections.ts';
 import { itemsOf } from '../store/sorted-list.ts';
 import type { Steps } from '../store/steps.ts';
 import type { RuleAlert, RuleEdit } from '../tables/prometheus.ts';
 import type { Transaction } from '../transaction.ts';
 import type { ConfiguredRule } from './definitions.ts';
-import { groupBy } from './edited-rules.ts';
 import type { RuleLabelSets } from './label-sets.ts';
 import { isConfirmed, isHeld } from './replicas.ts';
 
@@ -105,9 +105,9 @@ function* link(
   yield* linkEqual(links, unlinked(), fresh, isCompared);
   const shapeOf = ({ labels }: KeyedSet): string =>
     JSON.stringify(namesOf(labels).filter(isCompared));
-  const oldShapes = [...(yield* groupBy(unlinked(), shapeOf)).values()].slice(0, SHAPES_MAX);
+  const oldShapes = [...(yield* groupByInSteps(unlinked(), shapeOf)).values()].slice(0, SHAPES_MAX);
   if (oldShapes.length === 0) return;
-  const newShapes = [...(yield* groupBy(fresh, shapeOf)).values()].slice(0, SHAPES_MAX);
+  const newShapes = [...(yield* groupByInSteps(fresh, shapeOf)).values()].slice(0, SHAPES_MAX);
   for (const olds of oldShapes) {
     const inOld = new Set(namesOf(olds[0]?.labels ?? []).filter(isCompared));
     for (const news of newShapes) {
@@ -131,8 +131,8 @@ function* linkEqual(
 ): Steps<void> {
   const keyOf = ({ labels }: KeyedSet): string =>
     fingerprint([...labelPairs(labels)].filter(([name]) => isCompared(name)).flat());
-  const candidates = yield* groupBy(fresh, keyOf);
-  for (const [key, olds] of yield* groupBy(gone, keyOf)) {
+  const candidates = yield* groupByInSteps(fresh, keyOf);
+  for (const [key, olds] of yield* groupByInSteps(gone, keyOf)) {
     const news = candidates.get(key) ?? [];
     const isFull = olds.length * news.length <= FULL_LINKS_MAX;
     const count = isFull ? olds.length * news.length : Math.max(olds.length, news.length);

@@ -13,6 +13,7 @@ import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { recordedKeys } from '../on-call/announced.ts';
 import { withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
+import { addToList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Escalation } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
@@ -142,11 +143,7 @@ function* mergeByIntegration<Value>(
   const byKey = new Map<string, [Value, ...Value[]]>();
   for (const row of rows) {
     yield;
-    for (const [key, value] of Object.entries(recordOf(row) ?? {})) {
-      const values = byKey.get(key);
-      if (values === undefined) byKey.set(key, [value]);
-      else values.push(value);
-    }
+    for (const [key, value] of Object.entries(recordOf(row) ?? {})) addToList(byKey, key, value);
   }
   const record: Record<string, Value> = {};
   for (const [key, values] of byKey)

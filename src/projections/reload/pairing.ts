@@ -16,6 +16,7 @@ import {
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { peopleOfTurn, type OnCallSchedule } from '../../commands/on-call/schedules.ts';
 import { fileConfigOf } from '../definitions/lists.ts';
+import { addToList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import { destinationOf } from './destinations.ts';
 import { stepPositions, type StepNames, type StepPositions } from './step-positions.ts';
@@ -111,7 +112,7 @@ class Pairs<Item> {
     // Add in reverse order, so that `pop` returns the first item of each key.
     for (const item of [...after].reverse()) {
       yield;
-      for (const key of keysOf(item, 'after')) append(byKey, key, item);
+      for (const key of keysOf(item, 'after')) addToList(byKey, key, item);
     }
     for (const former of before) {
       yield;
@@ -129,11 +130,6 @@ class Pairs<Item> {
   }
 }
 
-function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
-}
 
 interface Named {
   readonly name: string;
@@ -154,22 +150,22 @@ function* usesIn(config: Config): Steps<Uses[Side]> {
   const routes: Route[] = [config.route];
   // This loop also visits the children that it appends.
   for (const route of routes) {
-    yield append(uses, route.receiver, `route ${JSON.stringify(route.matchers)}`);
+    yield addToList(uses, route.receiver, `route ${JSON.stringify(route.matchers)}`);
     for (const child of route.routes) routes.push(child);
   }
   for (const { fallback, name } of config.receivers)
-    if (fallback !== undefined) append(uses, fallback.receiver, `fallback ${name}`);
+    if (fallback !== undefined) addToList(uses, fallback.receiver, `fallback ${name}`);
   for (const { name, rotations } of config.schedules ?? []) {
     for (const [i, { people }] of rotations.entries())
       yield people.forEach((turn, k) =>
         peopleOfTurn(turn).forEach((person, place) =>
-          append(uses, person, `shift ${i} ${k} ${place} ${name}`),
+          addToList(uses, person, `shift ${i} ${k} ${place} ${name}`),
         ),
       );
   }
   for (const { name, steps } of config.escalations ?? []) {
     for (const [i, { notify }] of steps.entries())
-      yield notify.forEach((each) => append(uses, each, `step ${i} ${name}`));
+      yield notify.forEach((each) => addToList(uses, each, `step ${i} ${name}`));
   }
   for (const list of uses.values()) yield void list.sort();
   return uses;

@@ -8,6 +8,7 @@
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
+import { addToList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { owedSteps, withDoubts } from './notified.ts';
@@ -85,9 +86,7 @@ function* partitionLists(
     parts.set(list, byKey);
     for (const [i, alert] of list.entries()) {
       if (i % ALERTS_PER_YIELD === 0) yield;
-      const part = byKey.get(targetOf(alert));
-      if (part === undefined) byKey.set(targetOf(alert), [alert]);
-      else part.push(alert);
+      addToList(byKey, targetOf(alert), alert);
     }
   }
   return (list, key) => parts.get(list)?.get(key) ?? [];

@@ -5,6 +5,8 @@
  * step in front would page the same person twice.
  */
 
+import { isSameList } from '../store/collections.ts';
+
 /** The names that each step of a policy notifies, sorted. */
 export type StepNames = readonly (readonly string[])[];
 
@@ -50,7 +52,7 @@ function newNumbers(before: StepNames, after: StepNames): readonly (number | und
       }
     }
   };
-  pairBy((old, names) => old.length === names.length && old.every((name, i) => name === names[i]));
+  pairBy(isSameList);
   pairBy((old, names) => old.some((name) => names.includes(name)));
   return numbers;
 }

@@ -4,6 +4,7 @@
  * This file is pure: it uses no process, clock or stream.
  */
 
+import { groupBy } from '../../../projections/store/collections.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
@@ -203,13 +204,7 @@ function isLost(push: Push, wasNotified: boolean, { listed, listedAt }: Observat
 function notificationsByAlert(
   notifications: readonly ReceivedNotification[],
 ): ReadonlyMap<string, readonly ReceivedNotification[]> {
-  const byAlert = new Map<string, ReceivedNotification[]>();
-  for (const notification of notifications) {
-    const same = byAlert.get(notification.alert);
-    if (same === undefined) byAlert.set(notification.alert, [notification]);
-    else same.push(notification);
-  }
-  return byAlert;
+  return groupBy(notifications, ({ alert }) => alert);
 }
 
 /**

@@ -1,11 +1,7 @@
 /** Splits an import into requests that are small enough for a node, and sends them to `POST /tocsin/v1/import`. */
 
-import {
-  importedSchema,
-  type ImportAnswer,
-  type ImportedNotification,
-  type ImportRequest,
-} from '../../api/import.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
+import { importedSchema, type ImportAnswer, type ImportRequest } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
@@ -61,13 +57,7 @@ export async function importParts(
  */
 export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
   for (const part of packItems(silences)) yield { silences: part, notifications: [] };
-  const byGroup = new Map<string, ImportedNotification[]>();
-  for (const notification of notifications) {
-    const key = JSON.stringify([notification.receiver, notification.group]);
-    const before = byGroup.get(key);
-    if (before === undefined) byGroup.set(key, [notification]);
-    else before.push(notification);
-  }
+  const byGroup = groupBy(notifications, ({ group, receiver }) => JSON.stringify([receiver, group]));
   for (const part of packItems(byGroup.values()))
     yield { silences: [], notifications: part.flat() };
 }

@@ -3,6 +3,7 @@
  * is reported as a single line.
  */
 
+import { groupBy } from '../../../projections/store/collections.ts';
 import { counted } from '../../lib/text/counted.ts';
 
 /** The pages of one snapshot that were lost to one cause. This is the shape used in JSON output. */
@@ -25,13 +26,7 @@ const EXAMPLES_MAX = 5;
 
 /** Groups the lost pages of one snapshot by cause. */
 export function damageOf(lost: readonly LostPage[]): readonly Damage[] {
-  const groups = new Map<string, LostPage[]>();
-  for (const page of lost) {
-    const key = withoutOffset(page.fault);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [page]);
-    else group.push(page);
-  }
+  const groups = groupBy(lost, ({ fault }) => withoutOffset(fault));
   return [...groups].map(([fault, pages]) => ({
     fault,
     pages: pages.length,

@@ -7,6 +7,7 @@
  */
 
 import type { Matcher } from '../../../commands/matchers.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts';
 import type { PlacedCheck } from './placement.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
@@ -14,10 +15,7 @@ import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 /** Returns the rewritten routes as children for the root route, in the order of their checks. */
 export function forwardedRoutes(placed: readonly PlacedCheck[]): readonly Fields[] {
   const checksByName = new Map<string, Fields[]>();
-  for (const { check } of placed) {
-    const name = scalarText(check['name']);
-    if (checksByName.get(name)?.push(check) === undefined) checksByName.set(name, [check]);
-  }
+  for (const { check } of placed) addToList(checksByName, scalarText(check['name']), check);
   return placed.flatMap(({ check, whyKept }) => {
     const routes = whyKept === null ? itemsOf(check['routes']).map(fieldsOf) : [];
     if (routes.length === 0) return [];

@@ -8,6 +8,7 @@
 import { fingerprint } from '../../../commands/labels.ts';
 import { hasWaitingChanged } from '../../../projections/sources/registry.ts';
 import { alertLabels, checksOf } from '../../../projections/match/checks.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import { comparedRows, rowAt } from '../../../projections/store/pages.ts';
 import {
   changedDirectories,
@@ -120,9 +121,6 @@ function isVisible({ after, before }: RowChange<Alert>): boolean {
   );
 }
 
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a === b || (a.length === b.length && a.every((text, i) => text === b[i]));
-}
 
 /** Merges two sets of changes into one. */
 export function bothChanges(a: Changed, b: Changed): Changed {

@@ -5,6 +5,7 @@
 
 import { ACK_ENDED, isAckNotice, isNotice } from '../../../commands/notifications/decisions.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
+import { groupByInSteps } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
@@ -208,13 +209,7 @@ function* groupByAuthor(
   alerts: readonly NotifiedAlert[],
   authors: Authors,
 ): Steps<ReadonlyMap<string, readonly NotifiedAlert[]>> {
-  const groups = new Map<string, NotifiedAlert[]>();
-  for (const alert of alerts) {
-    const author = authors.get(alert.fingerprint) ?? '';
-    if (groups.get(author)?.push(alert) === undefined) groups.set(author, [alert]);
-    yield;
-  }
-  return groups;
+  return yield* groupByInSteps(alerts, ({ fingerprint }) => authors.get(fingerprint) ?? '');
 }
 
 function namesText(names: readonly string[]): string {

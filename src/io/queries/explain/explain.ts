@@ -8,6 +8,7 @@
 
 import { integrationKey } from '../../../commands/config/config.ts';
 import { causesByField, causeText } from '../../../commands/notifications/causes.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
@@ -171,9 +172,7 @@ function* notificationsOf(
     yield;
     for (const fingerprint of new Set([...entry[1].firing, ...entry[1].resolved])) {
       if (!fingerprints.has(fingerprint)) continue;
-      const own = found.get(fingerprint);
-      if (own === undefined) found.set(fingerprint, [entry]);
-      else own.push(entry);
+      addToList(found, fingerprint, entry);
     }
   }
   for (const own of found.values()) own.sort(([a], [b]) => byDecision(a, b));

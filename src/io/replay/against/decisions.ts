@@ -9,6 +9,7 @@
 
 import { labelsText, type Labels } from '../../../commands/labels.ts';
 import type { State } from '../../../projections/state.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { contentKey, type Message, type Span } from '../messages/message.ts';
 import { labelsTextInKey } from '../recording/recorded-lookup.ts';
@@ -157,9 +158,7 @@ export class Decisions {
     const decision = { what, index, decidedAt: at, until: at, times: 1, group, ...about };
     for (const fingerprint of new Set(named)) {
       const name = nameOf(integration, fingerprint);
-      const known = this.#naming.get(name);
-      if (known === undefined) this.#naming.set(name, [decision]);
-      else known.push(decision);
+      addToList(this.#naming, name, decision);
     }
     if (what === 'notify') {
       this.notifications.push(decision);

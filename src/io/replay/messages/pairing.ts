@@ -5,6 +5,7 @@
  * key, and are either both repeats or both not.
  */
 
+import { addToList } from '../../../projections/store/collections.ts';
 import { isRepeat, type Message } from './message.ts';
 
 /** A message with its counterpart on the other side, or with null if it has none. */
@@ -130,11 +131,7 @@ function inOrder<M>(
 export function byKey<Item>(items: readonly Item[], keysOf: KeysOf<Item>): Map<string, Item[]> {
   const all = new Map<string, Item[]>();
   for (const item of items) {
-    for (const key of keysOf(item)) {
-      const row = all.get(key);
-      if (row === undefined) all.set(key, [item]);
-      else row.push(item);
-    }
+    for (const key of keysOf(item)) addToList(all, key, item);
   }
   return all;
 }

@@ -4,6 +4,7 @@
  */
 
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 
 /** Up to this many alerts of one name are listed individually. More are shown as a count. */
@@ -63,9 +64,7 @@ export class AlertNames {
     for (const fingerprint of fingerprints) {
       const labels = this.#alerts.get(fingerprint)?.labels;
       const name = labels === undefined ? '' : labelValue(labels, 'alertname');
-      const same = names.get(name);
-      if (same === undefined) names.set(name, [fingerprint]);
-      else same.push(fingerprint);
+      addToList(names, name, fingerprint);
     }
     const texts = [...names].flatMap(([name, same]) => {
       if (same.length <= NAMED_MAX) return same.map((each) => this.one(each));

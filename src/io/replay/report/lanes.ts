@@ -7,6 +7,7 @@
  */
 
 import { labelValue } from '../../../commands/labels.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
@@ -261,26 +262,14 @@ function receiverLanes({ notifications, withheld }: ReportData, scale: Scale): L
 function groupByReceiver<Row extends { readonly receiver: string }>(
   rows: readonly Row[],
 ): ReadonlyMap<string, readonly Row[]> {
-  const groups = new Map<string, Row[]>();
-  for (const row of rows) {
-    const known = groups.get(row.receiver);
-    if (known === undefined) groups.set(row.receiver, [row]);
-    else known.push(row);
-  }
-  return groups;
+  return groupBy(rows, ({ receiver }) => receiver);
 }
 
 /**
  * Returns one lane for each alert name, with the most firings first. The height of a bar shows how many alerts fire.
  */
 function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
-  const names = new Map<string, ReportedAlert[]>();
-  for (const alert of alerts) {
-    const name = labelValue(alert.labels, 'alertname');
-    const known = names.get(name);
-    if (known === undefined) names.set(name, [alert]);
-    else known.push(alert);
-  }
+  const names = groupBy(alerts, ({ labels }) => labelValue(labels, 'alertname'));
   const firingsOf = (all: readonly ReportedAlert[]): number =>
     all.reduce((sum, { firing }) => sum + firing.length, 0);
   return [...names]

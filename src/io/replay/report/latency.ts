@@ -1,5 +1,6 @@
 /** The report's section on how long the first notification of each alert took, and where the time went. */
 
+import { addToList } from '../../../projections/store/collections.ts';
 import type { Latency, Stories } from '../../api/stories.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import type { Cell, Section } from './blocks.ts';
@@ -54,11 +55,7 @@ function firstDelaysMs({ alerts, notifications, unreached }: Report['facts']): r
   const lost = new Set(unreached.all.map(({ fingerprint, from }) => `${fingerprint} ${from}`));
   const deliveries = new Map<string, ReportedNotification[]>();
   for (const each of notifications.all.filter(({ result }) => result === 'delivered')) {
-    for (const fingerprint of each.firing) {
-      const known = deliveries.get(fingerprint);
-      if (known === undefined) deliveries.set(fingerprint, [each]);
-      else known.push(each);
-    }
+    for (const fingerprint of each.firing) addToList(deliveries, fingerprint, each);
   }
   return alerts.all.flatMap(({ fingerprint, firing, isCarried, pending }) =>
     firing.flatMap(({ from, replaces, to }, i) => {

@@ -1,6 +1,7 @@
 /** Arranges the results of a report as tables and sentences, the most important first. */
 
 import { causeFrom } from '../../../commands/notifications/causes.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
@@ -224,9 +225,7 @@ function deferredRows(deferrals: readonly Deferral[], names: AlertNames) {
   for (const row of deferrals) {
     const { ending, isCarried, limit } = row;
     const why = `deferred${isCarried ? ' earlier' : ''}: the ${limit} limit was reached; ${ENDINGS[ending]}`;
-    const same = byReason.get(why);
-    if (same === undefined) byReason.set(why, [row]);
-    else same.push(row);
+    addToList(byReason, why, row);
   }
   return Array.from(byReason, ([why, same]) => ({
     from: same.reduce((first, { from }) => Math.min(first, from), Infinity),

@@ -5,6 +5,7 @@
 
 import { routeOfGroup } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { get } from '../../../projections/store/table.ts';
 import { causeName, integrationName } from '../../queries/wording/names.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
@@ -60,11 +61,7 @@ export class WithheldNotifications {
     const listed = new Set(event.what === 'notify' && event.muted.length > 0 ? event.firing : []);
     for (const { by, fingerprint } of event.muted) {
       if (listed.has(fingerprint)) continue;
-      for (const cause of by) {
-        const same = causes.get(cause);
-        if (same === undefined) causes.set(cause, [fingerprint]);
-        else same.push(fingerprint);
-      }
+      for (const cause of by) addToList(causes, cause, fingerprint);
     }
     if (ON_CALL_REASONS.includes(event.reason))
       causes.set(event.reason, [...event.firing, ...event.resolved]);

@@ -6,6 +6,7 @@
  */
 
 import type { Muted } from '../../../commands/notifications/decisions.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
 /**
@@ -133,9 +134,4 @@ function saysTheSame(a: TimelineEvent, b: TimelineEvent): boolean {
 
 function mutedText({ by, fingerprint }: Muted): string {
   return `${fingerprint} ${by.join()}`;
-}
-
-/** Compares without copying, because a group may list hundreds of thousands of alerts at each tick. */
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((each, i) => each === b[i]);
 }

@@ -16,6 +16,7 @@ import {
   type Routing,
 } from '../../../../projections/match/routing.ts';
 import type { Group, State } from '../../../../projections/state.ts';
+import { addToList } from '../../../../projections/store/collections.ts';
 import { get } from '../../../../projections/store/table.ts';
 
 export interface KeyedGroup {
@@ -64,9 +65,7 @@ function pairRoutes(other: Routing, own: Routing): Positions {
   const positions = new Map<string, number[]>();
   for (const { index, key, route } of allRoutes(other)) {
     const name = JSON.stringify([route.receiver, key]);
-    const same = positions.get(name);
-    if (same === undefined) positions.set(name, [index]);
-    else same.push(index);
+    addToList(positions, name, index);
   }
   return new Map(
     allRoutes(own).map(({ index, key, route }) => {

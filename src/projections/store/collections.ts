@@ -1,0 +1,38 @@
+/** Groups and compares lists. Node.js 20 has no `Map.groupBy`. */
+
+import type { Steps } from './steps.ts';
+
+/** Appends `item` to the list of `key`, and creates that list if it is missing. */
+export function addToList<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}
+
+/** Returns the items by their keys. The groups, and the items in each group, keep the order of `items`. */
+export function groupBy<Key, Item>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => Key,
+): ReadonlyMap<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) addToList(groups, keyOf(item), item);
+  return groups;
+}
+
+/** Like {@link groupBy}, but yields before each item. */
+export function* groupByInSteps<Key, Item>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => Key,
+): Steps<ReadonlyMap<Key, Item[]>> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    yield;
+    addToList(groups, keyOf(item), item);
+  }
+  return groups;
+}
+
+/** Whether two lists have identical items in the same order. */
+export function isSameList<Item>(a: readonly Item[], b: readonly Item[]): boolean {
+  return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));
+}
