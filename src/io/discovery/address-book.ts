@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { jsonValue } from '../lib/text/json-values.ts';
 import type { Clock, Logger } from '../ports/system.ts';
 import type { EtcdCalls, Entry } from './etcd-calls.ts';
 import type { Activity } from './outage.ts';
@@ -66,13 +67,7 @@ export function addressBook(
 }
 
 function announcedIn({ key, value }: Entry, prefix: string): Announced | null {
-  let json: unknown;
-  try {
-    json = JSON.parse(value);
-  } catch {
-    return null;
-  }
-  const { success, data } = ANNOUNCED.safeParse(json);
+  const { success, data } = ANNOUNCED.safeParse(jsonValue(value));
   return success && key === prefix + data.nodeId ? data : null;
 }
 

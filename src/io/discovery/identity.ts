@@ -7,6 +7,7 @@
 
 import { z } from 'zod';
 import { isLaterEpoch } from '../../log/epoch.ts';
+import { jsonValue } from '../lib/text/json-values.ts';
 import type { Clock, Logger } from '../ports/system.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import { problemOf } from './outage.ts';
@@ -99,7 +100,7 @@ function encodeIdentity({ clusterId, founder }: Identity): string {
 }
 
 function read(key: string, text: string): Identity {
-  const parsed = IDENTITY.safeParse(jsonOf(text));
+  const parsed = IDENTITY.safeParse(jsonValue(text));
   if (parsed.success) return parsed.data;
   throw new Error(
     `${key} in etcd contains ${JSON.stringify(text.slice(0, 80))}, which is not the identity of a ` +
@@ -107,13 +108,6 @@ function read(key: string, text: string): Identity {
   );
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
-}
 
 function conflict(key: string, old: string, founder: string, clusterId: string): string {
   return (

@@ -11,7 +11,7 @@
 import { Canceller } from '../lib/cancellation.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
-import { jsonObject } from '../lib/text/json-answer.ts';
+import { jsonObject } from '../lib/text/json-values.ts';
 import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
 import { TemporaryValues } from '../lib/temporary-values.ts';

@@ -6,6 +6,7 @@
  */
 
 import type { IntakeEvent } from '../../commands/input/intakes.ts';
+import { isObject } from '../lib/text/json-values.ts';
 import { jsonText } from './json.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 
@@ -39,9 +40,6 @@ export interface Draft {
 /** The drafts of a body, or the reason to refuse the body. The reason never quotes the body. */
 export type Read = Iterable<Draft> | { readonly refusal: string };
 
-export function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /** Returns the value if it is an object, and otherwise an empty object. */
 export function fieldsOf(value: unknown): Fields {

@@ -1,15 +1,7 @@
 /** Reads an event of PagerDuty's Events API v2. */
 
-import {
-  fieldsOf,
-  isObject,
-  itemsOf,
-  textOf,
-  wordOf,
-  type Draft,
-  type Fields,
-  type Read,
-} from './draft.ts';
+import { isObject } from '../lib/text/json-values.ts';
+import { fieldsOf, itemsOf, textOf, wordOf, type Draft, type Fields, type Read } from './draft.ts';
 
 const ACTIONS: ReadonlyMap<string, Draft['action']> = new Map([
   ['trigger', 'trigger'],

@@ -4,6 +4,7 @@
  * Tocsin fetches nothing. So it does not verify the signature, and a person must confirm a subscription.
  */
 
+import { jsonValue } from '../lib/text/json-values.ts';
 import {
   fieldsOf,
   firstText,
@@ -56,11 +57,7 @@ export function readSns(body: Fields): Read {
 
 function parsedMessage(message: unknown): Fields {
   if (typeof message !== 'string' || message.length > MESSAGE_LENGTH_MAX) return fieldsOf(message);
-  try {
-    return fieldsOf(JSON.parse(message));
-  } catch {
-    return {};
-  }
+  return fieldsOf(jsonValue(message));
 }
 
 /** Reads a metric alarm, which has `Trigger`, or a composite alarm, which has `AlarmRule` and `TriggeringChildren`. */

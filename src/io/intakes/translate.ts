@@ -5,11 +5,12 @@
 
 import type { Intake, IntakeEvent, IntakeFormat } from '../../commands/input/intakes.ts';
 import type { Steps } from '../../projections/store/steps.ts';
+import { isObject } from '../lib/text/json-values.ts';
 import { timeZones } from '../lib/time/template-zones.ts';
 import { bodyRenderer } from '../template/body-texts.ts';
 import { TemplateError } from '../template/errors.ts';
 import { hasAlertList, readAlertmanager } from './alertmanager.ts';
-import { isObject, type Fields, type Read } from './draft.ts';
+import type { Fields, Read } from './draft.ts';
 import { eventOf, lengthOfEvent, type EventRules } from './event.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import { readMapping, type Render } from './mapping.ts';

@@ -3,7 +3,7 @@
 import type { ConnectionModules, Interaction, Press, Reply } from '../ports/answers.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
 import type { Clock } from '../ports/system.ts';
-import { jsonObject } from '../lib/text/json-answer.ts';
+import { jsonObject } from '../lib/text/json-values.ts';
 import { pause } from '../lib/time/within.ts';
 import { inUnits } from '../lib/text/truncate.ts';
 import {

@@ -3,6 +3,7 @@
  * from both.
  */
 
+import { jsonValue } from '../lib/text/json-values.ts';
 import type { ReadableMessage, RenderedMessage } from '../ports/notifier.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { blankOut, blankOutCut } from '../http-client/redaction.ts';
@@ -33,7 +34,7 @@ export function renderedMessage(
       : blankOut(text, secrets)
     ).toWellFormed();
   const raw = Buffer.from(body?.subarray(0, READ_BYTES_MAX) ?? []).toString();
-  const json = tryParseJson(raw);
+  const json = jsonValue(raw);
   // Pushover's message is in the query of the URL, and its body is empty.
   const fields = json ?? Object.fromEntries(new URLSearchParams(raw || url.search));
   const { text, title } = read((...paths) =>
@@ -46,13 +47,6 @@ export function renderedMessage(
   };
 }
 
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 function textsAt(value: unknown, [key, ...rest]: readonly string[]): readonly string[] {
   if (key === undefined) return typeof value === 'string' && value !== '' ? [value] : [];

@@ -18,6 +18,7 @@ import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { EXIT } from '../../daemon/process/exit.ts';
 import { commandWords, DEMO_COMMAND } from '../../daemon/process/start-command.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { example, MAIN } from '../programs.ts';
 import { replaceSignalHandlers } from './signals.ts';
@@ -68,7 +69,7 @@ async function demo(flags: readonly string[], io: Terminals): Promise<number> {
   forwardSignals(node, once(node.stderr, 'data'));
   lines.on('line', (line) => {
     log.write(`${line}\n`);
-    const entry = parsed(line);
+    const entry = jsonObject(line) as LogLine | null;
     if (entry?.msg === 'listening') io.stdout.write(welcome(entry));
     else if (entry?.level !== 'info' && entry?.level !== 'debug') io.stderr.write(`${line}\n`);
   });
@@ -131,13 +132,6 @@ function hasTerminalClosed(): boolean {
   return [process.stdout, process.stderr].some(({ fd, isTTY }) => isTTY && !isatty(fd));
 }
 
-function parsed(line: string): LogLine | null {
-  try {
-    return JSON.parse(line) as LogLine;
-  } catch {
-    return null;
-  }
-}
 
 function welcome(bound: LogLine): string {
   // A browser cannot open the address that stands for all interfaces.

@@ -28,6 +28,7 @@ import {
 import { instructionCountOf, writtenOutSize } from '../../../projections/match/regexps.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import type { JsonSchema } from '../../schema/json-schema.ts';
@@ -51,7 +52,7 @@ import { warnOfSubscriptions } from '../warnings/subscriptions.ts';
 import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
 import { warnOfSteps } from '../warnings/escalations.ts';
 import { warnOfCopiedPeople } from '../warnings/receivers.ts';
-import { formsBelow, faultOfJson, formsOf, isObject, treeOf } from './tree.ts';
+import { formsBelow, faultOfJson, formsOf, treeOf } from './tree.ts';
 
 export interface DefinitionContext {
   /** The applied configuration: `state.config.command`, or the command that a file was read into. */
@@ -101,8 +102,8 @@ export function readDefinition(
 ): ReadDefinition {
   const refuse = (path: Path, message: string, hint = ''): ReadDefinition =>
     refusedDefinition(kind, [{ path: pathText(path), message, hint }]);
-  const json = parsed(text);
-  if (!isObject(json)) return refuse([], 'must be a JSON object');
+  const json = jsonObject(text);
+  if (json === null) return refuse([], 'must be a JSON object');
   const { name: given = null, ...rest } = json;
   if (given !== null && given !== name && JSON.stringify(given) !== name) {
     const hint = 'leave it out; to rename, create the new name and delete the old one';
@@ -199,13 +200,6 @@ function withinItem(problem: DefinitionProblem): DefinitionProblem {
   return { path: 'line' in problem ? path.replace(/^\w+\[0\]\.?/, '') : path, message, hint };
 }
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
 
 interface Reading {
   readonly reader: Reader;

@@ -7,6 +7,7 @@
  */
 
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import { asObject } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
 import { hiddenValue, isMasked } from './written.ts';
@@ -16,7 +17,6 @@ import { SECRET } from '../redact.ts';
 import { originsOf, type Origin, type Stored } from './origins.ts';
 import type { DefinitionProblem } from './read.ts';
 import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
-import { isObject } from './tree.ts';
 
 const NOTHING: Stored = { value: undefined, shown: undefined, tagged: undefined };
 

@@ -6,9 +6,9 @@
  */
 
 import { createHmac } from 'node:crypto';
+import { isObject } from '../../lib/text/json-values.ts';
 import { asObject } from '../../schema/fields.ts';
 import { SECRET } from '../redact.ts';
-import { isObject } from './tree.ts';
 
 const TAG_DIGITS = 8;
 /** This also matches a mask that an edit has damaged, so that such a mask is refused, and not stored as a secret. */

@@ -6,6 +6,7 @@
  */
 
 import type { z } from 'zod';
+import { isObject, type JsonObject } from '../../lib/text/json-values.ts';
 import { asObject, flag, integer, number } from '../../schema/fields.ts';
 import { jsonSchemaOf, type JsonSchema } from '../../schema/json-schema.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
@@ -13,11 +14,9 @@ import { DEPTH_MAX } from '../compose.ts';
 import { plainOf } from '../files/json.ts';
 import { SECTIONS } from '../sections.ts';
 
-export type JsonObject = Readonly<Record<string, unknown>>;
+export { isObject, type JsonObject } from '../../lib/text/json-values.ts';
 
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+
 
 /** Converts JSON to a tree. The caller must have validated `json` with {@link faultOfJson}. */
 export function treeOf(json: unknown): Value {

@@ -8,6 +8,7 @@
 
 import { hasIntegrations, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
 import { asObject } from '../../schema/fields.ts';
 import type { JsonSchema } from '../../schema/json-schema.ts';
@@ -20,7 +21,7 @@ import {
   type Value,
 } from '../../schema/tree.ts';
 import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
-import { formsBelow, formsOf, isObject, treeOf, typedValue } from './tree.ts';
+import { formsBelow, formsOf, treeOf, typedValue } from './tree.ts';
 import { parseYaml } from '../files/yaml.ts';
 import { SecretMasker } from '../secret-masker.ts';
 import { SECRET, withoutUrlSecrets } from '../redact.ts';

@@ -13,6 +13,7 @@ import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
 import type { LogIdentity } from '../../../log/entry.ts';
+import { jsonValue } from '../../lib/text/json-values.ts';
 import { isEarlierStart } from '../../node/storage/latest-start.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
@@ -171,7 +172,7 @@ async function read(directory: string): Promise<NodeFacts | null> {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw new Error(`${file} cannot be read: ${(error as Error).message}`, { cause: error });
   }
-  const parsed = schema.safeParse(jsonOf(text));
+  const parsed = schema.safeParse(jsonValue(text) ?? null);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw new InvalidNodeFile(
@@ -179,13 +180,6 @@ async function read(directory: string): Promise<NodeFacts | null> {
   );
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return null;
-  }
-}
 
 async function write(directory: string, facts: NodeFacts): Promise<void> {
   const file = path.join(directory, FILE);

@@ -2,6 +2,7 @@
 
 import { SESSION_GROUPS_MAX } from '../../../commands/actor.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import type { OidcSettings } from '../../ports/sign-in.ts';
 import { grantedGroups, isEmailAddress, type User } from './users.ts';
 
@@ -101,7 +102,7 @@ export function hasTooManyGroups({ sources }: Identity): boolean {
 export function groupsIn(claims: Claims, name: string): readonly string[] {
   return find(claims, name)
     .flatMap((value) =>
-      isMap(value) ? Object.keys(value).filter((key) => isMap(value[key])) : value,
+      isObject(value) ? Object.keys(value).filter((key) => isObject(value[key])) : value,
     )
     .map((group) => (Number.isSafeInteger(group) ? String(group) : group))
     .filter(isStorable);
@@ -114,7 +115,7 @@ export function groupsIn(claims: Claims, name: string): readonly string[] {
 function find(value: unknown, path: string): readonly unknown[] {
   return [value]
     .flat()
-    .filter(isMap)
+    .filter(isObject)
     .flatMap((map) => {
       if (Object.hasOwn(map, path)) return [map[path]];
       for (let dot = path.lastIndexOf('.'); dot > 0; dot = path.lastIndexOf('.', dot - 1)) {
@@ -126,9 +127,6 @@ function find(value: unknown, path: string): readonly unknown[] {
     });
 }
 
-export function isMap(value: unknown): value is Claims {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function isStorable(value: unknown): value is string {
   return (

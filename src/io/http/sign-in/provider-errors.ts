@@ -1,6 +1,7 @@
 /** Turns an error of `openid-client` into words that say which step of a sign-in has failed, why, and what would help. */
 
-import { isMap } from './claims.ts';
+import { isObject } from '../../lib/text/json-values.ts';
+
 
 /** The most characters of an error of the provider that are shown and logged. */
 const REASON_LENGTH_MAX = 400;
@@ -49,7 +50,7 @@ interface OAuthError {
 export function oauthErrorOf(error: unknown): OAuthError {
   if (!(error instanceof Error)) return {};
   const challenge: unknown = Array.isArray(error.cause) ? error.cause[0] : undefined;
-  return isMap(challenge) && isMap(challenge['parameters'])
+  return isObject(challenge) && isObject(challenge['parameters'])
     ? challenge['parameters']
     : (error as OAuthError);
 }
@@ -87,7 +88,7 @@ export function reasonOf(error: unknown, secrets: readonly string[] = []): strin
 export function adviceFor(error: unknown): string | null {
   if (!(error instanceof Error)) return null;
   if (error.cause instanceof Error) return adviceFor(error.cause);
-  if (isMap(error.cause) && TIME_CLAIMS.includes(error.cause['claim'])) {
+  if (isObject(error.cause) && TIME_CLAIMS.includes(error.cause['claim'])) {
     return 'Check the clocks of this member and of the provider. They may differ by 30 seconds.';
   }
   const { error: code } = oauthErrorOf(error);

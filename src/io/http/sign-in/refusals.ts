@@ -4,17 +4,10 @@
  * tokens.
  */
 
+import { isObject } from '../../lib/text/json-values.ts';
 import type { Grant, OidcSettings, ProxyAuthSettings } from '../../ports/sign-in.ts';
 import type { LogFields } from '../../ports/system.ts';
-import {
-  addressOf,
-  groupsIn,
-  hasTooManyGroups,
-  isGoogle,
-  isMap,
-  type Claims,
-  type Identity,
-} from './claims.ts';
+import { addressOf, groupsIn, hasTooManyGroups, isGoogle, type Claims, type Identity } from './claims.ts';
 import { domainOf, grantedGroups, type User } from './users.ts';
 
 /** The most groups, grants or claims in one list. Further items are only counted, to keep a log line readable. */
@@ -155,7 +148,7 @@ function claimAdvice(user: User, identity: Identity, settings: OidcSettings): re
 function listClaims(claims: Claims): readonly string[] {
   const queue = Object.entries(claims).slice(0, CLAIMS_SEARCHED_MAX);
   for (const [name, value] of queue) {
-    const inner = isMap(value) ? Object.entries(value) : [];
+    const inner = isObject(value) ? Object.entries(value) : [];
     for (const [key, each] of inner.slice(0, CLAIMS_SEARCHED_MAX - queue.length)) {
       queue.push([`${name}.${key}`, each]);
     }

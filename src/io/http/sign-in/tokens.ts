@@ -13,9 +13,10 @@ import type {
   IDToken,
   ServerMetadata,
 } from 'openid-client';
+import { isObject, jsonObject } from '../../lib/text/json-values.ts';
 import type { OidcSettings } from '../../ports/sign-in.ts';
 import { derivedValue, type Attempt } from './attempts.ts';
-import { isGoogle, isMap, type Claims } from './claims.ts';
+import { isGoogle, type Claims } from './claims.ts';
 import { adviceFor, ProviderError, reasonOf } from './provider-errors.ts';
 
 /** The other spelling of Google's issuer, which Google's ID tokens can have. */
@@ -161,7 +162,7 @@ async function idTokenIn(response: Response | undefined): Promise<string> {
     ?.clone()
     .json()
     .catch(() => null);
-  return isMap(body) && typeof body['id_token'] === 'string' ? body['id_token'] : '';
+  return isObject(body) && typeof body['id_token'] === 'string' ? body['id_token'] : '';
 }
 
 /** Throws unless the client's secret has signed the token, as authentik signs if its provider has no signing key. */
@@ -181,10 +182,5 @@ function verifyWithSecret(token: string, alg: string, { clientSecret }: OidcSett
 /** Decodes a part of a JSON Web Token, and verifies nothing. Returns no claims if the text is no such token. */
 export function jwtPart(token: string, part: 'header' | 'payload'): Claims {
   const encoded = token.split('.')[part === 'header' ? 0 : 1] ?? '';
-  try {
-    const value: unknown = JSON.parse(Buffer.from(encoded, 'base64url').toString());
-    return isMap(value) ? value : {};
-  } catch {
-    return {};
-  }
+  return jsonObject(Buffer.from(encoded, 'base64url').toString()) ?? {};
 }

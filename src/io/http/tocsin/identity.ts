@@ -2,6 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import type { AccessAnswer, MeAnswer } from '../../api/administration.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import { SCOPES, type Scope } from '../../ports/sign-in.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -28,8 +29,7 @@ export function identityRoutes(app: Hono<HttpEnv>, modules: Modules): void {
  */
 export function withSignedInAuthor(c: Context<HttpEnv>, modules: Modules, body: unknown): unknown {
   const author = signedInPerson(c, modules) ?? c.get('signedIn')?.user.name;
-  const isObject = typeof body === 'object' && body !== null && !Array.isArray(body);
-  return author !== undefined && isObject ? { ...body, author } : body;
+  return author !== undefined && isObject(body) ? { ...body, author } : body;
 }
 
 function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {

@@ -2,7 +2,7 @@
  * Builds the description of a Jira issue: plain text for version 2 of the API, and a structured document for version 3.
  */
 
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { inUnits, type TextLimit } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';

@@ -3,7 +3,7 @@
  * possible duplicate is marked.
  */
 
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { fits } from '../../lib/text/truncate.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';

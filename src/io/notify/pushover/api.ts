@@ -1,6 +1,6 @@
 /** What all requests to Pushover share: their URLs, and the meaning of a response. */
 
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { classifyByStatus, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import type { PushoverSettings } from './schema.ts';
 

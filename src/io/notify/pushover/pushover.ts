@@ -3,7 +3,7 @@
  * messages, so a possible duplicate is marked.
  */
 
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { inRunes } from '../../lib/text/truncate.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { httpIntegration, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';

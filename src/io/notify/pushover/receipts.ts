@@ -1,6 +1,6 @@
 /** Uses Pushover's receipts API, to stop a message with emergency priority or to learn that it was acknowledged. */
 
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import type { SirenRequest, SirenResult } from '../../ports/notifier.ts';
 import { attemptOverHttp, type HttpMessage } from '../http-integration.ts';

@@ -15,7 +15,7 @@ import {
 } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText } from '../optional-text.ts';

@@ -25,7 +25,7 @@ import {
 import { readSecret, UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { Integration } from '../integration.ts';
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { inRunes, type TextLimit } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';

@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import { connect, type Route } from '../../http-client/connection.ts';
 import { HttpClientError } from '../../http-client/errors.ts';
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Fields } from '../chat-buttons.ts';

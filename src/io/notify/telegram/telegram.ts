@@ -22,7 +22,7 @@ import {
 import { UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { Integration } from '../integration.ts';
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { fits, inRunes, inUnits } from '../../lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { unlessBlank } from '../fitted-fields.ts';

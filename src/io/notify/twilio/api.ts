@@ -2,7 +2,7 @@
 
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import { basicAuthorization } from '../../http-client/connection.ts';
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import type { DeliveryResult } from '../../ports/notifier.ts';
 import type { Fields } from '../chat-buttons.ts';

@@ -10,7 +10,7 @@
 import { isAnswerable } from '../../../projections/answers/messages.ts';
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import { buttonsOf } from '../../lib/buttons.ts';
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Interactive } from '../../ports/answers.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import type { AcceptedMessage, Delivery, MessageStatus } from '../../ports/notifier.ts';

@@ -3,7 +3,7 @@
  * to repeat.
  */
 
-import { jsonObject } from '../../lib/text/json-answer.ts';
+import { jsonObject } from '../../lib/text/json-values.ts';
 import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { goJson, goMap } from '../go-json.ts';
