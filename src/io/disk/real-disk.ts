@@ -10,6 +10,7 @@ import { constants } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import type { Disk, DiskFile, ReadableDisk, ReadableFile } from '../../log/disk.ts';
+import { syncDirectory } from '../lib/durable-files.ts';
 
 /** Opens a directory as a disk, and creates it durably if it is missing. */
 export async function createRealDisk(options: { readonly directory: string }): Promise<Disk> {
@@ -108,14 +109,6 @@ async function makeDirectory(directory: string): Promise<void> {
   }
 }
 
-async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, constants.O_RDONLY);
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
 
 function isMissing(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ENOENT';

@@ -19,6 +19,7 @@ import {
 } from '../../api/backup-key.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-format.ts';
+import { syncDirectory } from '../../lib/durable-files.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -270,12 +271,7 @@ async function publish(from: string, to: string): Promise<void> {
     await refuseExisting(to);
     await rename(from, to).catch(cannotWrite(to));
   }
-  const folder = await open(path.dirname(path.resolve(to)), 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await syncDirectory(path.dirname(path.resolve(to)));
 }
 
 function cannotWrite(file: string): (error: Error) => never {

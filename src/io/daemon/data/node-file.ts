@@ -9,10 +9,11 @@
  * would treat new requests as already applied.
  */
 
-import { open, readFile, rename } from 'node:fs/promises';
+import { open, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
 import type { LogIdentity } from '../../../log/entry.ts';
+import { replaceJsonFile } from '../../lib/durable-files.ts';
 import { jsonValue } from '../../lib/text/json-values.ts';
 import { isEarlierStart } from '../../node/storage/latest-start.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
@@ -182,19 +183,5 @@ async function read(directory: string): Promise<NodeFacts | null> {
 
 
 async function write(directory: string, facts: NodeFacts): Promise<void> {
-  const file = path.join(directory, FILE);
-  const next = await open(`${file}.new`, 'w', 0o600);
-  try {
-    await next.writeFile(`${JSON.stringify({ format: 1, ...facts }, null, 2)}\n`);
-    await next.sync();
-  } finally {
-    await next.close();
-  }
-  await rename(`${file}.new`, file);
-  const folder = await open(directory, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await replaceJsonFile(path.join(directory, FILE), { format: 1, ...facts });
 }

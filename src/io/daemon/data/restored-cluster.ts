@@ -6,7 +6,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { nextEpoch } from '../../../log/epoch.ts';
 import { openLog } from '../../../log/open-log.ts';
@@ -17,6 +17,7 @@ import { BackupDamaged, type BackupHead } from '../../disk/backup-format.ts';
 import { brotliCompressor } from '../../disk/compressor.ts';
 import { nodeDigest } from '../../disk/digest.ts';
 import { createRealDisk } from '../../disk/real-disk.ts';
+import { syncDirectory } from '../../lib/durable-files.ts';
 import { openSnapshotStore } from '../../snapshots/open.ts';
 import { toLogEntry } from '../../node/consensus/entries.ts';
 import { NodeFile } from './node-file.ts';
@@ -42,7 +43,7 @@ export async function createRestoredCluster(
     const founded = await fill(folder, head, pages);
     // The rename succeeds only if `target` is missing or an empty directory.
     await rename(folder, target);
-    await syncFolder(path.dirname(target));
+    await syncDirectory(path.dirname(target));
     return founded;
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
@@ -124,14 +125,5 @@ function stateOf(pages: readonly StatePage[]): ReturnType<typeof stateFrom> {
     return stateFrom(pages);
   } catch (error) {
     throw new BackupDamaged((error as Error).message);
-  }
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
   }
 }

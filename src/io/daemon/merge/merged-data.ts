@@ -6,9 +6,10 @@
  * repeated. The caller must hold the lock of the data directory.
  */
 
-import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import { replaceJsonFile, syncDirectory } from '../../lib/durable-files.ts';
 
 const FOLDER = 'merged';
 const RECORD = 'merge.json';
@@ -45,8 +46,8 @@ export async function beginMerge(directory: string, record: MergeOrder): Promise
   const name = new Date(record.at).toISOString().replaceAll(':', '-');
   const folder = path.resolve(directory, FOLDER, name);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await sync(directory);
-  await sync(path.dirname(folder));
+  await syncDirectory(directory);
+  await syncDirectory(path.dirname(folder));
   return write({ ...record, folder, step: 'moving' });
 }
 
@@ -80,8 +81,8 @@ async function move(directory: string, merge: Merge): Promise<Merge> {
   for (const name of REMOVED) {
     await rm(path.join(directory, name), { recursive: true, force: true });
   }
-  await sync(merge.folder);
-  await sync(directory);
+  await syncDirectory(merge.folder);
+  await syncDirectory(directory);
   return write({ ...merge, step: 'carrying' });
 }
 
@@ -111,27 +112,10 @@ function recordOf(text: string): MergeRecord | null {
 
 async function write(merge: Merge): Promise<Merge> {
   const { folder, ...record } = merge;
-  const file = path.join(folder, RECORD);
-  const next = await open(`${file}.new`, 'w', 0o600);
-  try {
-    await next.writeFile(`${JSON.stringify(record, null, 2)}\n`);
-    await next.sync();
-  } finally {
-    await next.close();
-  }
-  await rename(`${file}.new`, file);
-  await sync(folder);
+  await replaceJsonFile(path.join(folder, RECORD), record);
   return merge;
 }
 
-async function sync(folder: string): Promise<void> {
-  const handle = await open(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
 
 function unlessMissing(error: NodeJS.ErrnoException): null {
   if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return null;

@@ -7,6 +7,7 @@
 
 import { open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
+import { syncDirectory } from '../../lib/durable-files.ts';
 import type { KeyRange, KeyValues, KeyValueWrite } from '../key-value.ts';
 import { bytesIn, compactRange, type LevelFolder } from './open.ts';
 
@@ -52,12 +53,7 @@ export class LevelKeyValues implements KeyValues {
   }
 
   async syncDirectory(): Promise<void> {
-    const folder = await open(this.location);
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
-    }
+    await syncDirectory(this.location);
   }
 
   readNote(): Promise<string | null> {

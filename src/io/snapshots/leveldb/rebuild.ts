@@ -10,8 +10,9 @@
  */
 
 import { existsSync } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { syncDirectory } from '../../lib/durable-files.ts';
 import type { KeyValueWrite } from '../key-value.ts';
 import { LevelKeyValues, readNoteIn } from './key-values.ts';
 import { holdsNothing, openLevel } from './open.ts';
@@ -84,10 +85,5 @@ function copyOf(folder: string): string {
 
 async function move(from: string, to: string): Promise<void> {
   await rename(from, to);
-  const parent = await open(path.dirname(to), 'r');
-  try {
-    await parent.sync();
-  } finally {
-    await parent.close();
-  }
+  await syncDirectory(path.dirname(to));
 }
