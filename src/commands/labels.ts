@@ -80,6 +80,13 @@ export function labelsText(labels: Labels): string {
   return `{${parts.join(', ')}}`;
 }
 
+/** Returns the total length of all names and values, in UTF-16 code units. */
+export function textLengthOf(list: Labels): number {
+  let length = 0;
+  for (const part of list) length += part.length;
+  return length;
+}
+
 export function sameLabels(a: Labels, b: Labels): boolean {
   return a.length === b.length && a.every((part, i) => part === b[i]);
 }

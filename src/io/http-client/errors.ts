@@ -1,6 +1,5 @@
 /** Errors of the HTTP client, and descriptions of them that reveal nothing of the request, which may hold secrets. */
 
-import type { Cancellation } from '../ports/cancellation.ts';
 
 /** A failure that this client detected itself, such as a timeout. The message can be shown to users. */
 export class HttpClientError extends Error {}
@@ -35,14 +34,4 @@ export function problemOf(error: unknown): string {
   if (typeof code !== 'string') return error.name;
   const meaning = MEANINGS[code];
   return meaning === undefined ? code : `${code}: ${meaning}`;
-}
-
-/** Settles like `promise`, but rejects as soon as `signal` is aborted. The work behind `promise` is not cancelled. */
-export function unlessAborted<T>(promise: Promise<T>, signal: Cancellation): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    signal.addEventListener('abort', onAbort);
-    if (signal.aborted) onAbort();
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
 }

@@ -9,6 +9,7 @@
  */
 
 import { Canceller } from '../lib/cancellation.ts';
+import { unlessAborted } from '../lib/time/within.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
 import { JWT_BEARER, type HttpConfig } from '../schema/http-config.ts';
 import { jsonObject } from '../lib/text/json-values.ts';
@@ -16,7 +17,7 @@ import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { readSecret, UnusableSetting } from '../lib/secret-files.ts';
 import { TemporaryValues } from '../lib/temporary-values.ts';
 import { basicAuthorization, CONNECT_MS_MAX } from './connection.ts';
-import { HttpClientError, unlessAborted } from './errors.ts';
+import { HttpClientError } from './errors.ts';
 import type { ExchangeModules } from './exchange.ts';
 import { exchangeFollowing, type RedirectedExchange } from './redirects.ts';
 import { proxyOf, readHttpSettings, readTls, type HttpSettings } from './settings.ts';

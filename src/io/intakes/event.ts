@@ -10,13 +10,7 @@ import {
   type Intake,
   type IntakeEvent,
 } from '../../commands/input/intakes.ts';
-import {
-  labelPairs,
-  labelsFrom,
-  labelsFromList,
-  labelValue,
-  type Labels,
-} from '../../commands/labels.ts';
+import { labelPairs, labelsFrom, labelsFromList, labelValue, textLengthOf, type Labels } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { cutText, fewerPairs, valueLengthFor } from '../lib/text/cut-labels.ts';
 import { firstText, textOf, type Draft, type Fields } from './draft.ts';
@@ -56,14 +50,9 @@ export function eventOf(
 
 /** Returns the length of all texts of an event. */
 export function lengthOfEvent({ annotations, id, labels, url }: IntakeEvent): number {
-  return id.length + url.length + lengthOf(labels) + lengthOf(annotations);
+  return id.length + url.length + textLengthOf(labels) + textLengthOf(annotations);
 }
 
-function lengthOf(list: Labels): number {
-  let length = 0;
-  for (const part of list) length += part.length;
-  return length;
-}
 
 function storable(text: string, lengthMax: number, { key }: EventRules): string {
   return cutText(withoutKey(text, key).toWellFormed(), lengthMax);
@@ -165,13 +154,13 @@ function firstLine(text: string): string {
 function fitted(pairs: ReadonlyMap<string, string>, kept: readonly string[]): Labels {
   const { pairsText } = INTAKE_LIMITS;
   const all = pairs.size <= LIMITS.labelsPerAlert ? labelsFrom(pairs) : null;
-  if (all !== null && lengthOf(all) <= pairsText) return all;
+  if (all !== null && textLengthOf(all) <= pairsText) return all;
   const whole: string[] = [];
   const others: string[] = [];
   for (const [name, value] of pairs) (kept.includes(name) ? whole : others).push(name, value);
   const countMax = LIMITS.labelsPerAlert - whole.length / 2;
   const fewer = others.length / 2 > countMax ? fewerPairs(others, countMax) : others;
-  const valueMax = Math.max(CUT_VALUE_MIN, valueLengthFor(fewer, pairsText - lengthOf(whole)));
+  const valueMax = Math.max(CUT_VALUE_MIN, valueLengthFor(fewer, pairsText - textLengthOf(whole)));
   const cut = fewer.map((part, i) => (i % 2 === 0 ? part : cutText(part, valueMax)));
   return labelsFromList([...cut, ...whole]);
 }

@@ -7,14 +7,7 @@
  */
 
 import { RULE_ALERTS_MAX } from '../../commands/input/evaluation.ts';
-import {
-  fingerprint,
-  labelPairs,
-  labelsFrom,
-  labelsFromList,
-  labelsText,
-  type Labels,
-} from '../../commands/labels.ts';
+import { fingerprint, labelPairs, labelsFrom, labelsFromList, labelsText, textLengthOf, type Labels } from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { AlertingRule } from '../../commands/config/rule-groups.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -94,7 +87,7 @@ export class RuleAlerts {
         return { error: `${error}: ${labelsText(labels)}` };
       }
       this.alerts.set(key, { labels, annotations, value: valueText(sample.value) });
-      this.#length += lengthOf(labels) + lengthOf(annotations);
+      this.#length += textLengthOf(labels) + textLengthOf(annotations);
       if (this.#length > RULE_TEXT_MAX) {
         return {
           error: `the labels and annotations of its alerts have over ${RULE_TEXT_MAX} characters`,
@@ -144,16 +137,13 @@ export class RuleAlerts {
 }
 
 function fitLabels(list: Labels, valueMax: number): Labels {
-  const isLong = lengthOf(list) > ALERT_TEXT_MAX;
+  const isLong = textLengthOf(list) > ALERT_TEXT_MAX;
   const lengthMax = isLong
     ? Math.min(valueMax, Math.max(64, valueLengthFor(list, ALERT_TEXT_MAX)))
     : valueMax;
   return list.map((text, i) => (i % 2 === 0 ? cutName(text) : cutText(text, lengthMax)));
 }
 
-function lengthOf(list: Labels): number {
-  return list.reduce((sum, text) => sum + text.length, 0);
-}
 
 function valueText(value: number): string {
   if (value === Infinity) return '+Inf';

@@ -13,6 +13,7 @@ import { routesOfLabels, routingOf } from '../../projections/match/routing.ts';
 import type { State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { entries, get } from '../../projections/store/table.ts';
+import { HOUR_MS } from '../lib/time/durations.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from '../../projections/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
@@ -75,7 +76,6 @@ const ROWS_MAX = 10_000;
  */
 const PAGED_MAX = 100_000;
 const FLAP_DURATION_FACTOR = 3;
-const HOUR_MS = 3_600_000;
 
 type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 

@@ -5,7 +5,7 @@
  * A deferred breach has no timer. It costs no work until it ends or capacity becomes available.
  */
 
-import type { Labels } from '../../commands/labels.ts';
+import { textLengthOf } from '../../commands/labels.ts';
 import type { SetCapacity } from '../../commands/cluster/capacity.ts';
 import { hasRule } from '../rules.ts';
 import { stateLimitsOf } from '../state-limits.ts';
@@ -41,17 +41,12 @@ const USUAL_ROWS_MAX = 4;
  * But a snapshot copies the strings for each alert, and again for each notification of the alert.
  */
 export function extraRowsOf({ annotations, groups, labels }: Alert): number {
-  const labelBytes = lengthOf(labels) + BYTES.text * labels.length;
-  const notifiedBytes = BYTES.notified + labelBytes + lengthOf(annotations);
+  const labelBytes = textLengthOf(labels) + BYTES.text * labels.length;
+  const notifiedBytes = BYTES.notified + labelBytes + textLengthOf(annotations);
   const bytes = 2 * labelBytes + groups.length * notifiedBytes;
   return Math.max(0, Math.floor(bytes / BYTES.row) - USUAL_ROWS_MAX);
 }
 
-function lengthOf(texts: Labels): number {
-  let length = 0;
-  for (const text of texts) length += text.length;
-  return length;
-}
 
 /**
  * Subtracts the extra rows of a new large alert from the capacity, so that one entry cannot fire thousands of large

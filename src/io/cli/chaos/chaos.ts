@@ -13,6 +13,7 @@ import path from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { notEmpty } from '../shared/flag-values.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 import { runChaos, type ChaosOptions } from './run.ts';
 import { exitOf } from './report.ts';
@@ -233,10 +234,4 @@ function wholeNumber(text: string, min: number, max: number): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   throw new InvalidArgumentError(`write a whole number from ${min} to ${max}.`);
-}
-
-/** Rejects an empty argument. An unset shell variable expands to one, and it must not be used as a path. */
-function notEmpty(text: string): string {
-  if (text.trim() === '') throw new InvalidArgumentError('it must not be empty.');
-  return text;
 }

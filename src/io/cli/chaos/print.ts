@@ -2,7 +2,7 @@
 
 import { tableLines, type Column } from '../shared/render-table.ts';
 import type { Percentiles, ChaosReport } from './report.ts';
-import { counted } from '../../lib/text/counted.ts';
+import { counted, withCommas } from '../../lib/text/counted.ts';
 
 export interface Run {
   readonly nodes: number;
@@ -54,23 +54,23 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
   const areEqual = roots.size === 1 && replays.every(({ problems }) => problems.length === 0);
   return [
     guaranteeRow('alerts', alerts.lost.length === 0, [
-      `${countText(alerts.acknowledged)} acknowledged`,
-      `${countText(alerts.lost.length)} lost`,
-      `${countText(alerts.pushed - alerts.acknowledged)} never answered 200`,
-      ...(alerts.leftOut === 0 ? [] : [`${countText(alerts.leftOut)} left out`]),
+      `${withCommas(alerts.acknowledged)} acknowledged`,
+      `${withCommas(alerts.lost.length)} lost`,
+      `${withCommas(alerts.pushed - alerts.acknowledged)} never answered 200`,
+      ...(alerts.leftOut === 0 ? [] : [`${withCommas(alerts.leftOut)} left out`]),
     ]),
     guaranteeRow('notifications', pages.lost.length === 0, [
-      `${countText(pages.expected)} expected`,
-      `${countText(pages.received)} received`,
-      `${countText(pages.lost.length)} lost`,
+      `${withCommas(pages.expected)} expected`,
+      `${withCommas(pages.received)} received`,
+      `${withCommas(pages.lost.length)} lost`,
     ]),
     guaranteeRow('notified twice', twice.unmarked.length === 0, [
-      `${countText(twice.alerts)} alerts`,
-      `${countText(twice.marked)} of ${countText(twice.messages)} messages marked`,
-      `${countText(twice.underNewKey)} under another key`,
+      `${withCommas(twice.alerts)} alerts`,
+      `${withCommas(twice.marked)} of ${withCommas(twice.messages)} messages marked`,
+      `${withCommas(twice.underNewKey)} under another key`,
     ]),
     guaranteeRow('replay', areEqual, [
-      `${replays.length} logs ${areEqual ? 'equal' : 'not equal'} at index ${countText(run.index)}`,
+      `${replays.length} logs ${areEqual ? 'equal' : 'not equal'} at index ${withCommas(run.index)}`,
       `root ${replays[0]?.root?.slice(0, 12) ?? 'unknown'}`,
       `${sum(replays.map(({ matched }) => matched))} of ${sum(replays.map(({ compared }) => compared))} snapshots match`,
     ]),
@@ -82,13 +82,13 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
       ...(Object.keys(faults).length === 0 ? ['none'] : []),
     ]),
     figureRow('elections', [
-      countText(elections.seen),
+      withCommas(elections.seen),
       `terms ${elections.firstTerm} to ${elections.lastTerm}`,
     ]),
     figureRow('notification after its 200', percentileTexts(verdict.delayMs)),
     figureRow('notification after its push', percentileTexts(verdict.delayFromPushMs)),
     figureRow('no push acknowledged', [`for ${secondsText(verdict.silenceMsMax)} at most`]),
-    figureRow('readings sent', [countText(verdict.readingsSent)]),
+    figureRow('readings sent', [withCommas(verdict.readingsSent)]),
     figureRow('run', [
       counted(run.nodes, 'node'),
       `seed ${run.seed}`,
@@ -113,9 +113,6 @@ function secondsText(ms: number): string {
   return ms < 1_000 ? `${ms} ms` : `${(ms / 1_000).toFixed(2)} s`;
 }
 
-function countText(count: number): string {
-  return count.toLocaleString('en-US');
-}
 
 function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);

@@ -12,6 +12,7 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/alertmanager.ts';
 import { importSchema } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { HOUR_MS } from '../../lib/time/durations.ts';
 import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -283,5 +284,3 @@ function matchersOf({ matchers }: SilenceAnswer): readonly Matcher[] {
     return { name, op, value };
   });
 }
-
-const HOUR_MS = 3_600_000;

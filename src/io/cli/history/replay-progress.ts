@@ -6,6 +6,7 @@
  */
 
 import type { Writable } from 'node:stream';
+import { withCommas } from '../../lib/text/counted.ts';
 
 export class Progress {
   readonly #stream: Writable;
@@ -31,7 +32,7 @@ export class Progress {
     this.#isDrawn = true;
     const done = Math.round(this.#share(index) * WIDTH);
     const bar = '#'.repeat(done).padEnd(WIDTH, '.');
-    this.#stream.write(`\r[${bar}] entry ${index.toLocaleString('en-US')}`);
+    this.#stream.write(`\r[${bar}] entry ${withCommas(index)}`);
   }
 
   /** Erases the bar, so that the next output starts on an empty line. */

@@ -8,6 +8,7 @@
 
 import { LIMITS } from '../../../commands/limits.ts';
 import type { IntervalPart, TimeInterval } from '../../../commands/config/config.ts';
+import { WEEKDAYS } from '../../lib/time/weekdays.ts';
 import { fields, leaf, list, maybe, name, refuse } from '../../schema/fields.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Path } from '../../schema/tree.ts';
@@ -17,7 +18,6 @@ import { zoneField } from './location.ts';
 type IntervalRange = IntervalPart['times'][number];
 
 const MINUTES_OF_DAY = 1_440;
-const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 const MONTHS = [
   'january',
   'february',

@@ -25,6 +25,7 @@ import { isOfIntake, placeLabels, placeText } from '../../lib/text/alert-places.
 import { counted } from '../../lib/text/counted.ts';
 import { severityBeforeRise } from '../../lib/text/intake-text.ts';
 import { oneLine } from '../../lib/text/message-words.ts';
+import { shortened } from '../../lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
@@ -428,7 +429,7 @@ function summaryOf(state: State, alert: Alert, shown: readonly Alert[], now: num
 }
 
 function cut(text: string): string {
-  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX).toWellFormed()}…` : text;
+  return shortened(text, TEXT_MAX);
 }
 
 export function noticePage(title: string, text: string): string {

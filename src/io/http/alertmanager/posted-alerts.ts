@@ -6,12 +6,13 @@
  */
 
 import type { PushAlerts, PushedAlert } from '../../../commands/input/alerts.ts';
+import { textLengthOf } from '../../../commands/labels.ts';
 import { END_AHEAD_MS } from '../../../projections/alerts/pushed-ends.ts';
 import { Problems } from '../body/answers.ts';
 import { Oversized } from '../body/json-slices.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { fieldNames, fieldsOf, textOf } from './posted-fields.ts';
-import { readAnnotations, readLabels, textLengthOf, type LabelRules } from './posted-labels.ts';
+import { readAnnotations, readLabels, type LabelRules } from './posted-labels.ts';
 import { readTime, storedTime } from './times.ts';
 
 export interface PostedAlertRules extends LabelRules {

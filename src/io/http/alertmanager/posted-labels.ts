@@ -7,7 +7,7 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import { annotationsFromList, labelsFromList, type Labels } from '../../../commands/labels.ts';
+import { annotationsFromList, labelsFromList, textLengthOf, type Labels } from '../../../commands/labels.ts';
 import { cutName, cutText, fewerPairs, valueLengthFor } from '../../lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';
 import { wellFormed } from './posted-fields.ts';
@@ -46,11 +46,6 @@ export function readAnnotations(
   return fitLabels(all, LIMITS.labelValue, textMax, rules);
 }
 
-export function textLengthOf(list: Labels): number {
-  let length = 0;
-  for (const part of list) length += part.length;
-  return length;
-}
 
 /** Returns `[name, value, …]` in the posted order, or an error message. */
 function readPairs(

@@ -5,6 +5,7 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import type { SetSilence } from '../../../commands/notifications/silences.ts';
 import { regexpFault, listFault } from '../../../projections/match/regexps.ts';
 import { matches } from '../../../projections/match/matching.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';
 import { fieldNames, fieldsOf, textOf, type Fields } from './posted-fields.ts';
@@ -134,12 +135,4 @@ function requiredText(name: string, value: unknown): Query<string> {
 function operatorOf(isRegex: boolean, isEqual: boolean): Matcher['op'] {
   if (isRegex) return isEqual ? '=~' : '!~';
   return isEqual ? '=' : '!=';
-}
-
-function good<T>(value: T): Query<T> {
-  return { ok: true, value };
-}
-
-function bad(message: string): Query<never> {
-  return { ok: false, message };
 }

@@ -4,13 +4,12 @@
  * A string is accepted exactly if go-openapi's `strfmt.DateTime` accepts it, and it means the same millisecond.
  */
 
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+
 /** The value that Go clients send, and expect, for a time that is not set. */
 const UNSET = '0001-01-01T00:00:00.000Z';
 const UNSET_MS = Date.parse(UNSET);
 
-const DAY_MS = 86_400_000;
-const HOUR_MS = 3_600_000;
-const MINUTE_MS = 60_000;
 
 /** From this time on, years have more than four digits. */
 const YEAR_10000_MS = Date.parse('+010000-01-01T00:00:00Z');

@@ -6,6 +6,7 @@
 import type { Context, Hono } from 'hono';
 import type { State } from '../../../projections/state.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { WEEKDAYS } from '../../lib/time/weekdays.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -25,7 +26,6 @@ import { Collection, removal, type Item } from './items.ts';
 import { matchingAny, pageOf, valuesOf } from './lists.ts';
 
 const FIELDS = ['name', 'start_time', 'duration', 'timezone', 'repeat'];
-const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 const DAYS = WEEKDAYS.map((day) => day.slice(0, 3));
 const DAY_MINUTES = DAY_MS / MINUTE_MS;
 

@@ -24,6 +24,7 @@ import {
   type AckAnswer,
   type AckRequest,
 } from '../../api/acks.ts';
+import { bad } from '../../lib/parsed.ts';
 import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { NodeHandle } from '../../ports/node.ts';
@@ -215,8 +216,4 @@ export function readTerms(comment: string, duration: string | undefined): Query<
   return parsed.ok && parsed.value >= SECOND_MS
     ? { ok: true, value: { comment, durationMs: parsed.value } }
     : bad('duration must be 1s or longer, written like 30m, 2h or 1d');
-}
-
-function bad(message: string): Query<never> {
-  return { ok: false, message };
 }

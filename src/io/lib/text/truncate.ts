@@ -42,6 +42,11 @@ export function truncate(text: string, { max, size }: TextLimit): string {
   return startOf(text, kept) + ELLIPSIS;
 }
 
+/** Returns the first `length` UTF-16 units and an ellipsis, or the whole text if it is no longer than that. */
+export function shortened(text: string, length: number): string {
+  return text.length <= length ? text : text.slice(0, length).toWellFormed() + ELLIPSIS;
+}
+
 /** Returns the first `length` UTF-16 units, or one fewer if that would split a surrogate pair. */
 function startOf(text: string, length: number): string {
   const isInPair = (text.codePointAt(length - 1) ?? 0) > 0xff_ff;

@@ -7,10 +7,9 @@
  * nothing more, and never drops a snapshot that a coarser slot will need later.
  */
 
+import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { KeptSnapshot, SnapshotStock } from '../../ports/snapshots.ts';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const QUARTER_DAY_MS = 6 * HOUR_MS;
 
 /** The most snapshots kept from the last hour. */

@@ -1,18 +1,11 @@
 /** The settings of `mattermost_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, fields, flag, maps, maybe, refuse, templated } from '../../schema/fields.ts';
+import { exclusive, fields, flag, maps, maybe, templated } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, webhookUrlKeys, isGiven } from '../integration-schema.ts';
+import { attachmentField, integrationSchema, isGiven, webhookUrlKeys } from '../integration-schema.ts';
 
 const template = maybe(templated);
 
-const field = fields({ title: template, value: template, short: maybe(flag) }).superRefine(
-  (given, context) => {
-    for (const key of ['title', 'value'] as const) {
-      if ((given[key] ?? '') === '') refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
-    }
-  },
-);
 
 const attachmentKeys = {
   fallback: template,
@@ -24,7 +17,7 @@ const attachmentKeys = {
   author_icon: template,
   title: template,
   title_link: template,
-  fields: maybe(maps(field)),
+  fields: maybe(maps(attachmentField)),
   thumb_url: template,
   footer: template,
   footer_icon: template,

@@ -17,13 +17,7 @@ import {
 import type { GlobalSettings } from '../../schema/global.ts';
 import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import {
-  answerKeys,
-  checkAnswerKeys,
-  integrationSchema,
-  plainText,
-  isGiven,
-} from '../integration-schema.ts';
+import { answerKeys, attachmentField, checkAnswerKeys, integrationSchema, isGiven, plainText } from '../integration-schema.ts';
 
 export const DEFAULT_TEXT = '{{ template "slack.default.text" . }}';
 
@@ -32,13 +26,6 @@ const template = maybe(templated);
 /** The only method of Slack whose messages can be updated later. */
 const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
 
-const field = fields({ title: template, value: template, short: maybe(flag) }).superRefine(
-  (given, context) => {
-    for (const key of ['title', 'value'] as const) {
-      if ((given[key] ?? '') === '') refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
-    }
-  },
-);
 
 const confirmation = fields({
   text: template,
@@ -83,7 +70,7 @@ export const slackSchema = integrationSchema({
     pretext: template,
     text: template,
     message_text: template,
-    fields: maybe(maps(field)),
+    fields: maybe(maps(attachmentField)),
     short_fields: maybe(flag),
     footer: template,
     fallback: template,

@@ -9,8 +9,9 @@
 
 import type * as providers from '@aws-sdk/credential-providers';
 import { Canceller } from '../../lib/cancellation.ts';
+import { unlessAborted } from '../../lib/time/within.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
-import { HttpClientError, unlessAborted } from '../../http-client/errors.ts';
+import { HttpClientError } from '../../http-client/errors.ts';
 import { UnusableSetting } from '../../lib/secret-files.ts';
 import { TemporaryValues } from '../../lib/temporary-values.ts';
 import type { Clock } from '../../ports/system.ts';

@@ -4,8 +4,9 @@
  * Only a FIFO topic drops a duplicate, and only within five minutes. So a possible duplicate is marked.
  */
 
-import { problemOf, unlessAborted } from '../../http-client/errors.ts';
+import { problemOf } from '../../http-client/errors.ts';
 import { UnusableSetting } from '../../lib/secret-files.ts';
+import { unlessAborted } from '../../lib/time/within.ts';
 import { httpDialogue, classifyByStatus, type ResponseOutcome } from '../http-integration.ts';
 import type { Integration } from '../integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

@@ -6,6 +6,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { IntakeStatus } from '../../api/definitions.ts';
 import { HOUR_MS } from '../../lib/time/durations.ts';
+import { timeText } from '../../lib/time/time-text.ts';
 
 /** A refusal needs attention for this long, because a tool that sends each event once has lost that event. */
 const REFUSAL_SHOWN_MS = 24 * HOUR_MS;
@@ -32,7 +33,7 @@ export function intakeStatus(state: State, name: string): IntakeStatus | null {
   if (intake === undefined) return null;
   const { lastEvent = null, lastRefusal = null, open = 0 } = get(state.intakes, name) ?? {};
   const withTime = <Dated extends { readonly at: number }>(dated: Dated | null) =>
-    dated && { ...dated, at: new Date(dated.at).toISOString() };
+    dated && { ...dated, at: timeText(dated.at) };
   return {
     open,
     maxOpen: intake.maxOpen,

@@ -6,6 +6,7 @@
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
+import { shortened } from '../../lib/text/truncate.ts';
 
 /** Up to this many alerts of one name are listed individually. More are shown as a count. */
 const NAMED_MAX = 2;
@@ -48,7 +49,7 @@ export class AlertNames {
     const suffix = only !== undefined && own.length === 1 ? ` ${only[1]}` : labelsText(own.flat());
     // A headline has a limit of its own, and ends with the host, which must not be cut off.
     const characters = NAME_CHARACTERS + (alert.headline?.length ?? 0);
-    return cut(own.length === 0 ? name : `${name}${suffix}`, characters);
+    return shortened(own.length === 0 ? name : `${name}${suffix}`, characters);
   }
 
   /**
@@ -79,9 +80,6 @@ function titleOf({ headline, labels }: NamedAlert): string {
   return headline ?? labelValue(labels, 'alertname');
 }
 
-function cut(text: string, characters: number): string {
-  return text.length <= characters ? text : `${text.slice(0, characters).toWellFormed()}…`;
-}
 
 /** Sets each label in `values` to null if only one of `values` and `labels` has it, or if its values differ. */
 function noteDifferences(values: Map<string, string | null>, labels: Labels): void {

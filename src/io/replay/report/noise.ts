@@ -1,6 +1,6 @@
 /** The report's section on the noisiest alerts: alerts that fired repeatedly, or that caused needless notifications. */
 
-import { countedWithCommas } from '../../lib/text/counted.ts';
+import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import type { Section } from './blocks.ts';
 import type { SectionContext } from './section-context.ts';
@@ -14,11 +14,11 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
     .slice(0, ROWS_MAX)
     .map((row) => [
       row.by['alertname'] ?? '',
-      row.firings.toLocaleString('en-US'),
+      withCommas(row.firings),
       row.medianMs === null ? '–' : shortSpanText(row.medianMs),
-      row.flaps === 0 ? '–' : `${row.flaps.toLocaleString('en-US')}${quietText(row.quietForMs)}`,
-      row.notified.toLocaleString('en-US'),
-      row.needless === 0 ? '–' : row.needless.toLocaleString('en-US'),
+      row.flaps === 0 ? '–' : `${withCommas(row.flaps)}${quietText(row.quietForMs)}`,
+      withCommas(row.notified),
+      row.needless === 0 ? '–' : withCommas(row.needless),
     ]);
   const columns = [
     'Alert',

@@ -2,7 +2,7 @@
 
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { addToList } from '../../../projections/store/collections.ts';
-import { countedWithCommas } from '../../lib/text/counted.ts';
+import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
@@ -80,25 +80,25 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
   return [
     {
       name: 'alerts fired',
-      value: atLeast(alerts.more) + plain(fired.length),
+      value: atLeast(alerts.more) + withCommas(fired.length),
       note: atLeast(alerts.more) + countedWithCommas(firings, 'time'),
       tone: 'soft',
     },
     {
       name: 'notifications delivered',
-      value: plain(delivered),
+      value: withCommas(delivered),
       note: `to ${countedWithCommas(receivers, 'receiver')}`,
       tone: 'good',
     },
     {
       name: 'not delivered',
-      value: plain(undelivered),
+      value: withCommas(undelivered),
       note: `${countedWithCommas(failed, 'attempt')} failed`,
       tone: undelivered > 0 ? 'bad' : 'soft',
     },
     {
       name: 'alerts held back',
-      value: atLeast(deferrals.more + withheld.more) + plain(held),
+      value: atLeast(deferrals.more + withheld.more) + withCommas(held),
       note:
         deferred.length > 0
           ? 'silenced, inhibited, muted or deferred'
@@ -122,9 +122,6 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
 
 const LEADERLESS_BAD_MS = 5_000;
 
-function plain(count: number): string {
-  return count.toLocaleString('en-US');
-}
 
 function problemSection({ report }: SectionContext): readonly Section[] {
   const { problems } = report.facts;
@@ -179,7 +176,7 @@ function table(
   more: number,
   unlisted = 0,
 ): Block {
-  const inJson = unlisted === 0 ? 'all' : `${plain(more)} of them`;
+  const inJson = unlisted === 0 ? 'all' : `${withCommas(more)} of them`;
   const count = countedWithCommas(more + unlisted, 'more row');
   const text = more + unlisted > 0 ? `${count}: tocsin report -o json has ${inJson}.` : '';
   return { kind: 'table', columns, rows, more: text };
@@ -198,7 +195,7 @@ function aboutText(notification: ReportedNotification, names: AlertNames): strin
 
 function attemptsCell(notification: ReportedNotification): Cell {
   const attempts = attemptCount(notification);
-  const count = plain(Math.max(1, attempts));
+  const count = withCommas(Math.max(1, attempts));
   if (notification.isUncertain) return { text: `${count}, perhaps received twice`, tone: 'warn' };
   return attempts > 1 ? { text: count, tone: 'warn' } : count;
 }
@@ -233,7 +230,7 @@ function deferredRows(deferrals: readonly Deferral[], names: AlertNames) {
     receiver: 'all',
     about: names.all([...new Set(same.map(({ fingerprint }) => fingerprint))]),
     why,
-    times: same.length === 1 ? '1 breach' : `${plain(same.length)} breaches`,
+    times: same.length === 1 ? '1 breach' : `${withCommas(same.length)} breaches`,
     tone: same[0]?.ending === 'fired' ? ('warn' as const) : ('bad' as const),
   }));
 }
@@ -443,11 +440,11 @@ function withoutSection({ report, times }: SectionContext): readonly Section[] {
       name,
       times.time(each.at),
       each.would === each.was
-        ? `${plain(each.would)}, unchanged`
-        : `${plain(each.would)} instead of ${plain(each.was)}`,
-      plain(each.onlyWould),
-      plain(each.onlyWas),
-      plain(each.moved),
+        ? `${withCommas(each.would)}, unchanged`
+        : `${withCommas(each.would)} instead of ${withCommas(each.was)}`,
+      withCommas(each.onlyWould),
+      withCommas(each.onlyWas),
+      withCommas(each.moved),
     ];
   });
   const columns = ['Without', 'Time', 'Delivered', 'More', 'Fewer', 'At another time'];

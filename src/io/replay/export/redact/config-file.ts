@@ -24,6 +24,7 @@ import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts'
 import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
+import { WEEKDAYS } from '../../../lib/time/weekdays.ts';
 import { checkOf } from './checks.ts';
 import { alertName, fingerprint, labels, pseudonym } from './fields.ts';
 import { policyOf, scheduleOf } from './on-call.ts';
@@ -327,7 +328,6 @@ export function intervalOf({ name, parts }: TimeInterval, { names }: Context): o
   return { name: names.of('interval', name), time_intervals: parts.map(partOf) };
 }
 
-const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 
 function partOf({ daysOfMonth, months, times, weekdays, years, zone }: IntervalPart): object {
   const clock = (minutes: number): string =>

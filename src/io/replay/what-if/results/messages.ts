@@ -11,6 +11,7 @@ import { labelsText, labelValue, type Labels } from '../../../../commands/labels
 import type { Notification, NotifiedAlert, State } from '../../../../projections/state.ts';
 import { entries } from '../../../../projections/store/table.ts';
 import type { Transition } from '../../../../projections/transitions.ts';
+import { withCommas } from '../../../lib/text/counted.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { BlockedAlert } from '../../../queries/why-not/first-blocker.ts';
 import type { Episode, Episodes } from './episodes.ts';
@@ -104,7 +105,7 @@ export interface EntryOfSide {
 export class TooManyMessages extends Error {
   constructor() {
     super(
-      `the range holds over ${MESSAGES_MAX.toLocaleString('en-US')} notifications: ` +
+      `the range holds over ${withCommas(MESSAGES_MAX)} notifications: ` +
         'compare a shorter one, with --from and --to',
     );
     this.name = 'TooManyMessages';
