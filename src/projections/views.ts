@@ -17,7 +17,7 @@ import type { WaitingAlert } from './sources/source.ts';
 import type { Alert, Member, Notification, State } from './state.ts';
 import { runToCompletion, type Steps } from './store/steps.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
-import { entries, existing, get } from './store/table.ts';
+import { entries, existing } from './store/table.ts';
 import type { Origin } from './tables/alerts.ts';
 import type { AlertLimit } from './transitions.ts';
 import { valueOf } from './series/values.ts';
@@ -169,10 +169,6 @@ export function membersOf(state: State): readonly MemberView[] {
   return views.sort((a, b) => compareStrings(a.name, b.name) || compareStrings(a.node, b.node));
 }
 
-/** Whether a node was removed from the cluster. */
-export function isRemoved(state: State, node: string): boolean {
-  return get(state.members, node)?.removed === true;
-}
 
 /** Converts labels to an object. It has no prototype, so that a label can have any name, even `__proto__`. */
 export function labelsObject(labels: Labels): Readonly<Record<string, string>> {

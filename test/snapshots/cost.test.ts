@@ -1,8 +1,8 @@
 /** A snapshot costs what changed since the last one: in chunks, in bytes, and in pauses. */
 
 import { afterEach, describe, expect, it } from 'vitest';
+import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
-import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { CHUNK_KEYS } from '../../src/io/snapshots/format.ts';
 import type { Manifest } from '../../src/io/ports/snapshots.ts';
 import { Desk } from '../support/scenario.ts';
@@ -165,7 +165,7 @@ function chunksOf(manifests: readonly Manifest[]): readonly string[] {
 
 /** Hashes of all chunks in a store that may be open. */
 async function storedIn(folder: string): Promise<readonly string[]> {
-  const opened = await openExistingLevel(crashImage(folder));
+  const opened = await openLevel(crashImage(folder));
   if (!opened.ok) throw new Error(opened.message);
   const keys = await opened.db.keys(CHUNK_KEYS).all();
   await opened.db.close();

@@ -19,7 +19,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { redactSecrets } from '../../src/io/config/redact.ts';
 import { RowFilter } from '../../src/io/cli/snapshot/snapshot-filter.ts';
 import { showCommand } from '../../src/io/cli/snapshot/snapshot-show.ts';
-import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
+import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { rootOf } from '../../src/io/snapshots/root.ts';
 import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
 import type { Config } from '../../src/commands/config/config.ts';
@@ -497,7 +497,7 @@ async function makeGolden(golden: string, { reducers, story }: Golden): Promise<
 }
 
 async function compact(folder: string): Promise<void> {
-  const opened = await openExistingLevel(folder);
+  const opened = await openLevel(folder);
   if (!opened.ok) throw new Error(opened.message);
   // The declared type leaves out what browsers do not have.
   const db = opened.db as unknown as { compactRange(a: string, b: string): Promise<void> };

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
+import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { openSnapshotsReadOnly } from '../../src/io/snapshots/read-only.ts';
 import { busyDesk, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 import { thorough } from '../support/thorough.ts';
@@ -125,7 +125,7 @@ async function recordsOfSnapshots(count: number): Promise<readonly (readonly Rec
     const store = await openStore(folder);
     await store.save(desk.state, metaOf(desk));
     await store.close();
-    const opened = await openExistingLevel(folder);
+    const opened = await openLevel(folder);
     if (!opened.ok) throw new Error(opened.message);
     const all = await opened.db.iterator().all();
     await opened.db.close();

@@ -3,7 +3,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { openExistingLevel, type LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
+import { openLevel, type LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
 import { chunkKey } from '../../src/io/snapshots/format.ts';
 import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
 import { realPace, type Pace } from '../../src/io/lib/event-loop-yield.ts';
@@ -48,7 +48,7 @@ export async function inDatabase(
   folder: string,
   run: (db: LevelFolder) => Promise<unknown>,
 ): Promise<void> {
-  const opened = await openExistingLevel(folder);
+  const opened = await openLevel(folder);
   if (!opened.ok) throw new Error(opened.message);
   await run(opened.db);
   await opened.db.close();

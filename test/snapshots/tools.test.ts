@@ -7,9 +7,9 @@ import { Command } from 'commander';
 import { afterEach, describe, expect, it } from 'vitest';
 import { DamageReport } from '../../src/io/cli/snapshot/snapshot-damage.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
-import { openExistingLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { chunkKey, manifestKey } from '../../src/io/snapshots/format.ts';
 import type { Manifest } from '../../src/io/ports/snapshots.ts';
+import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { config } from '../support/scenario-config.ts';
 import type { Desk } from '../support/scenario.ts';
 import {
@@ -470,7 +470,7 @@ async function runInto(stdout: Writable, ...args: readonly string[]): Promise<Om
 }
 
 async function compact(dataDir: string): Promise<void> {
-  const opened = await openExistingLevel(path.join(dataDir, 'snapshots'));
+  const opened = await openLevel(path.join(dataDir, 'snapshots'));
   if (!opened.ok) throw new Error(opened.message);
   // The declared type leaves out what browsers do not have.
   const db = opened.db as unknown as { compactRange(a: string, b: string): Promise<void> };
@@ -480,7 +480,7 @@ async function compact(dataDir: string): Promise<void> {
 
 /** Flips a bit in the middle of a value. */
 async function overwrite(dataDir: string, key: string): Promise<void> {
-  const opened = await openExistingLevel(path.join(dataDir, 'snapshots'));
+  const opened = await openLevel(path.join(dataDir, 'snapshots'));
   if (!opened.ok) throw new Error(opened.message);
   const bytes = Uint8Array.from(await opened.db.get(key));
   const middle = bytes.length >> 1;

@@ -4,16 +4,10 @@
  * If {@link isRefreshOf} returns true, folding the refresh gives the same state as folding the full push.
  */
 
-import {
-  NO_TIMES,
-  type PushAlerts,
-  type PushedAlert,
-  type RefreshAlerts,
-} from '../../commands/input/alerts.ts';
+import { NO_TIMES, type PushedAlert } from '../../commands/input/alerts.ts';
 import { sameLabels } from '../../commands/labels.ts';
 import { clientTimeOf } from '../time/client-time.ts';
-import type { Alert, State } from '../state.ts';
-import { get } from '../store/table.ts';
+import type { Alert } from '../state.ts';
 
 /**
  * Whether the fold applies a refresh to this row. The node that proposed the refresh may have seen an older row. So a
@@ -39,20 +33,6 @@ export function refreshEndOf({ endsAt, startsAt }: PushedAlert): number {
   return startsAt === 0 && endsAt === 0 ? NO_TIMES : endsAt;
 }
 
-/**
- * Returns the full push that a refresh stands for, without the alerts that the fold ignores.
- *
- * `state` can be the state before the entry, because a leader never puts a refresh after a push of the same alert in
- * one entry. The result is inexact only if that entry resolves the alert or a check fires it.
- */
-export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAlerts): PushAlerts {
-  const { ends, fingerprints, offsetMs, source } = refresh;
-  const alerts = fingerprints.flatMap((key, i) => {
-    const [row, endsAt] = [get(state.alerts, key), ends[i] as number];
-    return row !== undefined && acceptsRefresh(row, endsAt) ? [pushOf(row, endsAt)] : [];
-  });
-  return { kind: 'alerts', source, alerts, ...(offsetMs === undefined ? {} : { offsetMs }) };
-}
 
 /** Whether `pushed`, which has the same labels as `row`, can be written to the log as a refresh. */
 export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {

@@ -10,9 +10,10 @@ import {
   REDUCERS_MAX,
   reducerVersionOf,
 } from '../../../src/projections/reducers.ts';
+import type { State } from '../../../src/projections/state.ts';
 import { pagesOf, sizesOf, stateFrom } from '../../../src/projections/tables/snapshot-pages.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
-import { isRemoved, membersOf } from '../../../src/projections/views.ts';
+import { membersOf } from '../../../src/projections/views.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 
@@ -168,3 +169,7 @@ describe('a snapshot', () => {
     expect(Object.keys(sizesOf(again))).not.toContain('members');
   });
 });
+
+function isRemoved(state: State, node: string): boolean {
+  return get(state.members, node)?.removed === true;
+}

@@ -35,10 +35,6 @@ export async function openLevel(folder: string): Promise<OpenedLevel> {
   return open(folder, await holdsNothing(folder));
 }
 
-/** Opens a folder that must already hold a database. */
-export async function openExistingLevel(folder: string): Promise<OpenedLevel> {
-  return open(folder, false);
-}
 
 /**
  * Rewrites the tables in a key range without the deleted values. LevelDB does that on its own only after many further
