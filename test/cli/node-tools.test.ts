@@ -27,7 +27,7 @@ test('entries that the node has not applied are not shown: they may never be com
   const { exit, out, talk } = await asked('replay', '-o', 'json');
   expect(exit).toEqual([0]);
   expect(JSON.parse(out)).toMatchObject({ summary: { lastIndex } });
-  expect(talk).toContain(`up to entry ${lastIndex}, the last one that this node has applied`);
+  expect(talk).toContain(`up to entry ${lastIndex}, the last entry that this node has applied`);
 
   const beyond = await asked('replay', '--from', String(lastIndex + 1));
   expect(beyond.exit).toEqual([2]);

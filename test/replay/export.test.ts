@@ -86,7 +86,7 @@ describe('tocsin export', () => {
       });
       const [note, ...others] = stderr.lines.filter((line) => line.includes('is an export'));
       expect(note).toMatch(
-        /^note: .* labels, names and texts are replaced, and the hashes are those/,
+        /^note: .* labels, names and texts are replaced, and the hashes are computed/,
       );
       expect(others).toEqual([]);
     }

@@ -43,7 +43,7 @@ test('tune measures each breach from its own beginning, and says which check it 
   const folder = await recorded(rising().at('1:08').reading('s', 1).at('3:00').reading('other', 1));
   const { lines, talk } = await ask(tuneCommand, folder, '--check', 'Hi', '--for', '20s');
   expect(lines[1]).toBe('30s | · | · | · | 2 | 8.0s | now');
-  expect(talk).toContain('2 checks have the name Hi: the values are those of the first');
+  expect(talk).toContain('2 checks have the name Hi: the values come from the first check');
 });
 
 test('noise takes the `for` of the check whose alert flaps', async () => {

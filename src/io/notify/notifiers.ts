@@ -141,7 +141,7 @@ export function notifierOf<Settings>(
     async (text, request, signal) => {
       const settings = parsed.of(text);
       if (settings === null)
-        return rejectedResult(`its settings are not those of a ${schema.type}`);
+        return rejectedResult(`its settings are not valid for the type ${schema.type}`);
       return send(settings.value, request, context, signal);
     };
   const prepareDelivery = async (decided: Delivery, settings: Settings): Promise<Delivery> => {
@@ -172,7 +172,7 @@ export function notifierOf<Settings>(
     send: async (decided, signal) => {
       const settings = parsed.of(decided.settings);
       if (settings === null)
-        return rejectedResult(`its settings are not those of a ${schema.type}`);
+        return rejectedResult(`its settings are not valid for the type ${schema.type}`);
       const delivery = await prepareDelivery(decided, settings.value);
       if (delivery.templates !== undefined) {
         await prepareTemplates(delivery.templates, context.clock);
@@ -198,7 +198,7 @@ export function notifierOf<Settings>(
     },
     render: async (decided) => {
       const settings = parsed.of(decided.settings);
-      if (settings === null) throw new Error(`its settings are not those of a ${schema.type}`);
+      if (settings === null) throw new Error(`its settings are not valid for the type ${schema.type}`);
       if (integration.render === undefined) return null;
       const delivery = await prepareDelivery(decided, settings.value);
       await prepareTemplates(delivery.templates, context.clock);

@@ -311,7 +311,7 @@ function looksFar(compiled: RE2JS): boolean {
   };
   /**
    * Returns the instructions reachable from `pc`: all of them if `readsOn` is true, and otherwise only up to the next
-   * one that consumes a character.
+   * instruction that consumes a character.
    */
   const after = (pc: number, readsOn: boolean): ReadonlySet<number> => {
     const seen = new Set<number>();

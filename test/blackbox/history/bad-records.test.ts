@@ -232,7 +232,7 @@ const INPUTS: Readonly<Record<string, Input>> = {
       const [one, other] = [await recorded(), await recorded({ clusterId: 'another' })];
       return `${one.folder},${other.folder}`;
     },
-    says: /^error: these are directories of different clusters \(cluster, another\): name those of one$/m,
+    says: /^error: these are directories of different clusters \(cluster, another\): name only directories of one cluster$/m,
     exit: 1,
   },
 };

@@ -309,7 +309,7 @@ describe('GET /tocsin/v1/explain', () => {
       ask: String.raw`tocsin replay /var/lib/tocsin --alert '{alertname="Loud", team=~"it'\''s.*"}'`,
     });
     expect(memory.notKnown).toContain(
-      `One that ended before ${at(now - 15 * 60_000)} may have fired, and notifications may have been`,
+      `An alert that ended before ${at(now - 15 * 60_000)} may have fired, and notifications may have been`,
     );
     // The list of notifications says since when it is complete.
     const listed = await desk.get('/tocsin/v1/notifications');

@@ -145,7 +145,7 @@ function clusterOf(flags: Flags): Cluster | string {
     };
     if (port !== listens.port) {
       process.stderr.write(
-        'note: members reach this node at the port of --cluster.listen-address, not at that of --cluster.advertise-address\n',
+        'note: members reach this node at the port of --cluster.listen-address, not at the port of --cluster.advertise-address\n',
       );
     }
     return { advertise: host === ANY_HOST ? null : host, join };

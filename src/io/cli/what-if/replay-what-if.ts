@@ -156,7 +156,7 @@ async function runAndPrint(
     const message = 'no alert that --alert names fired in A or in B';
     return printUsageError(stderr, {
       message,
-      hint: 'tocsin replay --what firing lists those of A',
+      hint: 'tocsin replay --what firing lists the alerts that fired in A',
     });
   }
   const overdue = differences.overdue.length;

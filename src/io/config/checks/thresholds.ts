@@ -116,7 +116,7 @@ export function readLevels(reader: Reader, given: GivenCheck, path: Path): Level
     return refuse(
       [kind, severity],
       message,
-      'the threshold of one level must lie beyond that of the other',
+      'the threshold of one level must lie beyond the threshold of the other level',
     );
   }
   return levels;

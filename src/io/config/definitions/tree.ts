@@ -48,7 +48,7 @@ export function typedValue(value: Value, forms: readonly JsonSchema[]): unknown 
 
 /**
  * Returns the parser for a scalar whose schema allows `types`, or null for a string. A schema that allows both `number`
- * and `boolean` is that of a string.
+ * and `boolean` describes a string.
  */
 function readerOf(types: readonly string[]): z.ZodType | null {
   if (types.includes('integer')) return integer;

@@ -33,7 +33,7 @@ const NAMES_PER_ROTATION_MAX = 4_096;
 const LOOK_AHEAD_DAYS_MAX = 366;
 const DIGEST_LIMIT_MAX = 1_000_000;
 const LOCAL_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)?$/;
-const LOCAL_TIME_HINT = 'write for example 2026-01-05T09:00; the zone is that of location';
+const LOCAL_TIME_HINT = 'write for example 2026-01-05T09:00; the key location gives the time zone';
 const CONTRACTS = ['always', 'unless_muted'] as const;
 
 const anyName = name(LIMITS.name);

@@ -226,7 +226,7 @@ export class Proposer {
       pending,
       pending.term === term
         ? { type: 'applied', index }
-        : { type: 'unknown', message: 'the entry was overwritten by that of another leader' },
+        : { type: 'unknown', message: 'the entry was overwritten by an entry of another leader' },
     );
   }
 

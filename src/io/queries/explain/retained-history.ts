@@ -37,7 +37,7 @@ export function retainedHistory(
   const alerts = timeOrNull(now - RESOLVED_KEEP_MS);
   const ofAlerts = isFound
     ? `Earlier firings that ended before ${alerts} are not shown.`
-    : `This node has no such alert. One that ended before ${alerts} may have fired, and ` +
+    : `This node has no such alert. An alert that ended before ${alerts} may have fired, and ` +
       'notifications may have been sent.';
   return {
     alertsSince: alerts,

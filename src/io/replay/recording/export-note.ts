@@ -48,6 +48,6 @@ export function noteText(
 ): string {
   const what = `note: ${directory} is an export of entries ${firstIndex} to ${lastIndex} of ${isRedacted ? 'a cluster' : `cluster ${clusterId}`}`;
   const hashes =
-    'labels, names and texts are replaced, and the hashes are those of the replaced content';
+    'labels, names and texts are replaced, and the hashes are computed from the replaced content';
   return `${what}, written by tocsin ${build}${isRedacted ? `; ${hashes}` : ''}`;
 }

@@ -39,7 +39,7 @@ export async function openSnapshotsOf(given: string): Promise<OpenedReadOnlySnap
 export function clustersProblem(ids: ReadonlySet<string>): string | null {
   const origins = new Set(Array.from(ids, (id) => epochOf(id).origin));
   if (origins.size < 2) return null;
-  return `these are directories of different clusters (${[...ids].join(', ')}): name those of one`;
+  return `these are directories of different clusters (${[...ids].join(', ')}): name only directories of one cluster`;
 }
 
 /** Returns the cluster id in the newest readable snapshot, or an empty list if no snapshot is readable. */

@@ -149,7 +149,7 @@ export function limitedTo(recording: Recording, last: number): Recording {
     load: ({ from, to }) => recording.load({ from, to: Math.min(to, last) }),
     segments: segments.filter((first) => isWithin(first)),
     manifests: manifests.filter(({ index }) => isWithin(index)),
-    remarks: [...remarks, `reading up to entry ${last}, the last one that this node has applied`],
+    remarks: [...remarks, `reading up to entry ${last}, the last entry that this node has applied`],
   };
 }
 

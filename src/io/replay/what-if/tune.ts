@@ -191,7 +191,7 @@ function requireLevel(config: Config, { check, level }: TuneQuery): void {
 }
 
 function sharedNameNote(checks: number, { check, knob }: TuneQuery): string {
-  const values = knob.isOfCheck ? 'the values are those of the first, and ' : '';
+  const values = knob.isOfCheck ? 'the values come from the first check, and ' : '';
   return `${checks} checks have the name ${check}: ${values}the alerts of all are counted`;
 }
 

@@ -78,7 +78,7 @@ export class Patterns {
     const pattern = matched.length === 0 ? this.#names.of('pattern', value) : [...texts].join('|');
     if (pattern.length > LIMITS.regexLength) {
       throw new NotExported(
-        `a matcher of the label ${name} matches ${matched.length} values, too many for one that lists them`,
+        `a matcher of the label ${name} matches ${matched.length} values, too many to list in one matcher`,
       );
     }
     return { name, op, value: pattern };
