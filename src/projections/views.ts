@@ -169,7 +169,6 @@ export function membersOf(state: State): readonly MemberView[] {
   return views.sort((a, b) => compareStrings(a.name, b.name) || compareStrings(a.node, b.node));
 }
 
-
 /** Converts labels to an object. It has no prototype, so that a label can have any name, even `__proto__`. */
 export function labelsObject(labels: Labels): Readonly<Record<string, string>> {
   // This takes a third of the memory of `Object.create(null)`, which creates a hash table.

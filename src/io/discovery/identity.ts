@@ -108,7 +108,6 @@ function read(key: string, text: string): Identity {
   );
 }
 
-
 function conflict(key: string, old: string, founder: string, clusterId: string): string {
   return (
     `${key} in etcd names cluster ${old} of node ${founder}, not ${clusterId} or a predecessor: ` +

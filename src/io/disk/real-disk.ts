@@ -109,7 +109,6 @@ async function makeDirectory(directory: string): Promise<void> {
   }
 }
 
-
 function isMissing(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }

@@ -1,6 +1,5 @@
 /** Errors of the HTTP client, and descriptions of them that reveal nothing of the request, which may hold secrets. */
 
-
 /** A failure that this client detected itself, such as a timeout. The message can be shown to users. */
 export class HttpClientError extends Error {}
 

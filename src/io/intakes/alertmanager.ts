@@ -6,7 +6,16 @@
 
 import { fingerprint, labelsFrom } from '../../commands/labels.ts';
 import { isObject } from '../lib/text/json-values.ts';
-import { fieldsOf, firstText, textOf, timeOf, wordOf, type Draft, type Fields, type Pair } from './draft.ts';
+import {
+  fieldsOf,
+  firstText,
+  textOf,
+  timeOf,
+  wordOf,
+  type Draft,
+  type Fields,
+  type Pair,
+} from './draft.ts';
 
 /** Whether the body has a list `alerts` of objects. An empty list counts too, and changes nothing. */
 export function hasAlertList({ alerts }: Fields): boolean {

@@ -40,7 +40,6 @@ export interface Draft {
 /** The drafts of a body, or the reason to refuse the body. The reason never quotes the body. */
 export type Read = Iterable<Draft> | { readonly refusal: string };
 
-
 /** Returns the value if it is an object, and otherwise an empty object. */
 export function fieldsOf(value: unknown): Fields {
   return isObject(value) ? value : {};

@@ -10,7 +10,14 @@ import {
   type Intake,
   type IntakeEvent,
 } from '../../commands/input/intakes.ts';
-import { labelPairs, labelsFrom, labelsFromList, labelValue, textLengthOf, type Labels } from '../../commands/labels.ts';
+import {
+  labelPairs,
+  labelsFrom,
+  labelsFromList,
+  labelValue,
+  textLengthOf,
+  type Labels,
+} from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { cutText, fewerPairs, valueLengthFor } from '../lib/text/cut-labels.ts';
 import { firstText, textOf, type Draft, type Fields } from './draft.ts';
@@ -52,7 +59,6 @@ export function eventOf(
 export function lengthOfEvent({ annotations, id, labels, url }: IntakeEvent): number {
   return id.length + url.length + textLengthOf(labels) + textLengthOf(annotations);
 }
-
 
 function storable(text: string, lengthMax: number, { key }: EventRules): string {
   return cutText(withoutKey(text, key).toWellFormed(), lengthMax);

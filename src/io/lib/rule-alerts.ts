@@ -7,7 +7,15 @@
  */
 
 import { RULE_ALERTS_MAX } from '../../commands/input/evaluation.ts';
-import { fingerprint, labelPairs, labelsFrom, labelsFromList, labelsText, textLengthOf, type Labels } from '../../commands/labels.ts';
+import {
+  fingerprint,
+  labelPairs,
+  labelsFrom,
+  labelsFromList,
+  labelsText,
+  textLengthOf,
+  type Labels,
+} from '../../commands/labels.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { AlertingRule } from '../../commands/config/rule-groups.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -143,7 +151,6 @@ function fitLabels(list: Labels, valueMax: number): Labels {
     : valueMax;
   return list.map((text, i) => (i % 2 === 0 ? cutName(text) : cutText(text, lengthMax)));
 }
-
 
 function valueText(value: number): string {
   if (value === Infinity) return '+Inf';

@@ -9,7 +9,21 @@
 
 import { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { exclusive, fields, flag, goDuration, lazy, maybe, refuse, secret, storedForm, templated, text, url, type Shape } from '../schema/fields.ts';
+import {
+  exclusive,
+  fields,
+  flag,
+  goDuration,
+  lazy,
+  maybe,
+  refuse,
+  secret,
+  storedForm,
+  templated,
+  text,
+  url,
+  type Shape,
+} from '../schema/fields.ts';
 import type { GlobalSettings } from '../schema/global.ts';
 import { httpConfig, type HttpConfig } from '../schema/http-config.ts';
 import { good, type Parsed } from '../lib/parsed.ts';
@@ -192,10 +206,12 @@ export function checkAnswerKeys(
 }
 
 /** One item of `fields` in an attachment of Slack or Mattermost. */
-export const attachmentField = fields({ title: maybe(templated), value: maybe(templated), short: maybe(flag) }).superRefine(
-  (given, context) => {
-    for (const key of ['title', 'value'] as const) {
-      if ((given[key] ?? '') === '') refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
-    }
-  },
-);
+export const attachmentField = fields({
+  title: maybe(templated),
+  value: maybe(templated),
+  short: maybe(flag),
+}).superRefine((given, context) => {
+  for (const key of ['title', 'value'] as const) {
+    if ((given[key] ?? '') === '') refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
+  }
+});

@@ -198,7 +198,8 @@ export function notifierOf<Settings>(
     },
     render: async (decided) => {
       const settings = parsed.of(decided.settings);
-      if (settings === null) throw new Error(`its settings are not valid for the type ${schema.type}`);
+      if (settings === null)
+        throw new Error(`its settings are not valid for the type ${schema.type}`);
       if (integration.render === undefined) return null;
       const delivery = await prepareDelivery(decided, settings.value);
       await prepareTemplates(delivery.templates, context.clock);

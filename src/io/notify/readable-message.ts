@@ -47,7 +47,6 @@ export function renderedMessage(
   };
 }
 
-
 function textsAt(value: unknown, [key, ...rest]: readonly string[]): readonly string[] {
   if (key === undefined) return typeof value === 'string' && value !== '' ? [value] : [];
   if (typeof value !== 'object' || value === null) return [];

@@ -47,7 +47,6 @@ export function extraRowsOf({ annotations, groups, labels }: Alert): number {
   return Math.max(0, Math.floor(bytes / BYTES.row) - USUAL_ROWS_MAX);
 }
 
-
 /**
  * Subtracts the extra rows of a new large alert from the capacity, so that one entry cannot fire thousands of large
  * alerts. Call this after the alert has joined its groups.

@@ -33,7 +33,6 @@ export function refreshEndOf({ endsAt, startsAt }: PushedAlert): number {
   return startsAt === 0 && endsAt === 0 ? NO_TIMES : endsAt;
 }
 
-
 /** Whether `pushed`, which has the same labels as `row`, can be written to the log as a refresh. */
 export function isRefreshOf(row: Alert, pushed: PushedAlert): boolean {
   return (

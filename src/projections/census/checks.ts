@@ -63,7 +63,8 @@ export function checksByName(state: Configured): ReadonlyMap<string, readonly An
   const known = config === null ? undefined : byNameOf.get(config);
   if (known !== undefined) return known;
   const byName = new Map<string, AnyCheck[]>();
-  for (const each of [...checksOf(config, facts).all, ...expressionChecksOf(state).byId.values()]) addToList(byName, each.check.name, each);
+  for (const each of [...checksOf(config, facts).all, ...expressionChecksOf(state).byId.values()])
+    addToList(byName, each.check.name, each);
   if (config !== null) byNameOf.set(config, byName);
   return byName;
 }

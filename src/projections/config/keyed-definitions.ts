@@ -11,7 +11,10 @@ interface Index<Item> {
   readonly byKeyHash: ReadonlyMap<string, Item>;
 }
 
-const NONE: Index<never> = { byName: new Map<string, never>(), byKeyHash: new Map<string, never>() };
+const NONE: Index<never> = {
+  byName: new Map<string, never>(),
+  byKeyHash: new Map<string, never>(),
+};
 const indexes = new WeakMap<readonly Keyed[], Index<Keyed>>();
 
 /** Returns the index of a list of the configuration. The index is built once for each list. */

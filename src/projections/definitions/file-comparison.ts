@@ -101,7 +101,6 @@ function* ownRoutesByName(root: RouteNode): Steps<ReadonlyMap<string, readonly R
   return byName;
 }
 
-
 function meaningOf(list: ListName, item: Named): object {
   if (list === 'expressionChecks') return checkMeaning(item as ExpressionCheck);
   if (list === 'heartbeats') {

@@ -124,7 +124,6 @@ function* rankedPairs(
   return pairs.sort((a, b) => bySimilarity(a.similarity, b.similarity));
 }
 
-
 /**
  * Returns the `edit` to store in the row of a continued rule, where `at` is the time of the reload. If the reload
  * cannot change the rule's alerts, returns the row's existing `edit`, which is usually undefined.

@@ -130,7 +130,6 @@ class Pairs<Item> {
   }
 }
 
-
 interface Named {
   readonly name: string;
 }

@@ -113,7 +113,6 @@ function secondsText(ms: number): string {
   return ms < 1_000 ? `${ms} ms` : `${(ms / 1_000).toFixed(2)} s`;
 }
 
-
 function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }

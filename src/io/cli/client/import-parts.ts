@@ -57,7 +57,9 @@ export async function importParts(
  */
 export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
   for (const part of packItems(silences)) yield { silences: part, notifications: [] };
-  const byGroup = groupBy(notifications, ({ group, receiver }) => JSON.stringify([receiver, group]));
+  const byGroup = groupBy(notifications, ({ group, receiver }) =>
+    JSON.stringify([receiver, group]),
+  );
   for (const part of packItems(byGroup.values()))
     yield { silences: [], notifications: part.flat() };
 }

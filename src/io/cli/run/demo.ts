@@ -132,7 +132,6 @@ function hasTerminalClosed(): boolean {
   return [process.stdout, process.stderr].some(({ fd, isTTY }) => isTTY && !isatty(fd));
 }
 
-
 function welcome(bound: LogLine): string {
   // A browser cannot open the address that stands for all interfaces.
   const [http, carbon = ''] = [bound.http, bound.carbon].map((address = '') =>

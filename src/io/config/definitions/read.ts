@@ -200,7 +200,6 @@ function withinItem(problem: DefinitionProblem): DefinitionProblem {
   return { path: 'line' in problem ? path.replace(/^\w+\[0\]\.?/, '') : path, message, hint };
 }
 
-
 interface Reading {
   readonly reader: Reader;
   readonly names: Names;

@@ -6,7 +6,7 @@
  */
 
 import type { z } from 'zod';
-import { isObject, type JsonObject } from '../../lib/text/json-values.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import { asObject, flag, integer, number } from '../../schema/fields.ts';
 import { jsonSchemaOf, type JsonSchema } from '../../schema/json-schema.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
@@ -15,8 +15,6 @@ import { plainOf } from '../files/json.ts';
 import { SECTIONS } from '../sections.ts';
 
 export { isObject, type JsonObject } from '../../lib/text/json-values.ts';
-
-
 
 /** Converts JSON to a tree. The caller must have validated `json` with {@link faultOfJson}. */
 export function treeOf(json: unknown): Value {

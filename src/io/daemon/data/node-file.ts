@@ -9,7 +9,7 @@
  * would treat new requests as already applied.
  */
 
-import { open, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
 import type { LogIdentity } from '../../../log/entry.ts';
@@ -180,7 +180,6 @@ async function read(directory: string): Promise<NodeFacts | null> {
     `${file} is invalid (${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}).`,
   );
 }
-
 
 async function write(directory: string, facts: NodeFacts): Promise<void> {
   await replaceJsonFile(path.join(directory, FILE), { format: 1, ...facts });

@@ -116,7 +116,6 @@ async function write(merge: Merge): Promise<Merge> {
   return merge;
 }
 
-
 function unlessMissing(error: NodeJS.ErrnoException): null {
   if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return null;
   throw error;

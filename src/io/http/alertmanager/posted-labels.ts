@@ -7,7 +7,12 @@
  */
 
 import { LIMITS } from '../../../commands/limits.ts';
-import { annotationsFromList, labelsFromList, textLengthOf, type Labels } from '../../../commands/labels.ts';
+import {
+  annotationsFromList,
+  labelsFromList,
+  textLengthOf,
+  type Labels,
+} from '../../../commands/labels.ts';
 import { cutName, cutText, fewerPairs, valueLengthFor } from '../../lib/text/cut-labels.ts';
 import { nameFault } from './names.ts';
 import { wellFormed } from './posted-fields.ts';
@@ -45,7 +50,6 @@ export function readAnnotations(
   const all = rules.keepsEmptyAnnotations ? annotationsFromList(pairs) : labelsFromList(pairs);
   return fitLabels(all, LIMITS.labelValue, textMax, rules);
 }
-
 
 /** Returns `[name, value, …]` in the posted order, or an error message. */
 function readPairs(

@@ -10,7 +10,6 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 const UNSET = '0001-01-01T00:00:00.000Z';
 const UNSET_MS = Date.parse(UNSET);
 
-
 /** From this time on, years have more than four digits. */
 const YEAR_10000_MS = Date.parse('+010000-01-01T00:00:00Z');
 /** `00` to `59`. */

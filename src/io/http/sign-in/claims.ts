@@ -127,7 +127,6 @@ function find(value: unknown, path: string): readonly unknown[] {
     });
 }
 
-
 function isStorable(value: unknown): value is string {
   return (
     typeof value === 'string' &&

@@ -2,7 +2,6 @@
 
 import { isObject } from '../../lib/text/json-values.ts';
 
-
 /** The most characters of an error of the provider that are shown and logged. */
 const REASON_LENGTH_MAX = 400;
 

@@ -7,7 +7,14 @@
 import { isObject } from '../../lib/text/json-values.ts';
 import type { Grant, OidcSettings, ProxyAuthSettings } from '../../ports/sign-in.ts';
 import type { LogFields } from '../../ports/system.ts';
-import { addressOf, groupsIn, hasTooManyGroups, isGoogle, type Claims, type Identity } from './claims.ts';
+import {
+  addressOf,
+  groupsIn,
+  hasTooManyGroups,
+  isGoogle,
+  type Claims,
+  type Identity,
+} from './claims.ts';
 import { domainOf, grantedGroups, type User } from './users.ts';
 
 /** The most groups, grants or claims in one list. Further items are only counted, to keep a log line readable. */

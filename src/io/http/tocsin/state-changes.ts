@@ -121,7 +121,6 @@ function isVisible({ after, before }: RowChange<Alert>): boolean {
   );
 }
 
-
 /** Merges two sets of changes into one. */
 export function bothChanges(a: Changed, b: Changed): Changed {
   return {

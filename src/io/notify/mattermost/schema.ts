@@ -2,10 +2,14 @@
 
 import { exclusive, fields, flag, maps, maybe, templated } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { attachmentField, integrationSchema, isGiven, webhookUrlKeys } from '../integration-schema.ts';
+import {
+  attachmentField,
+  integrationSchema,
+  isGiven,
+  webhookUrlKeys,
+} from '../integration-schema.ts';
 
 const template = maybe(templated);
-
 
 const attachmentKeys = {
   fallback: template,

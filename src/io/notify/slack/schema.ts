@@ -17,7 +17,14 @@ import {
 import type { GlobalSettings } from '../../schema/global.ts';
 import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { answerKeys, attachmentField, checkAnswerKeys, integrationSchema, isGiven, plainText } from '../integration-schema.ts';
+import {
+  answerKeys,
+  attachmentField,
+  checkAnswerKeys,
+  integrationSchema,
+  isGiven,
+  plainText,
+} from '../integration-schema.ts';
 
 export const DEFAULT_TEXT = '{{ template "slack.default.text" . }}';
 
@@ -25,7 +32,6 @@ const template = maybe(templated);
 
 /** The only method of Slack whose messages can be updated later. */
 const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
-
 
 const confirmation = fields({
   text: template,

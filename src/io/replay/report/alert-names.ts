@@ -80,7 +80,6 @@ function titleOf({ headline, labels }: NamedAlert): string {
   return headline ?? labelValue(labels, 'alertname');
 }
 
-
 /** Sets each label in `values` to null if only one of `values` and `labels` has it, or if its values differ. */
 function noteDifferences(values: Map<string, string | null>, labels: Labels): void {
   const own = new Map(labelPairs(labels));

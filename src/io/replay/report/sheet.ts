@@ -122,7 +122,6 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
 
 const LEADERLESS_BAD_MS = 5_000;
 
-
 function problemSection({ report }: SectionContext): readonly Section[] {
   const { problems } = report.facts;
   if (problems.length === 0) return [];

@@ -35,7 +35,6 @@ export async function openLevel(folder: string): Promise<OpenedLevel> {
   return open(folder, await holdsNothing(folder));
 }
 
-
 /**
  * Rewrites the tables in a key range without the deleted values. LevelDB does that on its own only after many further
  * writes.

@@ -328,7 +328,6 @@ export function intervalOf({ name, parts }: TimeInterval, { names }: Context): o
   return { name: names.of('interval', name), time_intervals: parts.map(partOf) };
 }
 
-
 function partOf({ daysOfMonth, months, times, weekdays, years, zone }: IntervalPart): object {
   const clock = (minutes: number): string =>
     `${String(Math.floor(minutes / 60)).padStart(2, '0')}:${String(minutes % 60).padStart(2, '0')}`;
