@@ -9,12 +9,11 @@
 import { senderOf } from '../commands/input/senders.ts';
 import type { Cause } from '../commands/notifications/causes.ts';
 import { labelPairs, labelValue, type Labels } from '../commands/labels.ts';
-import { compareStrings } from './store/compare-strings.ts';
 import { logTimeOf } from './time/client-time.ts';
 import { limitReached } from './alerts/deferrals.ts';
 import { waitingAlertsInSteps } from './sources/registry.ts';
 import type { WaitingAlert } from './sources/source.ts';
-import type { Alert, Member, Notification, State } from './state.ts';
+import type { Alert, Notification, State } from './state.ts';
 import { runToCompletion, type Steps } from './store/steps.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
 import { entries, existing } from './store/table.ts';
@@ -155,19 +154,6 @@ export function openAttempts(state: State): readonly OpenAttempt[] {
   return runToCompletion(openAttemptsInSteps(state));
 }
 
-export interface MemberView extends Member {
-  /** The node id. */
-  readonly node: string;
-}
-
-/** Returns the members of the cluster, sorted by name and then by node id. Removed members are left out. */
-export function membersOf(state: State): readonly MemberView[] {
-  const views: MemberView[] = [];
-  for (const [node, member] of entries(state.members)) {
-    if (!member.removed) views.push({ node, ...member });
-  }
-  return views.sort((a, b) => compareStrings(a.name, b.name) || compareStrings(a.node, b.node));
-}
 
 /** Converts labels to an object. It has no prototype, so that a label can have any name, even `__proto__`. */
 export function labelsObject(labels: Labels): Readonly<Record<string, string>> {

@@ -11,9 +11,9 @@ import {
   reducerVersionOf,
 } from '../../../src/projections/reducers.ts';
 import type { State } from '../../../src/projections/state.ts';
+import { compareStrings } from '../../../src/projections/store/compare-strings.ts';
 import { pagesOf, sizesOf, stateFrom } from '../../../src/projections/tables/snapshot-pages.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
-import { membersOf } from '../../../src/projections/views.ts';
 import { pageBytes, reloaded } from '../../support/scenario-fold.ts';
 import { Desk } from '../../support/scenario.ts';
 
@@ -172,4 +172,12 @@ describe('a snapshot', () => {
 
 function isRemoved(state: State, node: string): boolean {
   return get(state.members, node)?.removed === true;
+}
+
+/** Returns the members that are not removed, sorted by name and then by node id. */
+function membersOf(state: State) {
+  return [...entries(state.members)]
+    .filter(([, member]) => !member.removed)
+    .map(([node, member]) => ({ node, ...member }))
+    .sort((a, b) => compareStrings(a.name, b.name) || compareStrings(a.node, b.node));
 }

@@ -128,7 +128,7 @@ export class Cluster {
    * Waits until all members are ready and have applied the same index, and no notification is pending. Returns that
    * index, or null after a timeout.
    */
-  async untilSettled(limitMs: number, signal?: AbortSignal): Promise<number | null> {
+  async untilSettled(limitMs: number): Promise<number | null> {
     let before = -1;
     let settledAt: number | null = null;
     await until(
@@ -140,7 +140,6 @@ export class Cluster {
         return settledAt !== null;
       },
       limitMs,
-      signal,
     );
     return settledAt;
   }

@@ -20,8 +20,8 @@ export function oneLine(text: string, max = NAME_MAX): string {
 }
 
 /** Lists the first items of `total`, such as `a, b and 3 more`. */
-export function listText(first: readonly string[], total: number, separator = ', '): string {
-  return first.join(separator) + (total > first.length ? ` and ${total - first.length} more` : '');
+export function listText(first: readonly string[], total: number): string {
+  return first.join(', ') + (total > first.length ? ` and ${total - first.length} more` : '');
 }
 
 /** Ends a text with a full stop, unless it already ends like a sentence. */

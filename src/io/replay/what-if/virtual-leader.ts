@@ -151,16 +151,13 @@ export class VirtualLeader {
     this.#modules = modules;
   }
 
-  /**
-   * Starts to lead at the time `at`. No group is decided for `startDelayMs`. Attempts that an earlier leader left open
-   * get the outcome `unknown`.
-   */
-  start(at: number, startDelayMs = 0): void {
+  /** Starts to lead at the time `at`. Attempts that an earlier leader left open get the outcome `unknown`. */
+  start(at: number): void {
     const { log } = this.#modules;
     this.#isLeading = true;
     this.#now = at;
     this.#settled = null;
-    this.#holdUntil = at + startDelayMs;
+    this.#holdUntil = at;
     const status = hasRule(log.state, 'failures') ? OWN_FAULT_STATUS : 0;
     const orphans = openAttempts(log.state)
       .filter(({ id }) => !this.#leaves({ table: 'openAttempt', key: id, at }))
