@@ -154,7 +154,6 @@ export function openAttempts(state: State): readonly OpenAttempt[] {
   return runToCompletion(openAttemptsInSteps(state));
 }
 
-
 /** Converts labels to an object. It has no prototype, so that a label can have any name, even `__proto__`. */
 export function labelsObject(labels: Labels): Readonly<Record<string, string>> {
   // This takes a third of the memory of `Object.create(null)`, which creates a hash table.

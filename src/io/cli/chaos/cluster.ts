@@ -131,16 +131,13 @@ export class Cluster {
   async untilSettled(limitMs: number): Promise<number | null> {
     let before = -1;
     let settledAt: number | null = null;
-    await until(
-      async () => {
-        const index = await this.#commonIndex();
-        if (index !== null && index === before && !(await this.#hasPendingNotifications()))
-          settledAt = index;
-        before = index ?? -1;
-        return settledAt !== null;
-      },
-      limitMs,
-    );
+    await until(async () => {
+      const index = await this.#commonIndex();
+      if (index !== null && index === before && !(await this.#hasPendingNotifications()))
+        settledAt = index;
+      before = index ?? -1;
+      return settledAt !== null;
+    }, limitMs);
     return settledAt;
   }
 

@@ -1,6 +1,6 @@
 /** `tocsin check owner FILE NAME…` shows which shard owns a series or a heartbeat. It needs no running node. */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { normalizeDots } from '../../../commands/input/series-path.ts';
 import { intakesIn } from '../../../projections/intakes/definitions.ts';
 import { ownerOf } from '../../../projections/match/ownership.ts';
@@ -9,8 +9,8 @@ import { problemText } from '../../config/problems.ts';
 import { KEEP_CHECKS } from '../../config/sharding/own-part.ts';
 import { withoutKey } from '../../config/sharding/written.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { toggle } from '../shared/environment.ts';
 import { Output } from '../shared/render-output.ts';
 
 interface Flags {
@@ -22,14 +22,7 @@ export function checkOwnerCommand(io: CommandIo): Command {
     .description('show which shard owns a series or a heartbeat')
     .argument('<file>', 'the configuration file or the sharding file of any shard')
     .argument('<names...>', 'series names (without the metric_prefix) or heartbeat names')
-    .addOption(
-      toggle(
-        new Option(
-          '--classic-names',
-          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
-        ),
-      ),
-    )
+    .addOption(classicNamesOption())
     .addHelpText('after', HELP)
     .action(async (file: string, names: readonly string[], flags: Flags) =>
       io.finish(await checkOwner(file, names, flags, io)),

@@ -4,7 +4,7 @@
  * The command calls the same routing function as the cluster, so their results agree.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { z } from 'zod';
 import type { ApplyConfig } from '../../../commands/config/config.ts';
 import { labelsFrom, type Labels } from '../../../commands/labels.ts';
@@ -21,8 +21,8 @@ import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { firstNotifications } from '../../pipeline-test/alerts-at-once.ts';
+import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { toggle } from '../shared/environment.ts';
 import { readJsonList } from '../shared/json-file.ts';
 import { collectLabels, type LabelPairs } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -52,14 +52,7 @@ export function checkRoutesCommand(io: CommandIo): Command {
       (text) => text.split(','),
     )
     .addOption(outputOption())
-    .addOption(
-      toggle(
-        new Option(
-          '--classic-names',
-          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
-        ),
-      ),
-    )
+    .addOption(classicNamesOption())
     .addHelpText('after', HELP)
     .action(async (file: string, labels: LabelPairs = [], flags: Flags) =>
       io.finish(await checkRoutes(file, labels, flags, io)),

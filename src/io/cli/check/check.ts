@@ -12,6 +12,7 @@ import type { ReadConfig } from '../../config/read.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { checkReceiverCommand } from '../client/check-receiver.ts';
 import { listChecksCommand } from '../client/definition.ts';
+import { classicNamesOption } from '../shared/classic-names.ts';
 import { checkOwnerCommand } from './check-owner.ts';
 import { checkRoutesCommand } from './check-routes.ts';
 import { checkShardsCommand } from './check-shards.ts';
@@ -45,14 +46,7 @@ export function checkCommand(io: CommandIo): Command {
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(CHECK_FORMATS).default('text'),
     )
-    .addOption(
-      toggle(
-        new Option(
-          '--classic-names',
-          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
-        ),
-      ),
-    )
+    .addOption(classicNamesOption())
     .addOption(
       toggle(
         new Option(

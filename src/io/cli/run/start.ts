@@ -12,6 +12,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { problemOfPeerPort } from '../../daemon/cluster/peer-port.ts';
 import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
 import { LABEL_LENGTH_MAX } from '../../ports/peer-list.ts';
+import { classicNamesOption } from '../shared/classic-names.ts';
 import { env, toggle } from '../shared/environment.ts';
 import {
   durationFlag,
@@ -110,14 +111,7 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
         .default(0, '0s')
         .argParser(durationFlag),
     )
-    .addOption(
-      toggle(
-        new Option(
-          '--classic-names',
-          "accept only label names of ASCII letters, digits and underscores, as Alertmanager's classic mode does",
-        ),
-      ),
-    )
+    .addOption(classicNamesOption())
     .addOption(
       env(
         new Option(
