@@ -66,3 +66,14 @@ it('fires and resolves at the same times with and without the fast path', () => 
   );
   fc.assert(property, { numRuns: thorough(2_000, 150) });
 });
+
+it('fires for a polled breach that is followed by a lost point', () => {
+  const arrivals = [
+    [10, 95],
+    [20, 0],
+    [30, 95],
+    [50, 10],
+  ].map(([at = 0, value = 0]) => ({ series: 'a', value, stamp: at, at, isPolled: true }));
+  const check = { series: 'a', value: 'avg(series, 30s)', above: 50, step: '10s' };
+  expect(pagesOf({ check, arrivals, end: 60 }).at(-1)).toEqual({ kind: 'firing', at: 50 });
+});

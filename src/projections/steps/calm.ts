@@ -24,9 +24,9 @@ export function staysCalm(
   const { check, formula } = compiled;
   if (!isCalm(row) || (row.wakeAt === 0 && needsTimerWhenCalm(compiled))) return false;
   const [end, stepMs] = reachedBy(compiled, samples);
-  // A breach in a skipped step is over by now. Only `N of M` and `keep_firing_for` would remember it.
-  const skipsSteps = end !== closed && end !== closed + stepMs;
-  if (skipsSteps && (check.among !== null || check.keepFiringMs > 0)) return false;
+  // If the reading closes several steps, an earlier step may be in breach. A later step without a point does not end
+  // that breach.
+  if (end !== closed && end !== closed + stepMs) return false;
   const value = valueOf(formula.value, samples, end);
   const when = formula.when === null ? 1 : valueOf(formula.when, samples, end);
   if (Number.isNaN(value + when)) return false;
