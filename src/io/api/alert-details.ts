@@ -35,6 +35,10 @@ export const alertDetailsSchema = z.object({
     .describe(
       'Since when the series of the alert have had no reading. Present once that has lasted for `stale_after` of its check.',
     ),
+  isStale: z
+    .literal(true)
+    .optional()
+    .describe('Present if the Prometheus rule of the alert has had no result for four intervals.'),
   job: z
     .string()
     .optional()

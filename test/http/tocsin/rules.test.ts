@@ -106,14 +106,14 @@ it('says which alerts are stale, and serves ALERTS in a form that any Prometheus
   expect(lines).toContain(`ALERTS_FOR_STATE{alertname="Slow",instance="b"} ${NOON / 1_000}`);
 
   const views = async () => {
-    const paths = ['/tocsin/v1/rules', '/tocsin/v1/explain?alert=alertname%3DDown'];
-    const texts = await Promise.all(paths.map(async (path) => (await desk.get(path)).text));
-    return texts.map((text) => text.includes('"stale":'));
+    const paths = ['rules', 'explain?alert=alertname%3DDown', 'alerts/details'];
+    const texts = await Promise.all(paths.map(async (path) => (await desk.get(`/tocsin/v1/${path}`)).text));
+    return texts.map((text) => /"(stale|isStale)":(?!false)/.test(text));
   };
   desk.clock.advance(40_000);
-  expect(await views()).toEqual([false, false]);
+  expect(await views()).toEqual([false, false, false]);
   desk.clock.advance(1_000);
-  expect(await views()).toEqual([true, true]);
+  expect(await views()).toEqual([true, true, true]);
 });
 
 it('has no health for a rule from a change of its query until its next evaluation', async () => {

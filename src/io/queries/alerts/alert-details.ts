@@ -20,6 +20,7 @@ import {
 import { unstaffedPolicyOf } from '../../../projections/on-call/pauses.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { hasAnybody, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { isAlertStale } from '../../../projections/prometheus/stale.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
@@ -234,6 +235,7 @@ class DetailsFinder {
       fingerprint,
       value: breach?.value ?? ofRule,
       breach: breach?.text ?? null,
+      ...(isAlertStale(state, fingerprint, now) && { isStale: true }),
       ...(alert.origin?.kind === 'heartbeat' && { job: jobProblemOf(state, alert, now) }),
       ...(intake !== undefined && { intake }),
       ...(canClose(alert) && { canClose: true }),

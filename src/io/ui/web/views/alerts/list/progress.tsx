@@ -216,6 +216,11 @@ function troublesOf({ details, rows }: ProgressProps) {
         <Icon name="question" /> last data <Time at={noDataSince} />
       </span>
     ),
+    details.some(({ isStale }) => isStale) && (
+      <span key="stale" title="Nothing confirms that the problem goes on.">
+        <Icon name="question" /> stale: its rule has no result
+      </span>
+    ),
   ].filter(Boolean);
 }
 
