@@ -79,6 +79,7 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     await textOf(page.locator('main')).toMatch(
       /reload of the configuration file was refused .*nobody/,
     );
+    await textOf(page.locator('.members')).toContain('its last reload has failed');
     await textOf(page.locator('.tabs')).toContain('a reload has failed');
   });
 

@@ -83,7 +83,15 @@ export function Members({ onChanged, status }: MembersProps) {
             isNumber: true,
             cell: ({ fitness, health }) => msText(health === 'down' ? null : fitness?.syncMs),
           },
-          { title: 'Problems', cell: (member) => <Problems {...member} /> },
+          {
+            title: 'Problems',
+            cell: (member) => (
+              <Problems
+                {...member}
+                hasFailedReload={member.nodeId === status.nodeId && status.failedReloads.length > 0}
+              />
+            ),
+          },
           // Offer changes only while there is a leader, because only a leader can make them.
           ...(members.length > 1 && status.leader !== null ? [change] : []),
         ]}
@@ -202,9 +210,15 @@ function msText(ms: number | null | undefined) {
   return ms === null || ms === undefined ? <span class="soft">–</span> : `${ms.toFixed(1)} ms`;
 }
 
-function Problems({ clockOffsetMs, fitness, health }: Member) {
+interface ProblemsProps extends Member {
+  /** This is known only for the member that serves the page. */
+  readonly hasFailedReload: boolean;
+}
+
+function Problems({ clockOffsetMs, fitness, hasFailedReload, health }: ProblemsProps) {
   if (health === 'down') return <span class="wrong">does not answer</span>;
   const problems = [
+    ...(hasFailedReload ? ['its last reload has failed'] : []),
     ...(fitness?.unreachable ?? []).map((key) => `cannot reach ${key}`),
     ...(Math.abs(clockOffsetMs ?? 0) > OFFSET_MS ? ['its clock is wrong'] : []),
     ...((fitness?.lagMs ?? 0) > 100 ? [`answers ${Math.round(fitness?.lagMs ?? 0)} ms late`] : []),
