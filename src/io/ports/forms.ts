@@ -53,8 +53,6 @@ export interface FormField {
   readonly canGenerate?: boolean;
   /** Whether a list of names may stand in place of the name, as for a shared shift. */
   readonly canShare?: boolean;
-  /** Only for a whole form: whether `tocsin definition rename` can rename a definition of this kind. */
-  readonly canRename?: boolean;
   /** What one item of a list or map is called. */
   readonly noun?: string;
   /** The values of a choice. */

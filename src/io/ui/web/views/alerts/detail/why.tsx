@@ -11,7 +11,7 @@ import type {
   ExplanationAnswer,
   NotificationAnswer,
 } from '../../../../../api/notifications.ts';
-import { answerText } from '../../../../../lib/text/failure-text.ts';
+import { answerText, isUndelivered } from '../../../../../lib/text/failure-text.ts';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import type { Tone } from '../../../components/mark.tsx';
@@ -274,7 +274,7 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   const { integration, nextTryAt, status } = last;
   const [icon, tone, outcome] = OUTCOMES[status];
   // The service had accepted an unanswered call or a lost SMS, so nobody has refused it.
-  const words = lastResult.startsWith('rejected: not delivered') ? 'reached nobody' : outcome;
+  const words = isUndelivered(lastResult) ? 'reached nobody' : outcome;
   return (
     <Step icon={icon} tone={tone} at={first.decidedAt}>
       <strong>{REASON_WORDS[first.reason] ?? capital(first.reason)}</strong>
