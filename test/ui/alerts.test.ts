@@ -67,7 +67,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     expect(await why.innerText()).toContain('database-pager');
     expect(await why.innerText()).not.toMatch(/#\d+/);
     await page.keyboard.press('?');
-    await page.getByRole('dialog').getByText('Silence what is selected').waitFor();
+    await page.getByRole('dialog').getByText('Show or hide the details').waitFor();
     await page.keyboard.press('Escape');
   });
 

@@ -107,7 +107,9 @@ it('says which alerts are stale, and serves ALERTS in a form that any Prometheus
 
   const views = async () => {
     const paths = ['rules', 'explain?alert=alertname%3DDown', 'alerts/details'];
-    const texts = await Promise.all(paths.map(async (path) => (await desk.get(`/tocsin/v1/${path}`)).text));
+    const texts = await Promise.all(
+      paths.map(async (path) => (await desk.get(`/tocsin/v1/${path}`)).text),
+    );
     return texts.map((text) => /"(stale|isStale)":(?!false)/.test(text));
   };
   desk.clock.advance(40_000);

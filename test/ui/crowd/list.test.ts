@@ -165,6 +165,16 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
     );
   });
 
+  it('names the whole path of the route that takes an alert', async () => {
+    await page.goto(`${crowd.url}/#/routing?labels=team%3Dpayments,severity%3Dcritical`);
+    await textOf(page.locator('.outcome')).toMatch(/Route team="payments" severity="critical"/);
+  });
+
+  it('does not say that no alert is active when a search hides them all', async () => {
+    await page.goto(`${crowd.url}/#/alerts?q=no-such-word`);
+    await textOf(page.locator('h1')).toBe('No active alert matches');
+  });
+
   it('does not regroup under the pointer when the alerts become many', async () => {
     await open('#/alerts?q=RebootRequired');
     await textOf(page.locator('.headline')).toMatch(/^28 active alerts.*in all/);

@@ -21,7 +21,7 @@ export function* deliveriesSection(state: State, now: number): Steps<Markup> {
   return section({
     id: 'deliveries',
     title: 'Deliveries',
-    columns: ['Channel', 'State', 'Last answer', 'Owed', 'Next attempt'],
+    columns: ['Channel', 'State', 'Last answer', 'To send', 'Next attempt'],
     items: open.slice(0, ROWS_MAX),
     count: open.length,
     row: (view) => deliveryRow(view, now),
@@ -43,7 +43,7 @@ function deliveryRow(view: DeliveryView, now: number): Markup {
       }
     </td>
     <td data-name="Last answer">${untrusted(lastResult)}</td>
-    <td data-name="Owed">
+    <td data-name="To send">
       ${owed} ${owed === 0 ? '' : html`<p class="why">since ${timeElement(owedSince, now)}</p>`}
     </td>
     <td data-name="Next attempt">

@@ -66,6 +66,7 @@ code { font: 13px/1.4 ui-monospace, "SF Mono", "DejaVu Sans Mono", monospace; }
 .facts dd { margin: 0; font-variant-numeric: tabular-nums; }
 footer { color: var(--soft); font-size: 13px; padding-bottom: 28px; }
 @media (max-width: 720px) {
+  .tile { flex: 1 1 40%; }
   header, main, footer { padding: 0 12px; }
   header { padding-top: 12px; }
   .refresh { margin-left: 0; width: 100%; }

@@ -29,7 +29,7 @@ export function summary(counts: Counts, facts: PageFacts): Markup {
       ${tile('Firing', counts.firing, counts.firing > 0 ? 'bad' : 'good')}
       ${tile('Pending', counts.pending, counts.pending > 0 ? 'warn' : 'calm')}
       ${tile('Groups', counts.groups, 'calm')}
-      ${tile('Owed', counts.owed, counts.owed > 0 ? 'warn' : 'calm')}
+      ${tile('To send', counts.owed, counts.owed > 0 ? 'warn' : 'calm')}
     </dl>
   </section>`;
 }

@@ -28,7 +28,10 @@ export function Command({ name, text, isScrolled = false }: CommandProps) {
   return (
     <div class="command">
       <pre ref={shown} {...(isScrolled && { class: 'scrolled', tabIndex: 0 })}>
-        {text}
+        {/* The odd parts are flags. A line must not break after their dashes. */}
+        {text
+          .split(/(?<=\s)(--?[a-z][\w.-]*)/)
+          .map((part, i) => (i % 2 === 0 ? part : <span key={i}>{part}</span>))}
       </pre>
       <Button kind="quiet" icon="copy" name={`Copy ${name}`} onClick={() => void copy()} />
     </div>

@@ -38,7 +38,7 @@ export function NobodyBanner({ found, view }: Props) {
         <bdi class="cause">
           {hasChannel ? `${unreachedSentence(found)}.` : 'There is no channel yet.'}
         </bdi>
-      </p>
+      </p>{' '}
       {hasChannel ? (
         <span class="ways">
           <WayOut {...found} />{' '}

@@ -276,7 +276,7 @@ function Nothing({
   }
   return (
     <Empty title="No alert matches">
-      <p>The filter hides all other alerts.</p>
+      <p>Change the search or the filter.</p>
       <Button onClick={onClear}>Show all</Button>
     </Empty>
   );

@@ -45,7 +45,7 @@ function Watched({ path: [check], query }: Route) {
     <div class="page">
       <SectionHead view="Checks" tab={tab.name}>
         <NewButton
-          kind={isKind(tab.name) ? tab.name : 'checks'}
+          kind={isKind(tab.name) ? tab.name : tab.name === 'rules' ? 'monitors' : 'checks'}
           isNamedByHeading={isKind(tab.name)}
           start={LIKE_PATTERN.test(pattern) ? { pattern } : {}}
         />

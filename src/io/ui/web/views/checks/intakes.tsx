@@ -142,7 +142,7 @@ function Details(intake: Intake) {
   const { lastEvent, lastRefusal, maxOpen, open } = status;
   const notified = notifiedBy(definition);
   return (
-    <div class="halves">
+    <div class="halves of-intake">
       <Connect intake={intake} reach={setup.value?.reach} />
       <div class="parts">
         <dl class="facts">

@@ -99,7 +99,7 @@ export function Audit() {
                 <bdi>{createdBy || actor?.name || actor?.kind || 'somebody'}</bdi>
               </strong>{' '}
               {WORDS[action] ?? action}{' '}
-              <span class="soft small">
+              <span class="soft">
                 {action.endsWith('Silence') ? (
                   <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>
                 ) : action.endsWith('Definition') ? (

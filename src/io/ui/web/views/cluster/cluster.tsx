@@ -150,13 +150,13 @@ function Facts(status: NodeStatusAnswer) {
         <Fact name="Term">{term}</Fact>
         {upgrade !== undefined && <Fact name="Reducer version">{upgrade.reducerVersion}</Fact>}
         <Fact name="Log">
-          entries {firstIndex.toLocaleString('en')} to {appliedIndex.toLocaleString('en')},{' '}
-          {bytesText(logBytes)}
+          entries {firstIndex.toLocaleString('en')} to {appliedIndex.toLocaleString('en')} (
+          {bytesText(logBytes)})
         </Fact>
         <Fact name="Last snapshot">
           {snapshotIndex === 0
             ? 'none yet'
-            : `entry ${snapshotIndex.toLocaleString('en')}, ${counted(appliedIndex - snapshotIndex, 'entry', 'entries')} ago`}
+            : `entry ${snapshotIndex.toLocaleString('en')} (${counted(appliedIndex - snapshotIndex, 'entry', 'entries')} ago)`}
         </Fact>
         {disk !== null && (
           <Fact name="Disk">

@@ -79,7 +79,7 @@ export function Members({ onChanged, status }: MembersProps) {
             cell: ({ clockOffsetMs }) => <Offset ms={clockOffsetMs} />,
           },
           {
-            title: 'Disk',
+            title: 'Disk sync',
             isNumber: true,
             cell: ({ fitness, health }) => msText(health === 'down' ? null : fitness?.syncMs),
           },

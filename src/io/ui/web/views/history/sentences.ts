@@ -56,9 +56,13 @@ export function textOf(event: HistoryEvent): string {
   // The entry may already begin with the summary.
   const summary = summaryAsName(event);
   if (summary !== undefined) plain = plain.replace(`: ${JSON.stringify(summary)}`, '');
-  // The entry already begins with the word, and the Cluster view has the address of the request.
-  if (what === 'ack')
-    plain = plain.replace(/^acknowledged /, '').replace(/, actor: address \S+$/, '');
+  // The entry already begins with the word.
+  if (what === 'ack') plain = plain.replace(/^acknowledged /, '');
+  // Without its id, "override of ana" would say that Ana is replaced, but Ana is the author.
+  if (what === 'override') plain = plain.replace(`, override ${id} of `, ', by ');
+  // These events name their author, and the Cluster view has the address of the request.
+  if (what === 'ack' || what === 'override' || what === 'page')
+    plain = plain.replace(/, actor: address \S+?(?=: |$)/, '');
   if (id !== undefined)
     plain = plain
       .replace(`, silence ${id}`, '')

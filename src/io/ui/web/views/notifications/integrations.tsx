@@ -89,8 +89,8 @@ function Card({ isChosen, isOfPerson, onTest, ...each }: CardProps) {
       ) : (
         <Mark tone="calm" icon="pause">
           {each.rejected + each.owed + (each.unconfirmed ?? 0) > 0
-            ? 'nothing delivered today'
-            : 'not used today'}
+            ? 'nothing delivered in 24 h'
+            : 'not used in 24 h'}
         </Mark>
       )}
       <AnswersMark keys={[integration]} />

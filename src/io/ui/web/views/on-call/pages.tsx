@@ -146,7 +146,7 @@ export function OpenPages({ pages, people }: OpenPagesProps) {
                 <bdi>{summary}</bdi>
               </a>{' '}
               <span class="soft">
-                <PeopleLinks people={[author]} known={people} /> paged{' '}
+                · <PeopleLinks people={[author]} known={people} /> paged{' '}
                 <PeopleLinks people={[to]} known={people} /> <Time at={at} />
               </span>
             </p>

@@ -44,7 +44,7 @@ export function RecentPages({ item: { definition, name } }: { readonly item: Def
             <bdi>{subject ?? (count === 0 ? 'Notice' : counted(count, 'alert'))}</bdi>
           </a>{' '}
           {count === 1 && <bdi>{alert?.annotations['summary']}</bdi>}
-          {count > 1 && subject !== undefined && counted(count, 'alert')}
+          {count > 1 && subject !== undefined && counted(count, 'alert').replace(' ', '\u00a0')}
         </span>
         <DeliveryStatus {...each} />
         <p class="soft small">

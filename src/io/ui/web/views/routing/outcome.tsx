@@ -1,6 +1,11 @@
 /** Says who would be notified on each route that an alert takes, and what would mute the alert. */
 
-import type { ListedPolicy, RoutingAnswer, TakenRoute } from '../../../../api/routing.ts';
+import type {
+  ListedPolicy,
+  ListedRoute,
+  RoutingAnswer,
+  TakenRoute,
+} from '../../../../api/routing.ts';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { recipientsOf } from '../../core/recipients.ts';
@@ -96,7 +101,7 @@ function Taken({ route, routing }: TakenProps) {
       <div>
         <dt>Route</dt>
         <dd>
-          <Matchers route={route} />
+          <Matchers route={{ ...route, matchers: matchersAlong(route, routing) }} />
           {route.ownRouteOf !== null && (
             <p class="soft small">
               This is an own route of {route.isOfIntake && 'the intake '}
@@ -120,6 +125,15 @@ function Cause({ kind, subject }: TakenRoute['mutedBy'][number]) {
       <bdi>{subject}</bdi>.
     </>
   );
+}
+
+/** Returns the matchers of a route and of all its parents, because an alert must satisfy them all. */
+function matchersAlong(
+  { matchers, parent }: ListedRoute,
+  routing: RoutingAnswer,
+): ListedRoute['matchers'] {
+  const above = routing.routes.find(({ id }) => id === parent);
+  return above === undefined ? matchers : [...matchersAlong(above, routing), ...matchers];
 }
 
 interface StepsProps {

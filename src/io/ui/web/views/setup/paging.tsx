@@ -65,6 +65,11 @@ export function Paging({
       <legend>
         <h3>Which alerts page?</h3>
       </legend>
+      {!isSaved && (
+        <p class="soft">
+          They will page the policy <bdi>{policy.name}</bdi>.
+        </p>
+      )}
       {isEditable && (
         <div class="options">
           {CHOICES.map((each) => (

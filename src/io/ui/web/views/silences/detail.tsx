@@ -129,6 +129,9 @@ function Silenced({ latest, withheld }: SilenceDetails) {
               }))}
             />
           )}
+          {withheld.alerts > latest.length && (
+            <p class="soft small">Only the latest {latest.length} are listed.</p>
+          )}
         </>
       )}
     </section>

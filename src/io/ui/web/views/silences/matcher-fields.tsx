@@ -107,7 +107,7 @@ function Narrower({ filters, known, onChange, preview }: NarrowerProps) {
           onClick={() => onChange([...filters, { name, operator: '=', value }])}
         >
           <span class="name">{name}=</span>
-          <bdi>{value}</bdi> <span class="name">{count}</span>
+          <bdi>{value}</bdi> <span class="name">({count})</span>
         </button>
       ))}
     </span>

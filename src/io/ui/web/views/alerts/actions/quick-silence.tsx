@@ -88,7 +88,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
   };
   return (
     <Dialog
-      title={`Silence ${scope?.title.replace(/^./, (first) => first.toLowerCase()) ?? (isGroup ? `these ${rows.length} alerts` : 'this alert')} for`}
+      title={`Silence ${scope?.title.replace(/^./, (first) => first.toLowerCase()) ?? (isGroup ? `these ${rows.length} alerts` : 'this alert')}`}
       onClose={onClose}
     >
       <div class="quick-silence">
@@ -110,12 +110,15 @@ export function Durations({ rows, onClose }: DurationsProps) {
             ))}
           </div>
         )}
-        <div class="durations">
-          {DURATIONS_MS.map((ms) => (
-            <Button key={ms} disabled={isSending || !isReady} onClick={() => void silence(ms)}>
-              {spanText(ms)}
-            </Button>
-          ))}
+        <div class="field">
+          <span>For how long</span>
+          <div class="durations">
+            {DURATIONS_MS.map((ms) => (
+              <Button key={ms} disabled={isSending || !isReady} onClick={() => void silence(ms)}>
+                {spanText(ms)}
+              </Button>
+            ))}
+          </div>
         </div>
         <Problem message={problem} />
         {scope !== undefined ? (

@@ -30,7 +30,7 @@ export function Selection({ rows, onClear }: SelectionProps) {
         needs="silence"
         href={silenceLink(rows.map(({ alert }) => alert))}
       >
-        Silence them
+        Silence
       </ButtonLink>
       <CloseButton rows={rows} />
       <Button kind="quiet" onClick={onClear}>

@@ -133,7 +133,8 @@ function routeName({ routeMatchers }: ExplainedGroup) {
   if (subscription !== undefined) return <bdi>subscription {subscription}</bdi>;
   return (
     <>
-      route <bdi class="label">{own}</bdi>
+      route{' '}
+      <bdi class="label">{own.split(/(?<=\}\/)/).map((level) => [level, <wbr key={level} />])}</bdi>
     </>
   );
 }

@@ -137,7 +137,7 @@ export function AlertList(props: AlertListProps) {
   useKeys('Alerts', [
     { keys: 'j', does: 'Next', run: () => move(1) },
     { keys: 'k', does: 'Previous', run: () => move(-1) },
-    { keys: 'o', does: 'Open or close', run: () => act(current) },
+    { keys: 'o', does: 'Show or hide the details', run: () => act(current) },
     {
       keys: 'x',
       does: 'Select',
@@ -145,20 +145,20 @@ export function AlertList(props: AlertListProps) {
     },
     {
       keys: 's',
-      does: 'Silence what is selected, or this one',
+      does: 'Silence',
       run: () => runAction('silence', targets()),
     },
     {
       keys: 'a',
-      does: 'Acknowledge what is selected, or this one',
+      does: 'Acknowledge',
       run: () => runAction('acknowledge', targets()),
     },
     {
       keys: 'u',
-      does: 'Unacknowledge what is selected, or this one',
+      does: 'Unacknowledge',
       run: () => runAction('unacknowledge', targets()),
     },
-    { keys: 'Escape', does: 'Close', run: () => onOpen(null) },
+    { keys: 'Escape', does: 'Hide the details', run: () => onOpen(null) },
   ]);
   useEffect(() => {
     const button = body.current?.querySelector<HTMLElement>('tr.current button.open');
@@ -168,7 +168,9 @@ export function AlertList(props: AlertListProps) {
   useEffect(() => {
     if (openIndex < 0) return;
     const y = (body.current?.getBoundingClientRect().top ?? 0) + openIndex * rowHeight;
-    if (y < 0 || y + rowHeight > innerHeight) scrollBy({ top: y - MARGIN });
+    // A row that the user has clicked stays in place. After a link, the details must be visible too.
+    const lowest = cursor === openIndex ? innerHeight - rowHeight : innerHeight / 2;
+    if (y < 0 || y > lowest) scrollBy({ top: y - MARGIN });
   }, [open, openIndex >= 0, props.isWhole]);
   useEffect(() => void loadRowActions().catch(() => undefined), []);
   useScrollAnchor(body, open, openIndex, rowHeight);

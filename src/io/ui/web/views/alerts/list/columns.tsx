@@ -27,6 +27,7 @@ export function Columns({ names, chosen, onClose }: ColumnsProps) {
       <ul class="choices">
         {names
           .filter((name) => name !== 'alertname')
+          .sort()
           .map((name) => (
             <li key={name}>
               <label>

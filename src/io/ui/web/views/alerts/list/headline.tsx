@@ -65,7 +65,7 @@ export function Headline({ rows, total, unlisted, needs }: HeadlineProps) {
         {isOfPending
           ? counted(pending, 'pending alert')
           : active === 0
-            ? 'No active alert'
+            ? `No active alert${rows.length < total ? ' matches' : ''}`
             : `${active} active alert${active === 1 ? '' : 's'}`}
       </h1>
       {parts.length > 0 && (

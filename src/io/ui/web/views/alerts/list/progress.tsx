@@ -34,6 +34,10 @@ export function Progress({ details, rows }: ProgressProps) {
     acks.length > 0 && <Owners key="owners" rows={rows} />,
     escalations.length > 0 && <Paging key="paging" escalations={escalations} />,
   ].filter(Boolean);
+  // The end of a line may be cut, so a page for the user comes first.
+  const user = knownAuthor();
+  if (escalations.some(({ paging }) => paging?.some((name) => isSameName(name, user))))
+    lines.reverse();
   if (
     lines.length === 0 &&
     !details.some(({ reachesNobody }) => reachesNobody?.isOnPurpose === false)

@@ -56,7 +56,7 @@ export function DeleteDialog({ editing: { kind, name, remove }, onClose }: Delet
     <Dialog title={`Delete this ${noun}?`} onClose={onClose}>
       <div class="deleting">
         <p>
-          {subject} is deleted for everybody. {ENDINGS[kind]} This cannot be undone.
+          {subject} will be deleted for everybody. {ENDINGS[kind]} This cannot be undone.
         </p>
         {isLoading && <Loading />}
         <Problem message={problem && `What depends on this ${noun} is not known. ${problem}`} />

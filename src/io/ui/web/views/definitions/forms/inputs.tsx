@@ -104,6 +104,7 @@ function ScheduleZone() {
 
 function TextControl({ field, onChange, value, wiring }: ControlProps) {
   const { canGenerate, isMultiline, placeholder, title, type } = field;
+  const { isReadOnly } = useField([]);
   const isStored = isMask(value);
   const text = isStored ? '' : fieldText(value);
   // The mask of the stored secret that the draft had here. Emptying the input keeps that secret; only Remove drops it.
@@ -119,7 +120,7 @@ function TextControl({ field, onChange, value, wiring }: ControlProps) {
     autocomplete: 'off',
     autocapitalize: 'off',
     spellcheck: false,
-    placeholder: isStored ? 'Stored; type to replace' : placeholder,
+    placeholder: isStored ? (isReadOnly ? 'Hidden' : 'Stored; type to replace') : placeholder,
     value: text,
     onInput: ({ currentTarget }: { readonly currentTarget: { readonly value: string } }) => {
       const typed = currentTarget.value;

@@ -73,7 +73,7 @@ export function MatchersField({ field, path }: FieldProps) {
                           ])
                         }
                       >
-                        <bdi>{own}</bdi> {alerts > 0 && <span class="name">{alerts}</span>}
+                        <bdi>{own}</bdi> {alerts > 0 && <span class="name">({alerts})</span>}
                       </button>
                     ))}
                   </dd>
