@@ -1,6 +1,6 @@
 /** Orders alerts by how much they need the user. */
 
-import { SEVERITY_RANKS, severityOf } from '../../../../../api/severity.ts';
+import { SEVERITY_RANKS } from '../../../../../api/severity.ts';
 import { partOf, type Row } from './rows.ts';
 
 /** What the order depends on, apart from the alerts themselves. Each set has fingerprints. */
@@ -29,7 +29,7 @@ export function rankingOf(needs: Needs): Ranking {
     const part = partOf(row);
     if (part > 0) return IDLE_RANK + part;
     const { fingerprint } = row.alert;
-    const severity = SEVERITY_RANKS[severityOf(row.severity)];
+    const severity = row.severityRank;
     if (dropped.has(fingerprint)) return 100 + severity;
     // A lesser alert that pages the user comes right after the critical alerts, whose ranks are 10 to 13.
     if (pagingUser.has(fingerprint)) return severity + (severity > SEVERITY_RANKS.warning ? 14 : 0);

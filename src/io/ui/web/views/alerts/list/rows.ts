@@ -17,11 +17,16 @@ export type AlertState =
   | 'unprocessed'
   | PendingAlert['state'];
 
+/** A row has what each pass over all rows needs, because looking up labels in thousands of alerts is slow. */
 export interface Row {
   readonly alert: AlertAnswer;
   readonly name: string;
   readonly severity: string;
+  /** The rank of the severity, from `SEVERITY_RANKS`. */
+  readonly severityRank: number;
   readonly tone: Tone;
+  /** Whether the alert has the labels of an intake. */
+  readonly isOfIntake: boolean;
   readonly state: AlertState;
   /** The details of a pending or deferred alert. Null for a firing alert. */
   readonly pending: PendingAlert | null;
@@ -39,7 +44,9 @@ export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
     alert,
     name: alertName(labels, alert.annotations) ?? 'without a name',
     severity,
+    severityRank: SEVERITY_RANKS[severityOf(severity)],
     tone: toneOfSeverity(severity),
+    isOfIntake: 'intake_id' in labels && 'intake' in labels,
     state: stateOf(alert),
     pending: null,
     ack,
@@ -86,8 +93,8 @@ export function isUnacked({ ack, pending }: Row): boolean {
 }
 
 /** Returns whether the alert fires, and has the labels of an intake. A person can close such an alert. */
-export function canClose({ alert: { labels }, pending }: Row): boolean {
-  return pending === null && 'intake_id' in labels && 'intake' in labels;
+export function canClose({ isOfIntake, pending }: Row): boolean {
+  return pending === null && isOfIntake;
 }
 
 /** Counts the rows in each state but `active`. */
@@ -225,10 +232,6 @@ function firesAtOf({ pending }: Row): number {
   return pending.firesAt === null ? Number.MAX_SAFE_INTEGER : Date.parse(pending.firesAt);
 }
 
-function rankOf({ severity }: Row): number {
-  return SEVERITY_RANKS[severityOf(severity)];
-}
-
 type Comparison = (a: Row, b: Row) => number;
 
 /** Returns the index at which `row` belongs in `sorted`. */
@@ -254,7 +257,7 @@ function comparison(order: Order): Comparison {
     case 'urgency':
       return (a, b) =>
         partOf(a) - partOf(b) ||
-        rankOf(a) - rankOf(b) ||
+        a.severityRank - b.severityRank ||
         firesAtOf(a) - firesAtOf(b) ||
         b.since - a.since;
     case 'since':
@@ -272,7 +275,7 @@ function byFingerprint(a: Row, b: Row): number {
 
 /** Returns the row that the order `urgency` puts first, leaving time aside. Of equal rows, it returns the first. */
 export function mostUrgent(rows: Group['rows']): Row {
-  return rows.reduce((a, b) => ((partOf(b) - partOf(a) || rankOf(b) - rankOf(a)) < 0 ? b : a));
+  return rows.reduce((a, b) => ((partOf(b) - partOf(a) || b.severityRank - a.severityRank) < 0 ? b : a));
 }
 
 /** Returns the labels that all rows have, with the same value. */
@@ -307,10 +310,9 @@ export function groupRows(rows: readonly Row[], name: string): readonly Group[] 
   };
   const isLabel = !name.startsWith('@');
   for (const row of rows) {
-    const { annotations, labels } = row.alert;
     // The `alertname` of an intake would put all its unrelated problems behind one row.
-    if (name === 'alertname') add(alertName(labels, annotations) ?? '', row);
-    else if (isLabel) add(labels[name] ?? '', row);
+    if (name === 'alertname') add(row.name, row);
+    else if (isLabel) add(row.alert.labels[name] ?? '', row);
     else if (name !== '@receiver') add(valuesOf(row, name)[0] ?? '', row);
     else if (row.alert.receivers.length === 0) add('', row);
     else for (const value of valuesOf(row, name)) add(value, row);
