@@ -101,7 +101,7 @@ function optionsOf(
         ...axis,
         ticks: { show: false },
         size: 26,
-        space: 70,
+        space: 60,
         values: to - from < FINE_MS ? '{HH}:{mm}:{ss}' : '{HH}:{mm}',
       },
       { ...axis, ticks: { show: false }, size: 52 },

@@ -24,10 +24,17 @@ export function elementsOf(pieces: readonly Piece[], page: string): ComponentChi
   return pieces.map((piece) => (typeof piece === 'string' ? piece : elementOf(piece, page)));
 }
 
+/** Longer code may break after `_`, `.` or `/`. Otherwise one long key pushes the last column of its table out of view. */
+const UNBROKEN_CODE_MAX = 26;
+
 function elementOf(block: Block, page: string): ComponentChildren {
   const [tag, { anchor, file, href, start, ...attributes }, ...content] = block;
   if (tag === 'pre') return <Command name="the code" text={textOf(content)} isScrolled />;
   if (tag === 'table') return <Table rows={content as Block[]} page={page} />;
+  if (tag === 'code' && textOf(content).length > UNBROKEN_CODE_MAX) {
+    const parts = textOf(content).split(/(?<=[\w\]][_./])/);
+    return <code>{parts.map((part, i) => [i > 0 && <wbr key={i} />, part])}</code>;
+  }
   if (file !== undefined) {
     const { alt, width, height } = attributes;
     return (

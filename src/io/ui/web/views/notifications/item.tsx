@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { MessageAnswer, NotificationAnswer } from '../../../../api/notifications.ts';
+import { answerText } from '../../../../lib/text/failure-text.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
@@ -101,7 +102,7 @@ function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
               </span>
               <span>{durationText(tookMs)}</span>
               <span>
-                {result} <span class="soft">(sent by {node})</span>
+                {answerText(result)} <span class="soft">(sent by {node})</span>
               </span>
             </li>
           ))}
