@@ -275,7 +275,9 @@ function byFingerprint(a: Row, b: Row): number {
 
 /** Returns the row that the order `urgency` puts first, leaving time aside. Of equal rows, it returns the first. */
 export function mostUrgent(rows: Group['rows']): Row {
-  return rows.reduce((a, b) => ((partOf(b) - partOf(a) || b.severityRank - a.severityRank) < 0 ? b : a));
+  return rows.reduce((a, b) =>
+    (partOf(b) - partOf(a) || b.severityRank - a.severityRank) < 0 ? b : a,
+  );
 }
 
 /** Returns the labels that all rows have, with the same value. */
