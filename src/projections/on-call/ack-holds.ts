@@ -127,10 +127,10 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): St
 }
 
 /**
- * Returns a test of whether a step has announced an alert. A new hold leaves such an alert open, because the author has
+ * Returns a test of whether a step has announced an alert. A hold leaves such an alert open, because the author has
  * seen it in the page, and has chosen not to acknowledge it.
  */
-function announcedBySteps(tx: Transaction): (fingerprint: string, alert: Alert) => boolean {
+export function announcedBySteps(tx: Transaction): (fingerprint: string, alert: Alert) => boolean {
   const escalated = new Map<string, ReadonlySet<string>>();
   return (fingerprint, alert) =>
     alert.groups.some((key) => {

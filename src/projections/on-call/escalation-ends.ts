@@ -31,8 +31,11 @@ export function* reviewEscalations(tx: Transaction): Steps<void> {
     if (routeOfGroup(tx, group).route.escalation === undefined) {
       end(tx, key, group, 'reload');
     } else if (pause !== undefined) {
-      if (isNewlyAcknowledged || !canPause)
-        end(tx, key, group, isNewlyAcknowledged ? 'acknowledged' : 'reload');
+      // A hold that takes one returning alert does not answer for the other alerts in the dip.
+      const isAnswered = alerts.some(
+        (each) => tx.acknowledgedAlerts.has(each) && tx.get('acks', each)?.isHeld !== true,
+      );
+      if (isAnswered || !canPause) end(tx, key, group, isAnswered ? 'acknowledged' : 'reload');
     } else if (yield* hasOpenAlert(tx, alerts, index)) {
       continue;
     } else if (canPause && !isNewlyAcknowledged && (yield* hasAlertInDip(tx, alerts))) {

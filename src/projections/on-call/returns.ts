@@ -7,6 +7,7 @@
 import { hasRule } from '../rules.ts';
 import type { Alert } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
+import { announcedBySteps } from './ack-holds.ts';
 import { markExpiredAck, restoreAck } from './acks.ts';
 import { isExpectedToReturn, suspendedAck } from './dips.ts';
 import { scheduleExtraTick, wake } from './pauses.ts';
@@ -44,8 +45,11 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   if (hasAckExpired) markExpiredAck(tx, key, suspended.ack);
   if (ack !== undefined) restoreAck(tx, key, ack);
   // During an edit, the alert's groups are not final, and a successor inherits its acknowledgement instead.
-  else if (isInHoldingGroup && handBack === undefined && tx.begunAlerts === null)
-    holdAlert(tx, key, alert);
+  else if (isInHoldingGroup && handBack === undefined && tx.begunAlerts === null) {
+    // One missed scrape must not end the escalation of the hosts that nobody has acknowledged.
+    const isUnanswered = isAwaited && announcedBySteps(tx)(key, tx.get('alerts', key) as Alert);
+    if (!isUnanswered) holdAlert(tx, key, alert);
+  }
 }
 
 /** Records that an alert has returned, so that its page can say so. An alert that an edit had replaced never resolved. */

@@ -64,6 +64,19 @@ describe('a hold', () => {
     expect([H2, H3].map((each) => ackOf(desk, each)?.isHeld)).toEqual([undefined, true]);
   });
 
+  it.for([
+    ['first', H1, H2],
+    ['last', H2, H1],
+  ] as const)(
+    'leaves an unanswered alert in its escalation after a dip, if the acknowledged alert returns %s',
+    ([, first, second]) => {
+      const desk = ack(new Desk({ config: holding() }).dies().push(H1).push(H2).leads('node-1').at('1:00'), H1);
+      end(end(desk.at('6:30'), H1), H2).at('6:35').push(first).push(second).at('12:00');
+      expect([H1, H2].map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, undefined]);
+      expect(messages(desk).filter((line) => line.includes(' ben '))).toHaveLength(1);
+    },
+  );
+
   it.for([{ severity: 'critical' }, { alertname: 'Slow' }])(
     'does not take an alert with %o',
     (more) => {
