@@ -1,5 +1,7 @@
 /** A note tells the user about one thing that an import could not carry over exactly. The report is made of notes. */
 
+import { compareStrings } from '../../projections/store/compare-strings.ts';
+
 /**
  * - `action`: somebody may miss a page, or get a false page, until the user has done what the note says.
  * - `approximated`: Tocsin does something similar, and the note says what.
@@ -31,4 +33,30 @@ export interface Note {
   readonly detail?: string;
   /** A command that settles the note. The report prints it on one line, so that the user can copy it. */
   readonly command?: string;
+}
+
+/** Adds a note about one subject. An empty `detail` counts as no detail. */
+export type AddNote = (level: NoteLevel, text: string, detail?: string) => void;
+
+export function subjectOf(kind: SubjectKind, { id, name }: Omit<Subject, 'kind'>): Subject {
+  return { kind, id, name };
+}
+
+/** Returns a function that appends notes about `subject` to `notes`. Null stands for the whole account. */
+export function notesAbout(notes: Note[], subject: Subject | null): AddNote {
+  return (level, text, detail) => {
+    notes.push({ level, text, subject, ...(detail ? { detail } : {}) });
+  };
+}
+
+/**
+ * Returns each note once, sorted by level, text and subject. Answers arrive in any order, and the report must not
+ * depend on that order.
+ */
+export function distinctNotes(notes: readonly Note[]): readonly Note[] {
+  const keyOf = ({ detail, level, subject, text }: Note): string =>
+    JSON.stringify([level, text, subject?.kind, subject?.name, subject?.id, detail]);
+  return [...new Map(notes.map((note) => [keyOf(note), note]))]
+    .sort(([a], [b]) => compareStrings(a, b))
+    .map(([, note]) => note);
 }

@@ -1,7 +1,7 @@
 /** Reads OnCall's integrations as intakes, with their routes and their heartbeats. */
 
 import type { Account, Heartbeat, Intake, Route } from '../account.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, type AddNote, type Note } from '../notes.ts';
 import type { Source } from '../vendor.ts';
 import {
   inOrderBy,
@@ -42,8 +42,6 @@ const ADVICE = {
   sns: 'Subscribe the new URL to the SNS topic. The request for confirmation opens an alert; open its link to confirm.',
 };
 
-type AddNote = (level: NoteLevel, text: string, detail?: string) => void;
-
 export async function readIntakes(
   source: Source,
   chains: Chains,
@@ -61,19 +59,10 @@ export async function readIntakes(
   const routesOfIntegration = inOrderBy(allRoutes ?? [], (route) => route.integration_id);
   const [intakes, heartbeats] = [[] as Intake[], [] as Heartbeat[]];
   for (const integration of integrations ?? []) {
-    const [id, name, type] = [
-      integration.id,
-      integration.name || integration.id,
-      integration.type || 'webhook',
-    ];
-    const note: AddNote = (level, text, detail) => {
-      notes.push({
-        level,
-        text,
-        subject: { kind: 'intake', id, name },
-        ...(detail === undefined ? {} : { detail }),
-      });
-    };
+    const { id } = integration;
+    const name = integration.name || id;
+    const type = integration.type || 'webhook';
+    const note = notesAbout(notes, { kind: 'intake', id, name });
     const own = routesOfIntegration.get(id) ?? [];
     const last = own.find((route) => route.is_the_last_route) ?? integration.default_route ?? {};
     const ordered = [...own.filter((route) => !route.is_the_last_route), last];
@@ -161,11 +150,9 @@ function routingOf(
   // The alerts of a lost chain paged somebody, so any policy of the integration is better than none.
   const anyPolicy = ordered.map((route) => route.escalation_chain_id).find(hasPolicy) ?? null;
   for (const [i, route] of ordered.entries()) {
-    const [chain, term, isDefault] = [
-      route.escalation_chain_id,
-      route.routing_regex ?? '',
-      i === ordered.length - 1,
-    ];
+    const chain = route.escalation_chain_id;
+    const term = route.routing_regex ?? '';
+    const isDefault = i === ordered.length - 1;
     const shown = isDefault ? 'the default route' : term.replace(/\s+/g, ' ');
     const translated = isDefault
       ? translateCondition('regex', '.*', false)

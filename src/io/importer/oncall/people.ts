@@ -7,7 +7,7 @@
 
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Member, Method, NotificationRule, Person, Shift } from '../account.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, type Note } from '../notes.ts';
 import type { Source } from '../vendor.ts';
 import {
   inOrderBy,
@@ -99,10 +99,7 @@ function rulesOf(
   ruleSets: RuleSets,
   notes: Note[],
 ): readonly NotificationRule[] {
-  const subject = { kind: 'person', id: user.id, name: nameOf(user) } as const;
-  const note = (level: NoteLevel, text: string, detail?: string): void => {
-    notes.push({ level, text, subject, ...(detail === undefined ? {} : { detail }) });
-  };
+  const note = notesAbout(notes, { kind: 'person', id: user.id, name: nameOf(user) });
   const rule = (method: Method, afterMs: number): NotificationRule => ({
     method,
     address: method === 'email' ? user.email || null : null,

@@ -3,7 +3,7 @@
 import { STEPS_MAX } from '../../../commands/on-call/escalations.ts';
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Policy, Schedule, Step, Target } from '../account.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, type Note, type NoteLevel } from '../notes.ts';
 import type { Source } from '../vendor.ts';
 import {
   CHAIN,
@@ -120,14 +120,10 @@ export async function readPolicies(source: Source, known: Known, notes: Note[]):
   const [policies, lost] = [[] as Policy[], new Set<string>()];
   for (const chain of chains) {
     const [id, name] = [chain.id, chain.name || chain.id];
+    const addNote = notesAbout(notes, { kind: 'policy', id, name });
     const note = (which: NoteName, detail?: string): void => {
       const [level, text] = NOTES[which];
-      notes.push({
-        level,
-        text,
-        subject: { kind: 'policy', id, name },
-        ...(detail === undefined ? {} : { detail }),
-      });
+      addNote(level, text, detail);
     };
     const all = stepsOfChain.get(id) ?? [];
     // OnCall takes no step after it has resolved the alert.

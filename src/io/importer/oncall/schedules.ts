@@ -2,7 +2,7 @@
 
 import { DAY_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Schedule, Shift } from '../account.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, type Note } from '../notes.ts';
 import { coverageOfDraft, coverageOfShifts, differences, unionOf } from '../schedules/coverage.ts';
 import { translate as draftOf } from '../schedules/translation.ts';
 import type { Source } from '../vendor.ts';
@@ -37,10 +37,11 @@ export async function readSchedules(
   // By default, OnCall leaves out the swaps that have already begun.
   const since = { starting_after: `${dateOf(source.year.from - YEAR_MS)}T00:00:00Z` };
   const swaps = await listIfAllowed(source, SWAP, 'shift_swaps/', since);
+  const note = notesAbout(notes, null);
   if (swaps === null) {
     const text =
       "OnCall does not reveal its shift swaps. A schedule that has a swap therefore differs from its rotations, and gets OnCall's computed shifts.";
-    notes.push({ level: 'approximated', text, subject: null });
+    note('approximated', text);
   }
   const taken = (swaps ?? []).filter(
     ({ benefactor, status }) => benefactor && status !== 'deleted',
@@ -51,12 +52,7 @@ export async function readSchedules(
     .filter(({ id, schedule, type }) => type === 'override' && !schedule && !claimed.has(id))
     .map((shift) => overrideOf(shift, shift.time_zone || 'UTC', members));
   for (const { from } of strayOverrides.filter(({ to }) => to > source.year.to))
-    notes.push({
-      level: 'action',
-      text: LATE_OVERRIDE,
-      subject: null,
-      detail: `from ${dateOf(from)}`,
-    });
+    note('action', LATE_OVERRIDE, `from ${dateOf(from)}`);
   const answers = await source.each('Reading the shifts of schedules', listed, async (schedule) => {
     const fetched = {
       shifts: await shiftsOf(source, schedule, all),
@@ -69,11 +65,9 @@ export async function readSchedules(
     return { schedule, fetched };
   });
   for (const { fetched } of answers) members.learnFrom(fetched.computed ?? []);
-  const read = answers.map(({ fetched, schedule }) =>
-    scheduleOf(schedule, fetched, members, source.year),
+  return answers.map(({ fetched, schedule }) =>
+    scheduleOf(schedule, fetched, members, source.year, notes),
   );
-  notes.push(...read.flatMap((each) => each.notes));
-  return read.map((each) => each.schedule);
 }
 
 async function shiftsOf(
@@ -130,17 +124,10 @@ function scheduleOf(
   fetched: Fetched,
   members: Members,
   year: Period,
-): { schedule: Schedule; notes: readonly Note[] } {
+  notes: Note[],
+): Schedule {
   const [id, name] = [given.id, given.name || given.id];
-  const notes: Note[] = [];
-  const note = (level: NoteLevel, text: string, detail?: string): void => {
-    notes.push({
-      level,
-      text,
-      subject: { kind: 'schedule', id, name },
-      ...(detail === undefined ? {} : { detail }),
-    });
-  };
+  const note = notesAbout(notes, { kind: 'schedule', id, name });
   const range = fetched.computed === null ? { from: year.from, to: year.from } : year;
   const computed = {
     range,
@@ -210,7 +197,7 @@ function scheduleOf(
         ? 'OnCall does not reveal all of its rotations'
         : schedule.untranslatable;
   if (untranslatable !== undefined)
-    return { schedule: { ...schedule, rotations: [], overrides, untranslatable }, notes };
+    return { ...schedule, rotations: [], overrides, untranslatable };
 
   const possible = given.ical_url_overrides
     ? [range]
@@ -229,7 +216,7 @@ function scheduleOf(
       `${differing.length}, the first on ${dateOf(differing[0]?.from ?? 0)}`,
     );
   }
-  return { schedule: { ...schedule, overrides }, notes };
+  return { ...schedule, overrides };
 }
 
 /** Returns every dialect, the most likely first. OnCall's web interface stores shifts in UTC, whatever zone it shows. */

@@ -2,12 +2,9 @@
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Member } from '../account.ts';
-import type { Note, NoteLevel, Subject } from '../notes.ts';
+import { notesAbout, type AddNote, type Note, type Subject } from '../notes.ts';
 import type { Download, Schedule, Team } from './download.ts';
 import type { Reference } from './shapes.ts';
-
-/** Adds a note about one subject. */
-export type AddNote = (level: NoteLevel, text: string, detail?: string) => void;
 
 type Find<T> = (reference: Reference) => T | undefined;
 
@@ -17,7 +14,7 @@ export class Directory {
   readonly escalation: Find<Download['escalations'][number]>;
   readonly #user: Find<Member>;
   readonly #escalations: Download['escalations'];
-  readonly #notes = new Map<string, Note>();
+  readonly #notes: Note[] = [];
 
   constructor({ users, teams, schedules, escalations }: Download) {
     this.team = finder(teams ?? []);
@@ -27,16 +24,13 @@ export class Directory {
     this.#user = finder(users.map(({ id, username }) => ({ id, name: username })));
   }
 
+  /** The notes so far. A note that was added twice is returned once. */
   get notes(): readonly Note[] {
-    return [...this.#notes.values()];
+    return uniqueBy(this.#notes, (note) => JSON.stringify(note));
   }
 
-  /** Returns a function that adds notes about `subject`. A note that is added twice is kept once. */
   notesAbout(subject: Subject | null): AddNote {
-    return (level, text, detail) => {
-      const note = { level, text, subject, ...(detail ? { detail } : {}) };
-      this.#notes.set(JSON.stringify(note), note);
-    };
+    return notesAbout(this.#notes, subject);
   }
 
   /** A deleted user is returned too, so that the writer reports the user as missing. */

@@ -1,7 +1,7 @@
 /** Finds the maintenance windows in which Opsgenie turns an integration off. */
 
 import type { Period } from '../account.ts';
-import type { AddNote } from './directory.ts';
+import type { AddNote } from '../notes.ts';
 import type { Download } from './download.ts';
 
 /**

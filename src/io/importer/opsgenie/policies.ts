@@ -5,7 +5,8 @@
 
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Member, Policy, Target } from '../account.ts';
-import { millisecondsOf, uniqueBy, type AddNote, type Directory } from './directory.ts';
+import type { AddNote } from '../notes.ts';
+import { millisecondsOf, uniqueBy, type Directory } from './directory.ts';
 import type { Reference } from './shapes.ts';
 
 /** A target, and the time from the alert until the target is paged. */

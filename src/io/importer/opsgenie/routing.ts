@@ -2,9 +2,10 @@
 
 import { zoneNamed } from '../../lib/time/zone.ts';
 import type { Condition, Hours } from '../account.ts';
+import type { AddNote } from '../notes.ts';
 import { WEEK_MINUTES } from '../schedules/hours.ts';
 import { conditionOf, literalPattern } from './conditions.ts';
-import type { AddNote, Directory } from './directory.ts';
+import type { Directory } from './directory.ts';
 import type { Team } from './download.ts';
 import { windowsOf } from './schedules.ts';
 import type { Reference } from './shapes.ts';

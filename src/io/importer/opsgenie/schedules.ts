@@ -2,7 +2,8 @@
 
 import { DAY_MS, HOUR_MS } from '../../lib/time/durations.ts';
 import type { Hours, Member, Rotation, Schedule, Shift } from '../account.ts';
-import { millisecondsOf, uniqueBy, type AddNote, type Directory } from './directory.ts';
+import type { AddNote } from '../notes.ts';
+import { millisecondsOf, uniqueBy, type Directory } from './directory.ts';
 import type { Schedule as Given } from './download.ts';
 import type { Reference, Window } from './shapes.ts';
 

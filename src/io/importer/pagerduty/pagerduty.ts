@@ -1,7 +1,7 @@
 /** The reader of a PagerDuty account, over PagerDuty's REST API. */
 
 import type { Account } from '../account.ts';
-import type { Note } from '../notes.ts';
+import { distinctNotes } from '../notes.ts';
 import type { Source, Vendor } from '../vendor.ts';
 import { named, type Reading } from './api.ts';
 import { reportEventRules } from './event-rules.ts';
@@ -43,15 +43,6 @@ async function read(source: Source): Promise<Account> {
   const withLow = policies.flatMap((policy) =>
     routed.has(lowUrgencyId(policy.id)) ? [policy, withLowUrgency(reading, policy)] : [policy],
   );
-  const notes = inFixedOrder(reading.notes);
+  const notes = distinctNotes(reading.notes);
   return { people, schedules, policies: withLow, heartbeats: [], intakes, notes };
-}
-
-/** Sorts notes and drops repeated notes. Answers arrive in any order, and the report must not depend on that order. */
-function inFixedOrder(notes: readonly Note[]): Note[] {
-  const keyOf = ({ text, subject, detail }: Note): string =>
-    JSON.stringify([text, subject?.name, subject?.id, detail]);
-  return [...new Map(notes.map((note) => [keyOf(note), note]))]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, note]) => note);
 }

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Method, NotificationRule, Person, ShiftReminder } from '../account.ts';
-import type { NoteLevel } from '../notes.ts';
+import { notesAbout } from '../notes.ts';
 import * as api from './api.ts';
 
 const contactMethod = api.reference.extend({
@@ -85,16 +85,17 @@ export function readPeople(
 }
 
 async function readReminders({ source, notes }: api.Reading, of: User): Promise<ShiftReminder[]> {
-  const drop = (text: string): void =>
-    void notes.push({ level: 'dropped', text, subject: { kind: 'person', ...api.named(of) } });
+  const note = notesAbout(notes, { kind: 'person', ...api.named(of) });
   const path = `${api.pathTo('/users', of)}/oncall_handoff_notification_rules`;
   const answer = await source.getIfAllowed(handoffRules, path);
   if (answer === null)
-    drop(
+    note(
+      'dropped',
       'PagerDuty did not let this token read the handoff notification rules. To remind a person of shifts, give the person "shift_notice".',
     );
   return (answer?.oncall_handoff_notification_rules ?? []).flatMap((rule) => {
-    if (rule.handoff_type !== 'oncall') drop('Reminders before the end of a shift are left out.');
+    if (rule.handoff_type !== 'oncall')
+      note('dropped', 'Reminders before the end of a shift are left out.');
     if (rule.handoff_type === 'offcall') return [];
     // An unknown method counts as e-mail, so that the notice makes no phone ring.
     const method = methodOf(rule.contact_method) ?? 'email';
@@ -108,8 +109,7 @@ function methodOf(contact: api.Reference | null | undefined): Method | undefined
 
 async function readRules({ source, notes }: api.Reading, of: User): Promise<NotificationRule[]> {
   const path = api.pathTo('/users', of);
-  const note = (level: NoteLevel, text: string, detail: string): void =>
-    void notes.push({ level, text, subject: { kind: 'person', ...api.named(of) }, detail });
+  const note = notesAbout(notes, { kind: 'person', ...api.named(of) });
   const readOwn = async <T>(field: string, item: z.ZodType<T>, query = {}): Promise<T[]> => {
     const schema = z.object({ [field]: api.listOf(item) });
     const answer = await source.getIfAllowed(schema, `${path}/${field}`, query);

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { MINUTE_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Policy, Target } from '../account.ts';
-import type { Subject } from '../notes.ts';
+import { notesAbout } from '../notes.ts';
 import * as api from './api.ts';
 
 const policy = api.reference.extend({
@@ -52,19 +52,19 @@ function policyOf(
   listed: z.infer<typeof policy>,
   users: ReadonlyMap<string, Member>,
 ): Policy {
-  const subject: Subject = { kind: 'policy', ...api.named(listed) };
+  const note = notesAbout(notes, { kind: 'policy', ...api.named(listed) });
   const levels = listed.escalation_rules.map((rule, index) => {
     const level = `level ${index + 1}`;
     if (rule.escalation_rule_assignment_strategy === 'round_robin') {
       const text = `PagerDuty gives each incident to one target of a round-robin level, in turn. Tocsin has no round robin, and pages all targets of the level at once.`;
-      notes.push({ level: 'approximated', text, subject, detail: level });
+      note('approximated', text, level);
     }
     const targets = rule.targets.flatMap((target): Target[] => {
       const kind = kindOf(target);
       if (kind !== null) return [{ kind, ...api.named(target) }];
       const text = `These policies name a target that is neither a user nor a schedule. Tocsin does not page this target, so add its people to the step.`;
       const detail = `${level}: ${api.named(target).name} (${target.type ?? 'no type'})`;
-      notes.push({ level: 'action', text, subject, detail });
+      note('action', text, detail);
       return [];
     });
     // PagerDuty does not wait at a level that has nobody, such as a level whose users are deleted.

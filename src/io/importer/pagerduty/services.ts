@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { durationText, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Condition, Hours, Intake, Route } from '../account.ts';
-import type { NoteLevel } from '../notes.ts';
+import { notesAbout, subjectOf, type AddNote } from '../notes.ts';
 import * as api from './api.ts';
 import { hasOwnRules, type EventRules } from './event-rules.ts';
 import { lowUrgencyId } from './policies.ts';
@@ -110,16 +110,19 @@ async function readService(
     return [];
   }
 
-  const differences = differencesOf(of, rules.isReadable && (await hasOwnRules(reading, of)));
+  const hasRules = rules.isReadable && (await hasOwnRules(reading, of));
   for (const intake of intakes) {
-    const subject = { kind: 'intake', id: intake.id, name: intake.name } as const;
-    if (!isQuiet && !intake.oldUrl.endsWith('/v2/enqueue')) {
+    const note = notesAbout(notes, subjectOf('intake', intake));
+    if (isQuiet) {
+      const text = `These services are disabled at PagerDuty. Their intakes accept alerts, and page nobody until you give their route an "escalation".`;
+      note('approximated', text);
+      continue;
+    }
+    if (!intake.oldUrl.endsWith('/v2/enqueue')) {
       const text = `The tools of these intakes do not send PagerDuty's Events API v2, so a new URL may not be enough to get their pages. Follow the advice beside each new URL below, and send a test alert.`;
-      notes.push({ level: 'action', text, subject });
+      note('action', text);
     }
-    for (const [level, text, detail] of differences) {
-      notes.push({ level, text, subject, ...(detail !== undefined && { detail }) });
-    }
+    noteDifferences(of, hasRules, note);
   }
   return intakes;
 }
@@ -227,23 +230,12 @@ function policyFor(policy: string, kind: Urgency, isMinor: boolean): string {
   return kind === 'low' || (kind === 'severity_based' && isMinor) ? lowUrgencyId(policy) : policy;
 }
 
-type Difference = readonly [level: NoteLevel, text: string, detail?: string];
-
-/** Lists the settings of a service that its intakes cannot carry over exactly. */
-function differencesOf(of: Service, hasRules: boolean): Difference[] {
-  if (of.status === 'disabled') {
-    return [
-      [
-        'approximated',
-        'These services are disabled at PagerDuty. Their intakes accept alerts, and page nobody until you give their route an "escalation".',
-      ],
-    ];
-  }
-  const found: Difference[] = [];
+/** Reports the settings of a service that its intakes cannot carry over exactly. */
+function noteDifferences(of: Service, hasRules: boolean, note: AddNote): void {
   const rule = of.incident_urgency_rule;
   if (rule?.type === 'use_support_hours' && supportHoursOf(of) === null) {
     const text = `At PagerDuty, the urgency of these services depends on support hours that the import could not read. Tocsin uses the higher urgency at all hours, so an alert may now wake somebody. To postpone pages to the support hours, give the intake's route "active_time_intervals".`;
-    found.push(['action', text]);
+    note('action', text);
   }
   // The only scheduled action raises open incidents to high urgency when the support hours begin.
   if (
@@ -251,33 +243,26 @@ function differencesOf(of: Service, hasRules: boolean): Difference[] {
     /^(?:low|severity_based)$/.test(rule?.during_support_hours?.urgency ?? '')
   ) {
     const text = `PagerDuty raises the open incidents of these services to high urgency when the support hours begin. In Tocsin, these alerts get the urgency of a new alert in the support hours, which may be low.`;
-    found.push(['action', text]);
+    note('action', text);
   }
   if (of.acknowledgement_timeout) {
     const text = `PagerDuty pages again if an acknowledged incident of these services stays open for this long. Tocsin has one such timeout for all alerts, and none by default. Set "ack_timeout" in the configuration file.`;
-    found.push(['action', text, durationText(of.acknowledgement_timeout * SECOND_MS)]);
+    note('action', text, durationText(of.acknowledgement_timeout * SECOND_MS));
   }
   if (of.auto_resolve_timeout) {
     const text = `PagerDuty resolves the incidents of these services after a timeout. The timeout is now the intake's "close_after", which each repeated trigger restarts.`;
-    found.push(['approximated', text, durationText(of.auto_resolve_timeout * SECOND_MS)]);
+    note('approximated', text, durationText(of.auto_resolve_timeout * SECOND_MS));
   }
   if (of.alert_grouping_parameters?.type) {
-    found.push([
-      'approximated',
-      `PagerDuty groups the alerts of these services into incidents. In Tocsin each alert pages, unless you give the intake's route a "group_by".`,
-    ]);
+    const text = `PagerDuty groups the alerts of these services into incidents. In Tocsin each alert pages, unless you give the intake's route a "group_by".`;
+    note('approximated', text);
   }
   if (of.auto_pause_notifications_parameters?.enabled) {
-    found.push([
-      'approximated',
-      `PagerDuty holds back the alerts of these services that it expects to resolve soon. Tocsin pages at once, unless you give the intake's route a "group_wait".`,
-    ]);
+    const text = `PagerDuty holds back the alerts of these services that it expects to resolve soon. Tocsin pages at once, unless you give the intake's route a "group_wait".`;
+    note('approximated', text);
   }
   if (hasRules) {
-    found.push([
-      'action',
-      `These services have orchestration rules, which are not imported. An alert that a rule suppressed now pages, and every alert keeps the severity that its tool sends. Write the rules as routes of the intake.`,
-    ]);
+    const text = `These services have orchestration rules, which are not imported. An alert that a rule suppressed now pages, and every alert keeps the severity that its tool sends. Write the rules as routes of the intake.`;
+    note('action', text);
   }
-  return found;
 }

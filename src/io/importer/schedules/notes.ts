@@ -48,5 +48,3 @@ export const SCHEDULE_NOTES = {
       'So the copy can page somebody who is on vacation. Repeat each override and each edit in the copy.',
   },
 } as const satisfies Record<string, Pick<Note, 'level' | 'text'>>;
-
-export type ScheduleNote = keyof typeof SCHEDULE_NOTES;

@@ -8,7 +8,7 @@ import { DAY_MS } from '../../lib/time/durations.ts';
 import { zoneNamed } from '../../lib/time/zone.ts';
 import type { Period, Schedule } from '../account.ts';
 import type { Definition, Difference, Override, Verdict } from '../conversion.ts';
-import type { Note } from '../notes.ts';
+import { subjectOf, type Note } from '../notes.ts';
 import {
   coverageOfDraft,
   coverageOfShifts,
@@ -20,7 +20,7 @@ import {
 } from './coverage.ts';
 import { datedRotations } from './dated.ts';
 import { definitionOf, Intervals, wholeSeconds, type Draft } from './draft.ts';
-import { SCHEDULE_NOTES, type ScheduleNote } from './notes.ts';
+import { SCHEDULE_NOTES } from './notes.ts';
 import { overridesWithin, withLaterOverrides } from './overrides.ts';
 import { SchedulePeople } from './people.ts';
 import { translate, turnedBy, type Reading } from './translation.ts';
@@ -47,7 +47,8 @@ export interface WrittenSchedule {
 interface Choice {
   readonly draft: Draft;
   readonly overridden: readonly Period[];
-  readonly notes: readonly (readonly [ScheduleNote, detail?: string])[];
+  /** Absent if the report has nothing to say about the choice. */
+  readonly note?: Omit<Note, 'subject'>;
 }
 
 const TOO_LARGE = 'its rotations exceed the limits of a schedule';
@@ -77,7 +78,7 @@ export function writeSchedule(given: Schedule, naming: Naming): WrittenSchedule 
   const agrees = schedule.untranslatable === undefined && verified?.difference === null;
   const choice =
     draft !== null && agrees
-      ? { draft, overridden: expected.overridden, notes: [] }
+      ? { draft, overridden: expected.overridden }
       : dated(schedule.zone, present, range);
   const ours = coverageOfDraft(choice.draft, range) ?? [];
   const overrides = overridesOf(schedule, people, { ...expected, ...choice }, ours);
@@ -95,18 +96,19 @@ export function writeSchedule(given: Schedule, naming: Naming): WrittenSchedule 
       return definitionOf(turned ?? choice.draft, name, intervals);
     }),
   ];
-  const notes: Choice['notes'][number][] = [...choice.notes];
-  if (range.to <= range.from) notes.push(['unverified']);
-  else if (present.every((each) => each.people.length === 0)) notes.push(['nobody']);
-  if (people.missing.length > 0) notes.push(['missing', people.missing.join(', ')]);
-  if (overrides.length > OVERRIDES_PER_SCHEDULE_MAX) {
-    notes.push([
-      'tooManyOverrides',
-      `from ${dayText(overrides[OVERRIDES_PER_SCHEDULE_MAX]?.from)}`,
-    ]);
-  }
-  for (const { name } of naming.turned) notes.push(['turned', `the copy is ${name}`]);
-  const subject = { kind: 'schedule', id: schedule.id, name: schedule.name } as const;
+  const notes = choice.note === undefined ? [] : [choice.note];
+  if (range.to <= range.from) notes.push(SCHEDULE_NOTES.unverified);
+  else if (present.every((each) => each.people.length === 0)) notes.push(SCHEDULE_NOTES.nobody);
+  if (people.missing.length > 0)
+    notes.push({ ...SCHEDULE_NOTES.missing, detail: people.missing.join(', ') });
+  const firstLeftOut = overrides[OVERRIDES_PER_SCHEDULE_MAX];
+  if (firstLeftOut !== undefined)
+    notes.push({
+      ...SCHEDULE_NOTES.tooManyOverrides,
+      detail: `from ${dayText(firstLeftOut.from)}`,
+    });
+  for (const { name } of naming.turned)
+    notes.push({ ...SCHEDULE_NOTES.turned, detail: `the copy is ${name}` });
   return {
     schedules,
     timeIntervals: intervals.definitions,
@@ -121,11 +123,7 @@ export function writeSchedule(given: Schedule, naming: Naming): WrittenSchedule 
       difference: difference && forReport(difference, people),
       ...(untranslatable !== undefined && { untranslatable }),
     },
-    notes: notes.map(([note, detail]) => ({
-      ...SCHEDULE_NOTES[note],
-      subject,
-      ...(detail !== undefined && { detail }),
-    })),
+    notes: notes.map((note) => ({ ...note, subject: subjectOf('schedule', schedule) })),
   };
 }
 
@@ -146,12 +144,12 @@ function dated(zone: string, coverage: Coverage, asked: Period): Choice {
   const { draft, range } = datedRotations(coverage, zone, asked);
   const detail = `until ${dayText(range.to)}`;
   const gaps = cut(coverage, range).filter(({ people }) => people.length === 0).length;
-  if (draft.chains.length === 0) return { draft, overridden: [], notes: [] };
+  if (draft.chains.length === 0) return { draft, overridden: [] };
   if (gaps <= ACCIDENTAL_GAPS_MAX) {
     const warning = { ...draft, gapWarningMs: GAP_WARNING_MS };
-    return { draft: warning, overridden: [range], notes: [['dated', detail]] };
+    return { draft: warning, overridden: [range], note: { ...SCHEDULE_NOTES.dated, detail } };
   }
-  return { draft, overridden: [range], notes: [['datedWithGaps', detail]] };
+  return { draft, overridden: [range], note: { ...SCHEDULE_NOTES.datedWithGaps, detail } };
 }
 
 function overridesOf(

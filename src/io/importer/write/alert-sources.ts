@@ -10,10 +10,9 @@ import { inUnits, fits, truncate } from '../../lib/text/truncate.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import type { Condition, Heartbeat, Intake, Route } from '../account.ts';
 import type { Definition } from '../conversion.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';
 import { Intervals } from '../schedules/draft.ts';
 import { problemsOf } from './acceptance.ts';
-import { subjectOf } from './names.ts';
 import {
   additiveRoutes,
   exclusiveRoutes,
@@ -43,8 +42,6 @@ type Part = { readonly title: string } & (
   | { readonly keys: JsonObject }
 );
 
-type AddNote = (level: NoteLevel, text: string, detail?: string) => void;
-
 /** The longest detail of a note, in characters. A detail may quote a regular expression of any length. */
 const DETAIL_LIMIT = inUnits(300);
 
@@ -55,12 +52,9 @@ export function withRouting(
   base: Definition,
   { notes, policies, timeIntervals }: SourceContext,
 ): Definition {
-  const subject = subjectOf(kind, source);
-  const note: AddNote = (level, text, whole) => {
-    const detail =
-      whole === undefined || fits(whole, DETAIL_LIMIT) ? whole : truncate(whole, DETAIL_LIMIT);
-    notes.push({ level, text, subject, ...(detail !== undefined && { detail }) });
-  };
+  const addNote = notesAbout(notes, subjectOf(kind, source));
+  const note: AddNote = (level, text, detail = '') =>
+    addNote(level, text, fits(detail, DETAIL_LIMIT) ? detail : truncate(detail, DETAIL_LIMIT));
   const end = source.routes.findIndex(({ conditions, hours }) => conditions.length === 0 && !hours);
   const conditional = source.routes
     .slice(0, end < 0 ? undefined : end + 1)

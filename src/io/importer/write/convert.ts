@@ -11,7 +11,7 @@ import { SCHEDULES_MAX } from '../../../commands/on-call/schedules.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Account, Target } from '../account.ts';
 import type { Conversion, Definition } from '../conversion.ts';
-import type { Note } from '../notes.ts';
+import { distinctNotes, type Note } from '../notes.ts';
 import { writeSchedule } from '../schedules/schedules.ts';
 import { acceptedDuration } from './acceptance.ts';
 import type { RoutedPolicy } from './alert-sources.ts';
@@ -197,13 +197,4 @@ function notesOnSize(definitions: Conversion['definitions']): readonly Note[] {
     const detail = `${section} has ${length} items; the limit is ${max}`;
     return [{ level: 'action', text, subject: null, detail }];
   });
-}
-
-/** Returns each note once, sorted by level, text and subject. */
-function distinctNotes(notes: readonly Note[]): readonly Note[] {
-  const keyOf = ({ detail, level, subject, text }: Note): string =>
-    JSON.stringify([level, text, subject?.kind, subject?.name, subject?.id, detail]);
-  return [...new Map(notes.map((note) => [keyOf(note), note]))]
-    .sort(([a], [b]) => compareStrings(a, b))
-    .map(([, note]) => note);
 }

@@ -11,10 +11,11 @@ import { fits, inUnits, truncate } from '../../lib/text/truncate.ts';
 import { durationText, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Heartbeat } from '../account.ts';
 import type { Definition, UrlChange } from '../conversion.ts';
+import { notesAbout, subjectOf } from '../notes.ts';
 import { acceptedDuration } from './acceptance.ts';
 import { withRouting, type SourceContext } from './alert-sources.ts';
 import type { WrittenIntake } from './intakes.ts';
-import { subjectOf, takeWithSuffix, withSuffix, type NameMap, type SavedNames } from './names.ts';
+import { takeWithSuffix, withSuffix, type NameMap, type SavedNames } from './names.ts';
 
 export interface WrittenHeartbeat {
   readonly id: string;
@@ -51,20 +52,17 @@ export function writeHeartbeats(
   const taken = new Set(owners.keys());
   return pinged.map((each) => {
     const { heartbeat, wanted } = each;
-    const note = (text: string): void =>
-      void context.notes.push({
-        level: 'action',
-        text,
-        subject: subjectOf('heartbeat', heartbeat),
-      });
+    const subject = subjectOf('heartbeat', heartbeat);
+    const note = notesAbout(context.notes, subject);
     const stem = wanted.slice(0, STEM_LENGTH_MAX) || 'heartbeat';
     const { id } = heartbeat;
     const name =
       known.get(id) ?? (owners.get(wanted) === id ? wanted : takeWithSuffix(stem, id, taken));
-    if (each.intake === undefined) saved.keep(subjectOf('heartbeat', heartbeat), name);
-    if (name.startsWith(withSuffix(stem, id))) note(owners.has(wanted) ? NAME_TAKEN : NAME_INVALID);
+    if (each.intake === undefined) saved.keep(subject, name);
+    if (name.startsWith(withSuffix(stem, id)))
+      note('action', owners.has(wanted) ? NAME_TAKEN : NAME_INVALID);
     const { intervalMs, summary = '' } = heartbeat;
-    note(intervalMs === null ? INTERVAL_UNKNOWN : FIRES_WITHOUT_PINGS);
+    note('action', intervalMs === null ? INTERVAL_UNKNOWN : FIRES_WITHOUT_PINGS);
     const base = {
       name,
       interval: durationText(

@@ -5,11 +5,11 @@ import { bad, type Parsed } from '../../lib/parsed.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import type { Intake } from '../account.ts';
 import type { Definition, UrlChange } from '../conversion.ts';
-import type { Note } from '../notes.ts';
+import { notesAbout, subjectOf, type Note } from '../notes.ts';
 import { ImportFailure } from '../vendor.ts';
 import { acceptedDuration } from './acceptance.ts';
 import { withRouting, type SourceContext } from './alert-sources.ts';
-import { subjectOf, type NameMap } from './names.ts';
+import type { NameMap } from './names.ts';
 
 export interface IntakeContext extends SourceContext {
   readonly names: NameMap;
@@ -82,17 +82,12 @@ function keysOf(
     if (taken.ok) keys.set(id, key);
     return taken;
   };
-  const note = (intake: Intake, text: string, detail?: string): Note => ({
-    level: 'action',
-    text,
-    subject: subjectOf('intake', intake),
-    ...(detail !== undefined && { detail }),
-  });
   // The old keys come first, so that a saved key cannot take the old key of another intake.
   for (const intake of intakes) {
+    const note = notesAbout(notes, subjectOf('intake', intake));
     const taken = intake.key === null ? null : take(intake, intake.key);
-    if (taken === null) notes.push(note(intake, OLD_KEY_UNKNOWN));
-    else if (!taken.ok) notes.push(note(intake, OLD_KEY_REFUSED, taken.message));
+    if (taken === null) note('action', OLD_KEY_UNKNOWN);
+    else if (!taken.ok) note('action', OLD_KEY_REFUSED, taken.message);
   }
   for (const intake of intakes.filter(({ id }) => !keys.has(id))) {
     const name = names.get(intake.id) ?? '';

@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Account, Person } from '../account.ts';
-import type { Note, Subject, SubjectKind } from '../notes.ts';
+import { subjectOf, type Note, type Subject, type SubjectKind } from '../notes.ts';
 
 /** A longer name is cut to this many characters, before it gets a suffix that makes it unique. */
 const NAME_LENGTH_MAX = 40;
@@ -43,10 +43,6 @@ interface Item {
 interface Wish {
   readonly id: string;
   readonly choices: readonly [string, ...string[]];
-}
-
-export function subjectOf(kind: SubjectKind, { id, name }: Item): Subject {
-  return { kind, id, name };
 }
 
 /**

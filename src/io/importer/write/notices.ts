@@ -3,9 +3,8 @@
 import { sendsMessages } from '../../../projections/notifications/notices.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import { METHODS, type Method, type Person } from '../account.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';
 import { acceptedDuration } from './acceptance.ts';
-import { subjectOf } from './names.ts';
 import { PHONE_METHODS, WORDS, type Channel } from './notification-rules.ts';
 import { isCall } from './person-template.ts';
 
@@ -21,17 +20,13 @@ interface Noticed {
   readonly shiftNotice?: string;
 }
 
-type AddNote = (level: NoteLevel, text: string, detail?: string) => void;
-
 export function withNotices(
   person: Person,
   channels: readonly Channel[],
   { hasLowUrgency, notes }: { readonly hasLowUrgency: boolean; readonly notes: Note[] },
 ): Noticed {
   if (channels.length === 0) return { channels };
-  const subject = subjectOf('person', person);
-  const note: AddNote = (level, text, detail) =>
-    void notes.push({ level, text, subject, ...(detail !== undefined && { detail }) });
+  const note = notesAbout(notes, subjectOf('person', person));
   return withShiftNotice(person, withResolutions(person, channels, note), hasLowUrgency, note);
 }
 

@@ -10,7 +10,7 @@ import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { JsonObject } from '../../config/definitions/tree.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { METHODS, type Method, type NotificationRule, type Person } from '../account.ts';
-import type { Note } from '../notes.ts';
+import { subjectOf, type Note } from '../notes.ts';
 import { acceptedDuration } from './acceptance.ts';
 import {
   filled,
@@ -22,7 +22,6 @@ import {
   type ChannelTemplate,
   type Values,
 } from './channels.ts';
-import { subjectOf } from './names.ts';
 import { isCall, type PersonTemplate } from './person-template.ts';
 
 type Urgency = 'high' | 'low';

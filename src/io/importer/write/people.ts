@@ -3,9 +3,9 @@
 import { durationText } from '../../lib/time/durations.ts';
 import type { Account, Person, Schedule } from '../account.ts';
 import type { Definition } from '../conversion.ts';
-import type { Note } from '../notes.ts';
+import { notesAbout, subjectOf, type Note } from '../notes.ts';
 import { PLAIN_EMAIL, usableEmail, usableSlackId, type ChannelTemplate } from './channels.ts';
-import { subjectOf, type NameMap } from './names.ts';
+import type { NameMap } from './names.ts';
 import { withNotices } from './notices.ts';
 import { channelsOf, emailOf, type Channel } from './notification-rules.ts';
 import type { PersonTemplate } from './person-template.ts';
@@ -88,7 +88,7 @@ function uniqueIdentities(
   notes: Note[],
 ): ReadonlyMap<string, string> {
   const note = (person: Person, text: string, detail: string): void =>
-    void notes.push({ level: 'dropped', text, subject: subjectOf('person', person), detail });
+    notesAbout(notes, subjectOf('person', person))('dropped', text, detail);
   const claims = new Map<string, { readonly person: Person; readonly value: string }[]>();
   for (const person of people) {
     const given = (key === 'email' ? person.email : person.slackId) ?? '';

@@ -9,9 +9,8 @@ import { counted } from '../../lib/text/counted.ts';
 import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Policy, Target } from '../account.ts';
 import type { Definition } from '../conversion.ts';
-import type { Note, NoteLevel } from '../notes.ts';
+import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';
 import { acceptedDuration } from './acceptance.ts';
-import { subjectOf } from './names.ts';
 
 export interface PolicyContext {
   readonly name: string;
@@ -26,8 +25,6 @@ interface NamedStep {
   readonly waitMs: number;
 }
 
-type AddNote = (level: NoteLevel, text: string, detail?: string) => void;
-
 /** The most characters of all names in one policy, as JSON. The other keys of 64 steps need less than the margin. */
 const NAMES_TEXT_MAX = DEFINITION_TEXT_MAX - 4_096;
 
@@ -36,9 +33,7 @@ const SHORTEST_PAUSE_MS = MINUTE_MS;
 
 /** Returns null if no step of the policy can page anybody. */
 export function writePolicy(policy: Policy, context: PolicyContext): Definition | null {
-  const subject = subjectOf('policy', policy);
-  const note: AddNote = (level, text, detail) =>
-    void context.notes.push({ level, text, subject, ...(detail !== undefined && { detail }) });
+  const note = notesAbout(context.notes, subjectOf('policy', policy));
   const named = namedSteps(policy, context, note);
   const steps = withinLimits(joined(named), note);
   const last = steps.pop();
