@@ -8,17 +8,19 @@ import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '../../lib/time/zone.ts';
 import type { Period, Rotation, Schedule } from '../account.ts';
-import { greatestDivisor, modulo } from '../arithmetic.ts';
+import {
+  FREQUENCIES_MS,
+  greatestDivisor,
+  minuteOfWeek,
+  modulo,
+  WEEK_MINUTES,
+  WEEK_MS,
+  WEEKDAY_CODES,
+  weekdayOf,
+} from '../calendar.ts';
 import type { ApiShift } from './api.ts';
 import type { Members } from './people.ts';
 
-const WEEK_MS = 7 * DAY_MS;
-const WEEKDAYS = ['MO', 'TU', 'WE', 'TH', 'FR', 'SA', 'SU'];
-const FREQUENCY_MS = new Map([
-  ['hourly', HOUR_MS],
-  ['daily', DAY_MS],
-  ['weekly', WEEK_MS],
-]);
 /** How many occurrences of one shift may overlap. Each overlap costs a rotation. */
 const OVERLAPS_MAX = 8;
 
@@ -136,12 +138,12 @@ function rotationsOf(
       { turns: groups.slice(0, 1), firstTurnAt: from, turnMs: WEEK_MS, from, to, together: false },
     ];
   }
-  const unitMs = FREQUENCY_MS.get(shift.frequency);
+  const unitMs = FREQUENCIES_MS.get(shift.frequency);
   if (unitMs === undefined) return `its shifts repeat ${shift.frequency}`;
   if (shift.by_monthday?.length) return 'a shift applies only on some days of the month';
   if (shift.by_month?.length && shift.by_month.length < 12)
     return 'a shift applies only in some months';
-  const days = [...new Set(shift.by_day)].map((day) => WEEKDAYS.indexOf(day));
+  const days = [...new Set(shift.by_day)].map((day) => WEEKDAY_CODES.indexOf(day));
   const periodMs = unitMs * (shift.interval || 1);
   const start = firstStartOf(shift, days);
   const cycles =
@@ -162,13 +164,11 @@ function rotationsOf(
   };
   const rotationStart = shift.type === 'rolling_users' ? (shift.rotation_start ?? start) : start;
   return cycles.map((cycle) => {
-    const windows = cycle.starts?.map((local) => ({
-      startMinute: weekdayOf(local) * 1_440 + Math.floor(modulo(local, DAY_MS) / MINUTE_MS),
-      minutes: Math.min(
-        Math.ceil((cycle.part.to - cycle.part.from) / MINUTE_MS),
-        WEEK_MS / MINUTE_MS,
-      ),
-    }));
+    const minutes = Math.min(
+      Math.ceil((cycle.part.to - cycle.part.from) / MINUTE_MS),
+      WEEK_MINUTES,
+    );
+    const windows = cycle.starts?.map((local) => ({ startMinute: minuteOfWeek(local), minutes }));
     return {
       turns: cycle.turns,
       firstTurnAt: instantOf(cycle.firstTurn, zone),
@@ -273,17 +273,12 @@ function cyclesOnDays(
 
 /** Returns the first day of the shift's week. Monday is 0. The API gives that day only for weekly shifts. */
 function weekStartOf({ frequency, week_start }: ApiShift): number {
-  return WEEKDAYS.indexOf(week_start ?? (frequency === 'weekly' ? 'SU' : 'MO'));
+  return WEEKDAY_CODES.indexOf(week_start ?? (frequency === 'weekly' ? 'SU' : 'MO'));
 }
 
 /** Returns how many days after the start of the week the first selected day comes. */
 function firstDayOf(shift: ApiShift, days: readonly number[]): number {
   return Math.min(...days.map((day) => modulo(day - weekStartOf(shift), 7)));
-}
-
-/** Monday is 0. */
-function weekdayOf(local: number): number {
-  return (new Date(local).getUTCDay() + 6) % 7;
 }
 
 function times<T>(count: number, make: (i: number) => T): T[] {

@@ -2,6 +2,7 @@
 
 import { DAY_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Schedule, Shift } from '../account.ts';
+import { dateText } from '../calendar.ts';
 import { notesAbout, type Note } from '../notes.ts';
 import { coverageOfDraft, coverageOfShifts, differences, unionOf } from '../schedules/coverage.ts';
 import { translate as draftOf } from '../schedules/translation.ts';
@@ -35,7 +36,7 @@ export async function readSchedules(
   if (listed.length === 0) return [];
   const all = (await listIfAllowed(source, SHIFT, 'on_call_shifts/')) ?? [];
   // By default, OnCall leaves out the swaps that have already begun.
-  const since = { starting_after: `${dateOf(source.year.from - YEAR_MS)}T00:00:00Z` };
+  const since = { starting_after: `${dateText(source.year.from - YEAR_MS)}T00:00:00Z` };
   const swaps = await listIfAllowed(source, SWAP, 'shift_swaps/', since);
   const note = notesAbout(notes, null);
   if (swaps === null) {
@@ -52,7 +53,7 @@ export async function readSchedules(
     .filter(({ id, schedule, type }) => type === 'override' && !schedule && !claimed.has(id))
     .map((shift) => overrideOf(shift, shift.time_zone || 'UTC', members));
   for (const { from } of strayOverrides.filter(({ to }) => to > source.year.to))
-    note('action', LATE_OVERRIDE, `from ${dateOf(from)}`);
+    note('action', LATE_OVERRIDE, `from ${dateText(from)}`);
   const answers = await source.each('Reading the shifts of schedules', listed, async (schedule) => {
     const fetched = {
       shifts: await shiftsOf(source, schedule, all),
@@ -98,7 +99,7 @@ async function computedShifts(source: Source, id: string): Promise<readonly Shif
   const shifts: Shift[] = [];
   for (let from = source.year.from; from < source.year.to; from += COMPUTED_SPAN_MS) {
     const to = Math.min(from + COMPUTED_SPAN_MS, source.year.to);
-    const dates = { start_date: dateOf(from - DAY_MS), end_date: dateOf(to + 2 * DAY_MS) };
+    const dates = { start_date: dateText(from - DAY_MS), end_date: dateText(to + 2 * DAY_MS) };
     const part = await listIfAllowed(
       source,
       FINAL_SHIFT,
@@ -166,7 +167,7 @@ function scheduleOf(
   // Beyond the computed shifts, nothing says who is on call in a swap, or in an override that names no user.
   const isUnknown = ({ people, to }: Shift): boolean => to > range.to && people.length === 0;
   for (const { from } of schedule.overrides.filter(isUnknown))
-    note('action', LATE_OVERRIDE, `from ${dateOf(Math.max(from, range.to))}`);
+    note('action', LATE_OVERRIDE, `from ${dateText(Math.max(from, range.to))}`);
   const overrides = schedule.overrides
     .map((each) => (isUnknown(each) ? { ...each, to: range.to } : each))
     .filter(({ from, to }) => Math.max(from, range.from) < to);
@@ -213,7 +214,7 @@ function scheduleOf(
     note(
       'approximated',
       "OnCall does not list all overrides of the schedule, so overrides are imported where OnCall's computed shifts differ from the rotations. Check that you know these overrides.",
-      `${differing.length}, the first on ${dateOf(differing[0]?.from ?? 0)}`,
+      `${differing.length}, the first on ${dateText(differing[0]?.from ?? 0)}`,
     );
   }
   return { ...schedule, overrides };
@@ -294,8 +295,4 @@ function differingTimes(
 
 function lengthOf(periods: readonly Period[]): number {
   return periods.reduce((sum, { from, to }) => sum + to - from, 0);
-}
-
-function dateOf(at: number): string {
-  return new Date(at).toISOString().slice(0, 10);
 }

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Period } from '../account.ts';
+import { instantText } from '../calendar.ts';
 import { ImportFailure, type Query, type Source } from '../vendor.ts';
 import * as shapes from './shapes.ts';
 import { isOutgoing } from './tools.ts';
@@ -131,8 +132,7 @@ async function timelineOf(source: Source, path: string) {
   const periods: z.output<typeof shapes.TimelinePeriod>[] = [];
   let from = source.year.from;
   for (let pieces = 0; pieces < MAX_TIMELINES && from < source.year.to; pieces++) {
-    const date = new Date(from).toISOString().replace(/\.\d+Z$/, 'Z');
-    const query = { interval: TIMELINE_MONTHS, intervalUnit: 'months', date };
+    const query = { interval: TIMELINE_MONTHS, intervalUnit: 'months', date: instantText(from) };
     const { data } = await source.get(z.object({ data: shapes.Timeline }), path, query);
     const to = data.endDate ?? from + SHORTEST_TIMELINE_MS;
     if (to <= from) break;

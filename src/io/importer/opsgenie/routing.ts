@@ -2,8 +2,8 @@
 
 import { zoneNamed } from '../../lib/time/zone.ts';
 import type { Condition, Hours } from '../account.ts';
+import { WEEK_MINUTES } from '../calendar.ts';
 import type { AddNote } from '../notes.ts';
-import { WEEK_MINUTES } from '../schedules/hours.ts';
 import { conditionOf, literalPattern } from './conditions.ts';
 import type { Directory } from './directory.ts';
 import type { Team } from './download.ts';

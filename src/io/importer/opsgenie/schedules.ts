@@ -1,20 +1,19 @@
 /** Translates Opsgenie's schedules. All rotations of a schedule are on call together. */
 
-import { DAY_MS, HOUR_MS } from '../../lib/time/durations.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Hours, Member, Rotation, Schedule, Shift } from '../account.ts';
+import {
+  dailyWindows,
+  dateText,
+  DAY_MINUTES,
+  FREQUENCIES_MS,
+  WEEK_MINUTES,
+  WEEKDAYS,
+} from '../calendar.ts';
 import type { AddNote } from '../notes.ts';
 import { millisecondsOf, uniqueBy, type Directory } from './directory.ts';
 import type { Schedule as Given } from './download.ts';
 import type { Reference, Window } from './shapes.ts';
-
-const DAYS = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];
-const DAY_MINUTES = 24 * 60;
-
-const TURNS_MS: ReadonlyMap<string, number> = new Map([
-  ['hourly', HOUR_MS],
-  ['daily', DAY_MS],
-  ['weekly', 7 * DAY_MS],
-]);
 
 type PeopleOf = (reference: Reference | null | undefined) => readonly Member[];
 
@@ -35,13 +34,13 @@ export function scheduleOf(given: Given, directory: Directory): Schedule | null 
       ? uniqueBy(peopleBehind(reference, directory, note, new Set([id])), (member) => member.id)
       : [];
   const live = given.rotations.filter(({ endDate }) => (endDate ?? Infinity) > timeline.range.from);
-  const unknown = live.find(({ type }) => !TURNS_MS.has(type));
+  const unknown = live.find(({ type }) => !FREQUENCIES_MS.has(type));
   const rotations = live
-    .filter(({ type, participants }) => TURNS_MS.has(type) && participants.length > 0)
+    .filter(({ type, participants }) => FREQUENCIES_MS.has(type) && participants.length > 0)
     .map((rotation, index): Rotation => ({
       turns: rotation.participants.map(peopleOf),
       firstTurnAt: rotation.startDate,
-      turnMs: (TURNS_MS.get(rotation.type) ?? DAY_MS) * Math.max(rotation.length, 1),
+      turnMs: (FREQUENCIES_MS.get(rotation.type) ?? DAY_MS) * Math.max(rotation.length, 1),
       from: rotation.startDate,
       to: rotation.endDate ?? null,
       ...(rotation.timeRestriction.length > 0
@@ -102,7 +101,7 @@ function overridesOf(
       note(
         'action',
         'An override of a single rotation reaches beyond the next year. That part of the override is left out. Add it by hand.',
-        `${user?.name || 'nobody'} until ${new Date(endDate).toISOString().slice(0, 10)}`,
+        `${user?.name || 'nobody'} until ${dateText(endDate)}`,
       );
     return to > Math.max(from, range.from) ? [{ from, to, people: peopleOf(user) }] : [];
   });
@@ -155,15 +154,12 @@ function peopleBehind(
 
 /** A window that ends at or before its start ends on the next day, or in the next week if it names days. */
 export function windowsOf(window: Window): Hours['windows'] {
-  const startDay = DAYS.indexOf(window.startDay.toLowerCase());
-  const endDay = DAYS.indexOf(window.endDay.toLowerCase());
+  const startDay = WEEKDAYS.indexOf(window.startDay.toLowerCase());
+  const endDay = WEEKDAYS.indexOf(window.endDay.toLowerCase());
   const start = window.startHour * 60 + window.startMin;
   const end = window.endHour * 60 + window.endMin;
   const wrapped = (minutes: number, cycle: number): number => (minutes + cycle) % cycle || cycle;
-  if (startDay < 0 || endDay < 0) {
-    const minutes = wrapped(end - start, DAY_MINUTES);
-    return DAYS.map((_, day) => ({ startMinute: day * DAY_MINUTES + start, minutes }));
-  }
-  const minutes = wrapped((endDay - startDay) * DAY_MINUTES + end - start, 7 * DAY_MINUTES);
+  if (startDay < 0 || endDay < 0) return dailyWindows(start, wrapped(end - start, DAY_MINUTES));
+  const minutes = wrapped((endDay - startDay) * DAY_MINUTES + end - start, WEEK_MINUTES);
   return [{ startMinute: startDay * DAY_MINUTES + start, minutes }];
 }

@@ -39,10 +39,6 @@ export function pathTo(collection: string, { id }: { readonly id: string }): str
   return `${collection}/${encodeURIComponent(id)}`;
 }
 
-export function timeText(at: number): string {
-  return new Date(at).toISOString().replace('.000Z', 'Z');
-}
-
 /** Keeps one item for each id: the last item, at the place of the first. */
 export function withoutRepeats<T extends { readonly id: string }>(items: readonly T[]): T[] {
   return [...new Map(items.map((item) => [item.id, item])).values()];

@@ -5,7 +5,15 @@ import { TURNS_MAX } from '../../../commands/on-call/schedules.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
 import type { Member, Rotation } from '../account.ts';
-import { greatestDivisor, modulo } from '../arithmetic.ts';
+import {
+  FREQUENCIES_MS,
+  greatestDivisor,
+  minuteOfWeek,
+  modulo,
+  WEEK_MS,
+  WEEKDAY_CODES,
+  weekdayOf,
+} from '../calendar.ts';
 import * as api from './api.ts';
 
 /** A place in a shift. Without `user_id`, the place is empty. */
@@ -24,17 +32,6 @@ export const event = z.object({
     .nullish(),
 });
 
-const WEEK_MS = 7 * DAY_MS;
-const WEEKDAYS = ['MO', 'TU', 'WE', 'TH', 'FR', 'SA', 'SU'];
-const FREQUENCIES_MS = new Map([
-  ['HOURLY', HOUR_MS],
-  ['DAILY', DAY_MS],
-  ['WEEKLY', WEEK_MS],
-]);
-
-/** Returns the time since Monday 00:00. The epoch began on a Thursday. */
-const sinceMonday = (local: number): number => modulo(local + 3 * DAY_MS, WEEK_MS);
-
 /**
  * Parses the recurrence rule of an event that starts at the local time `start`. The event's shifts begin `offsetsMs`
  * after `start`, and then again every `periodMs`. Returns null for a rule that has no such period.
@@ -52,15 +49,15 @@ function repetitionOf(
     WKST = 'MO',
     ...others
   }: Record<string, string> = parts;
-  const stepMs = (FREQUENCIES_MS.get(FREQ) ?? 0) * Number(INTERVAL);
+  const stepMs = (FREQUENCIES_MS.get(FREQ.toLowerCase()) ?? 0) * Number(INTERVAL);
   if (recurrence.length > 1 || Object.keys(others).length > 0 || !(stepMs >= HOUR_MS)) return null;
   if (BYDAY === undefined) return { periodMs: stepMs, offsetsMs: [0] };
 
-  const days = BYDAY.split(',').map((day) => WEEKDAYS.indexOf(day));
+  const days = BYDAY.split(',').map((day) => WEEKDAY_CODES.indexOf(day));
   if (days.includes(-1) || (FREQ !== 'WEEKLY' && stepMs !== DAY_MS)) return null;
   const periodMs = Math.max(stepMs, WEEK_MS);
-  const inWeek = (day: number): number => modulo(day - WEEKDAYS.indexOf(WKST), 7) * DAY_MS;
-  const startDay = Math.floor(sinceMonday(start) / DAY_MS);
+  const inWeek = (day: number): number => modulo(day - WEEKDAY_CODES.indexOf(WKST), 7) * DAY_MS;
+  const startDay = weekdayOf(start);
   const offsets = new Set(days.map((day) => modulo(inWeek(day) - inWeek(startDay), periodMs)));
   return { periodMs, offsetsMs: [...offsets].sort((a, b) => a - b) };
 }
@@ -121,7 +118,7 @@ export function rotationOfEvent(
 
   const windows = Array.from({ length: isWeekly ? WEEK_MS / periodMs : 0 }, (_, period) =>
     offsetsMs.map((offset) => ({
-      startMinute: Math.floor(sinceMonday(start + period * periodMs + offset) / MINUTE_MS),
+      startMinute: minuteOfWeek(start + period * periodMs + offset),
       minutes: Math.ceil(shiftMs / MINUTE_MS),
     })),
   ).flat();

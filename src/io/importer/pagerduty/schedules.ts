@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { DAY_MS, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Rotation, Schedule, Shift } from '../account.ts';
+import { dailyWindows, DAY_MINUTES, instantText, WEEK_MS } from '../calendar.ts';
 import type { Query, Source } from '../vendor.ts';
 import * as api from './api.ts';
 import { event, place, rotationOfEvent } from './events.ts';
@@ -99,7 +100,7 @@ export async function readSchedules(
 }
 
 function rangeQuery({ from, to }: Period): Query {
-  return { since: api.timeText(from), until: api.timeText(to) };
+  return { since: instantText(from), until: instantText(to) };
 }
 
 /** The answer about a schedule for one part of the year. */
@@ -201,18 +202,17 @@ async function readLayered({ source, notes }: api.Reading, item: Listed): Promis
 function rotationOfLayer(of: z.infer<typeof layer>, zone: string, now: number): Rotation {
   const windows = of.restrictions.flatMap(({ type, start_day_of_week: day, ...restriction }) => {
     const [hour = 0, minute = 0] = restriction.start_time_of_day.split(':').map(Number);
+    const minuteOfDay = hour * 60 + minute;
+    const minutes = Math.ceil(restriction.duration_seconds / 60);
+    if (type === 'daily_restriction') return dailyWindows(minuteOfDay, minutes);
     // PagerDuty counts from Monday as 1.
-    const days = type === 'daily_restriction' ? [1, 2, 3, 4, 5, 6, 7] : [day || 7];
-    return days.map((each) => ({
-      startMinute: ((each - 1) * 24 + hour) * 60 + minute,
-      minutes: Math.ceil(restriction.duration_seconds / 60),
-    }));
+    return [{ startMinute: ((day || 7) - 1) * DAY_MINUTES + minuteOfDay, minutes }];
   });
   const from = of.start ?? of.rotation_virtual_start ?? now;
   return {
     turns: of.users.map((user) => [api.named(user)]),
     firstTurnAt: of.rotation_virtual_start ?? from,
-    turnMs: (of.rotation_turn_length_seconds ?? 0) * SECOND_MS || 7 * DAY_MS,
+    turnMs: (of.rotation_turn_length_seconds ?? 0) * SECOND_MS || WEEK_MS,
     from,
     to: of.end ?? null,
     ...(windows.length > 0 && { hours: { zone, windows } }),

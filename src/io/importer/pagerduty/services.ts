@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { durationText, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Condition, Hours, Intake, Route } from '../account.ts';
+import { DAY_MINUTES } from '../calendar.ts';
 import { notesAbout, subjectOf, type AddNote } from '../notes.ts';
 import * as api from './api.ts';
 import { hasOwnRules, type EventRules } from './event-rules.ts';
@@ -45,8 +46,6 @@ const service = api.reference.extend({
 
 type Service = z.infer<typeof service>;
 type Integration = z.infer<typeof integration>;
-
-const DAY_MINUTES = 24 * 60;
 
 const EVENTS_PATH = '/in/pagerduty/v2/enqueue';
 const WEBHOOK_PATH = '/in/webhook/KEY';

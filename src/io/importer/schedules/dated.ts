@@ -2,10 +2,9 @@
 
 import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Period } from '../account.ts';
-import { modulo } from '../arithmetic.ts';
+import { dailyWindows, DAY_MINUTES, modulo } from '../calendar.ts';
 import { coverageOfDraft, cut, type Coverage } from './coverage.ts';
 import { localTimeOf, type Draft, type DraftRotation } from './draft.ts';
-import { DAY_MINUTES } from './hours.ts';
 
 export interface Dated {
   readonly draft: Draft;
@@ -59,11 +58,9 @@ function byTimesOfDay(shifts: Coverage, zone: string): readonly DraftRotation[] 
       while ((shifts[shift]?.to ?? Infinity) <= at) shift++;
       turns.push(shifts[shift]?.people ?? []);
     }
-    const windows = Array.from({ length: 7 }, (_, day) => ({
-      startMinute: day * DAY_MINUTES + minute,
-      minutes: length,
-    }));
-    const hours = length < DAY_MINUTES && { hours: { zone, windows } };
+    const hours = length < DAY_MINUTES && {
+      hours: { zone, windows: dailyWindows(minute, length) },
+    };
     return { turns: shortestCycle(turns), start, end: last, shiftMs: DAY_MS, ...hours };
   });
 }

@@ -4,6 +4,7 @@ import { PEOPLE_PER_SHIFT_MAX } from '../../../commands/on-call/schedules.ts';
 import { DAY_MS, durationText, SECOND_MS } from '../../lib/time/durations.ts';
 import { offsetAt } from '../../lib/time/zone.ts';
 import type { Hours } from '../account.ts';
+import { WEEK_MS } from '../calendar.ts';
 import type { Definition } from '../conversion.ts';
 import { entriesOf } from './hours.ts';
 
@@ -28,7 +29,7 @@ const NOBODY: DraftRotation = {
   turns: [[]],
   start: Date.UTC(2000, 0, 3),
   end: null,
-  shiftMs: 7 * DAY_MS,
+  shiftMs: WEEK_MS,
 };
 
 /** Returns what the clocks of a zone show at an instant, in whole seconds, as if the zone were UTC. */

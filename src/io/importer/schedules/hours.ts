@@ -1,11 +1,7 @@
 /** Turns the weekly hours of a vendor into the entries of a time interval, which cannot cross midnight. */
 
 import type { Hours } from '../account.ts';
-import { modulo } from '../arithmetic.ts';
-
-export const DAY_MINUTES = 1_440;
-export const WEEK_MINUTES = 7 * DAY_MINUTES;
-const WEEKDAYS = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];
+import { DAY_MINUTES, modulo, WEEK_MINUTES, WEEKDAYS } from '../calendar.ts';
 
 /** Returns a flag for each minute of the week from Monday 00:00, which is 1 within the hours. */
 export function minutesOf({ windows }: Hours): Uint8Array {

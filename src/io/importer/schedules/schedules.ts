@@ -7,6 +7,7 @@ import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { zoneNamed } from '../../lib/time/zone.ts';
 import type { Period, Schedule } from '../account.ts';
+import { dateText } from '../calendar.ts';
 import type { Definition, Difference, Override, Verdict } from '../conversion.ts';
 import { subjectOf, type Note } from '../notes.ts';
 import {
@@ -105,7 +106,7 @@ export function writeSchedule(given: Schedule, naming: Naming): WrittenSchedule 
   if (firstLeftOut !== undefined)
     notes.push({
       ...SCHEDULE_NOTES.tooManyOverrides,
-      detail: `from ${dayText(firstLeftOut.from)}`,
+      detail: `from ${dateText(firstLeftOut.from)}`,
     });
   for (const { name } of naming.turned)
     notes.push({ ...SCHEDULE_NOTES.turned, detail: `the copy is ${name}` });
@@ -142,7 +143,7 @@ function expectedOf({ computed, overrides }: Schedule, people: SchedulePeople): 
 /** Writes the vendor's shifts. Overrides supply what rotations cannot say, such as a time in a repeated hour. */
 function dated(zone: string, coverage: Coverage, asked: Period): Choice {
   const { draft, range } = datedRotations(coverage, zone, asked);
-  const detail = `until ${dayText(range.to)}`;
+  const detail = `until ${dateText(range.to)}`;
   const gaps = cut(coverage, range).filter(({ people }) => people.length === 0).length;
   if (draft.chains.length === 0) return { draft, overridden: [] };
   if (gaps <= ACCIDENTAL_GAPS_MAX) {
@@ -171,8 +172,4 @@ function overridesOf(
 
 function forReport({ at, tocsin, vendor }: Difference, people: SchedulePeople): Difference {
   return { at, vendor: people.forReport(vendor), tocsin: people.forReport(tocsin) };
-}
-
-function dayText(at = 0): string {
-  return new Date(at).toISOString().slice(0, 10);
 }

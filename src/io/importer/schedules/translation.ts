@@ -1,11 +1,11 @@
 /** Translates the rotations of a vendor into a draft. */
 
 import { TURNS_MAX } from '../../../commands/on-call/schedules.ts';
-import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Hours, Member, Rotation } from '../account.ts';
-import { greatestDivisor, modulo } from '../arithmetic.ts';
+import { greatestDivisor, minuteOfWeek, modulo, WEEK_MINUTES, WEEK_MS } from '../calendar.ts';
 import { localTimeOf, type Draft, type DraftRotation } from './draft.ts';
-import { minutesOf, WEEK_MINUTES } from './hours.ts';
+import { minutesOf } from './hours.ts';
 
 /** One way to read a schedule. Vendors document little of this, so the importer tries each way. */
 export interface Reading {
@@ -18,9 +18,6 @@ export interface Reading {
 }
 
 type Turns = DraftRotation['turns'];
-
-const WEEK_MS = 7 * DAY_MS;
-const A_MONDAY = Date.UTC(1970, 0, 5);
 
 /** Rotations that have ended by `now` are left out. */
 export function translate(rotations: readonly Rotation[], reading: Reading, now: number): Draft {
@@ -74,7 +71,7 @@ function visibleTurns({ firstTurnAt, turnMs }: Rotation, hours: Hours): boolean[
   const minutes = minutesOf(hours);
   const start = localTimeOf(firstTurnAt, hours.zone);
   return Array.from({ length: count }, (_, turn) => {
-    const from = modulo(Math.floor((start + turn * turnMs - A_MONDAY) / MINUTE_MS), WEEK_MINUTES);
+    const from = minuteOfWeek(start + turn * turnMs);
     const to = from + Math.ceil(turnMs / MINUTE_MS);
     const afterSunday = minutes.subarray(0, Math.max(0, to - WEEK_MINUTES));
     return minutes.subarray(from, to).includes(1) || afterSunday.includes(1);

@@ -4,6 +4,7 @@ import { Keys } from '../../config/sections/keys.ts';
 import { bad, type Parsed } from '../../lib/parsed.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import type { Intake } from '../account.ts';
+import { instantText } from '../calendar.ts';
 import type { Definition, UrlChange } from '../conversion.ts';
 import { notesAbout, subjectOf, type Note } from '../notes.ts';
 import { ImportFailure } from '../vendor.ts';
@@ -55,13 +56,12 @@ export function writeIntakes(
 }
 
 function maintenanceNotes(intake: Intake, name: string): readonly Note[] {
-  const timeText = (at: number): string => new Date(at).toISOString().replace('.000Z', 'Z');
   return (intake.maintenance ?? []).map(({ from, to }) => ({
     level: 'action',
     text: 'Maintenance windows are not imported, so the intake pages during its maintenance. Add a silence for each window with the command below it, and give the command your --url.',
     subject: subjectOf('intake', intake),
-    detail: `from ${timeText(from)} to ${timeText(to)}`,
-    command: `tocsin silence add intake=${name} --start ${timeText(from)} --end ${timeText(to)}`,
+    detail: `from ${instantText(from)} to ${instantText(to)}`,
+    command: `tocsin silence add intake=${name} --start ${instantText(from)} --end ${instantText(to)}`,
   }));
 }
 
