@@ -89,6 +89,14 @@ export interface Schedule {
   readonly overrides: readonly Shift[];
 }
 
+/** Returns everybody who has a turn or a computed shift in the schedule. A user may occur many times. */
+export function membersOf({ computed, rotations }: Schedule): readonly Member[] {
+  return [
+    ...rotations.flatMap(({ turns }) => turns.flat()),
+    ...computed.shifts.flatMap(({ people }) => people),
+  ];
+}
+
 export interface Rotation {
   /** The people of each turn, in order. A turn may have several people, or nobody. */
   readonly turns: readonly (readonly Member[])[];
@@ -161,6 +169,11 @@ export interface Condition {
   readonly label: string;
   readonly operator: '=' | '!=' | '=~' | '!~';
   readonly value: string;
+}
+
+/** Returns the regular expression that matches exactly `text`, for the value of a {@link Condition}. */
+export function literalPattern(text: string): string {
+  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
 }
 
 export interface Heartbeat {

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { groupBy } from '../collections.ts';
 import type { Query, Source } from '../vendor.ts';
 
 const text = z.string().nullish();
@@ -181,10 +182,6 @@ export function inOrderBy<T extends { readonly position?: number | null | undefi
   items: readonly T[],
   ownerOf: (item: T) => string | null | undefined,
 ): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items.toSorted((a, b) => (a.position ?? 0) - (b.position ?? 0))) {
-    const owner = ownerOf(item) ?? '';
-    groups.set(owner, [...(groups.get(owner) ?? []), item]);
-  }
-  return groups;
+  const ordered = items.toSorted((a, b) => (a.position ?? 0) - (b.position ?? 0));
+  return groupBy(ordered, (item) => ownerOf(item) ?? '');
 }

@@ -3,7 +3,7 @@
  * request, or a regular expression over the body as JSON. Only comparisons of a field with fixed texts are translated.
  */
 
-import type { Condition } from '../account.ts';
+import { literalPattern, type Condition } from '../account.ts';
 
 export interface Translated {
   /** The route applies if all conditions of any one alternative hold. */
@@ -85,6 +85,6 @@ function fromTemplate(template: string, sendsAlertLists: boolean): Translated | 
 function conditionOf(label: string, values: readonly string[], isNegated: boolean): Condition {
   if (values.length === 1)
     return { label, operator: isNegated ? '!=' : '=', value: values[0] ?? '' };
-  const value = values.map((each) => each.replace(/[$()*+.?[\]^{|}]/g, '\\$&')).join('|');
+  const value = values.map(literalPattern).join('|');
   return { label, operator: isNegated ? '!~' : '=~', value };
 }

@@ -7,6 +7,7 @@
 
 import { SECOND_MS } from '../../lib/time/durations.ts';
 import type { Member, Method, NotificationRule, Person, Shift } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import { notesAbout, type Note } from '../notes.ts';
 import type { Source } from '../vendor.ts';
 import {
@@ -124,7 +125,7 @@ function rulesOf(
     ...(ruleSets.default.has(user.id) || !isImportant ? [rulesOfSet(false)] : []),
     ...(isImportant ? [rulesOfSet(true)] : []),
   ];
-  const rules = new Map(sets.flat().map((each) => [`${each.method} ${each.afterMs}`, each]));
+  const rules = uniqueBy(sets.flat(), ({ afterMs, method }) => `${method} ${afterMs}`);
   if (sets.length > 1 && JSON.stringify(sets[0]) !== JSON.stringify(sets[1]))
     note(
       'approximated',
@@ -136,5 +137,5 @@ function rulesOf(
       'A notification rule is of a kind that the import does not know, so it is left out. Add a channel in its place.',
       [...unknown].join(', '),
     );
-  return [...rules.values()].sort((a, b) => a.afterMs - b.afterMs);
+  return rules.sort((a, b) => a.afterMs - b.afterMs);
 }

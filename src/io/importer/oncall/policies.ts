@@ -2,7 +2,7 @@
 
 import { STEPS_MAX } from '../../../commands/on-call/escalations.ts';
 import { SECOND_MS } from '../../lib/time/durations.ts';
-import type { Policy, Schedule, Step, Target } from '../account.ts';
+import { membersOf, type Policy, type Schedule, type Step, type Target } from '../account.ts';
 import { notesAbout, type Note, type NoteLevel } from '../notes.ts';
 import type { Source } from '../vendor.ts';
 import {
@@ -252,9 +252,5 @@ function timedSteps(
 function usersOf({ id, kind }: Target, { schedules }: Known): readonly string[] {
   if (kind === 'person') return [id];
   const schedule = schedules.find((each) => each.id === id);
-  const groups = [
-    ...(schedule?.computed.shifts.map(({ people }) => people) ?? []),
-    ...(schedule?.rotations.flatMap(({ turns }) => turns) ?? []),
-  ];
-  return groups.flat().map((member) => member.id);
+  return schedule === undefined ? [] : membersOf(schedule).map((member) => member.id);
 }

@@ -3,6 +3,7 @@
 import { DAY_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Schedule, Shift } from '../account.ts';
 import { dateText } from '../calendar.ts';
+import { uniqueBy } from '../collections.ts';
 import { notesAbout, type Note } from '../notes.ts';
 import { coverageOfDraft, coverageOfShifts, differences, unionOf } from '../schedules/coverage.ts';
 import { translate as draftOf } from '../schedules/translation.ts';
@@ -249,12 +250,10 @@ function overrideOf(shift: ApiShift, zone: string, members: Members): Shift {
 
 /** Returns the candidate that differs from OnCall's computed shifts for the shortest time. */
 function closestOf(candidates: readonly Schedule[], members: Members): Schedule {
-  const distinct = new Map(
-    candidates.map((each) => [JSON.stringify({ ...each, computed: null }), each]),
-  );
+  const distinct = uniqueBy(candidates, (each) => JSON.stringify({ ...each, computed: null }));
   const compared = [];
-  for (const schedule of distinct.values()) {
-    const differingMs = distinct.size === 1 ? 0 : lengthOf(differingTimes(schedule, members));
+  for (const schedule of distinct) {
+    const differingMs = distinct.length === 1 ? 0 : lengthOf(differingTimes(schedule, members));
     if (differingMs === 0) return schedule;
     compared.push({ schedule, differingMs });
   }

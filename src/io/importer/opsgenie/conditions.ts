@@ -1,6 +1,6 @@
 /** Translates the criteria of Opsgenie's routing rules to conditions on the labels of an alert. */
 
-import type { Condition } from '../account.ts';
+import { literalPattern, type Condition } from '../account.ts';
 import type { Criterion } from './shapes.ts';
 
 const PRIORITIES = ['P1', 'P2', 'P3', 'P4', 'P5'];
@@ -36,10 +36,6 @@ export function templateOf(label: string): string | null {
   return label.startsWith(DETAIL_PREFIX)
     ? `{{ with .details }}{{ index . "${label.slice(DETAIL_PREFIX.length)}" }}{{ end }}`
     : null;
-}
-
-export function literalPattern(text: string): string {
-  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
 }
 
 /** P1 is the greatest priority. Opsgenie gives P3 to an alert whose priority is absent or unknown. */

@@ -2,6 +2,7 @@
 
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Member } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import { notesAbout, type AddNote, type Note, type Subject } from '../notes.ts';
 import type { Download, Schedule, Team } from './download.ts';
 import type { Reference } from './shapes.ts';
@@ -75,9 +76,4 @@ const UNITS_MS: ReadonlyMap<string, number> = new Map([
 /** Converts one of Opsgenie's durations to milliseconds. Its default unit is minutes. */
 export function millisecondsOf(amount = 0, unit = ''): number {
   return amount * (UNITS_MS.get(unit.toLowerCase()) ?? MINUTE_MS);
-}
-
-/** Keeps one item for each key, in the order in which the keys first occur. */
-export function uniqueBy<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
-  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
 }

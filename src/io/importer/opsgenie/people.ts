@@ -2,8 +2,9 @@
 
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Method, NotificationRule, Person } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import type { AddNote } from '../notes.ts';
-import { millisecondsOf, uniqueBy, type Directory } from './directory.ts';
+import { millisecondsOf, type Directory } from './directory.ts';
 import type { User } from './download.ts';
 
 const METHODS: ReadonlyMap<string, Method> = new Map([

@@ -5,8 +5,9 @@
 
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Member, Policy, Target } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import type { AddNote } from '../notes.ts';
-import { millisecondsOf, uniqueBy, type Directory } from './directory.ts';
+import { millisecondsOf, type Directory } from './directory.ts';
 import type { Reference } from './shapes.ts';
 
 /** A target, and the time from the alert until the target is paged. */

@@ -1,10 +1,10 @@
 /** Works out whom Opsgenie pages for which alerts, by following responders and the routing rules of teams. */
 
 import { zoneNamed } from '../../lib/time/zone.ts';
-import type { Condition, Hours } from '../account.ts';
+import { literalPattern, type Condition, type Hours } from '../account.ts';
 import { WEEK_MINUTES } from '../calendar.ts';
 import type { AddNote } from '../notes.ts';
-import { conditionOf, literalPattern } from './conditions.ts';
+import { conditionOf } from './conditions.ts';
 import type { Directory } from './directory.ts';
 import type { Team } from './download.ts';
 import { windowsOf } from './schedules.ts';

@@ -10,8 +10,9 @@ import {
   WEEK_MINUTES,
   WEEKDAYS,
 } from '../calendar.ts';
+import { uniqueBy } from '../collections.ts';
 import type { AddNote } from '../notes.ts';
-import { millisecondsOf, uniqueBy, type Directory } from './directory.ts';
+import { millisecondsOf, type Directory } from './directory.ts';
 import type { Schedule as Given } from './download.ts';
 import type { Reference, Window } from './shapes.ts';
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { isZoneName } from '../../lib/time/zone-database.ts';
 import type { Member } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import type { Note } from '../notes.ts';
 import type { Query, Source } from '../vendor.ts';
 
@@ -39,11 +40,6 @@ export function pathTo(collection: string, { id }: { readonly id: string }): str
   return `${collection}/${encodeURIComponent(id)}`;
 }
 
-/** Keeps one item for each id: the last item, at the place of the first. */
-export function withoutRepeats<T extends { readonly id: string }>(items: readonly T[]): T[] {
-  return [...new Map(items.map((item) => [item.id, item])).values()];
-}
-
 const PAGE_SIZE = 100;
 
 /** PagerDuty refuses a request whose `offset` and `limit` add up to more than this. */
@@ -75,7 +71,7 @@ export async function readList<T extends Reference>(
     if (page === null) return null;
     const found = page[field] as T[];
     items.push(...found);
-    if (page['more'] !== true) return withoutRepeats(items);
+    if (page['more'] !== true) return uniqueBy(items, ({ id }) => id);
     if (found.length === 0) break;
   }
   notes.push({
@@ -84,7 +80,7 @@ export async function readList<T extends Reference>(
     subject: null,
     detail: `${path}, after ${items.length} items`,
   });
-  return withoutRepeats(items);
+  return uniqueBy(items, ({ id }) => id);
 }
 
 /** Older schedules name their zone as Ruby on Rails does. This table has the names that are not the city of a zone. */

@@ -1,6 +1,6 @@
 /** The reader of a PagerDuty account, over PagerDuty's REST API. */
 
-import type { Account } from '../account.ts';
+import { membersOf, type Account } from '../account.ts';
 import { distinctNotes } from '../notes.ts';
 import type { Source, Vendor } from '../vendor.ts';
 import { named, type Reading } from './api.ts';
@@ -34,8 +34,7 @@ async function read(source: Source): Promise<Account> {
   const schedules = await readSchedules(reading, namedSchedules, members);
   const paged = [
     ...policies.flatMap(({ steps }) => steps.flatMap(({ targets }) => targets)),
-    ...schedules.flatMap(({ rotations }) => rotations.flatMap(({ turns }) => turns.flat())),
-    ...schedules.flatMap(({ computed }) => computed.shifts.flatMap(({ people }) => people)),
+    ...schedules.flatMap(membersOf),
   ];
   const people = await readPeople(reading, users, new Set(paged.map(({ id }) => id)));
   const intakes = await readIntakes(reading, await reportEventRules(reading));

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Method, NotificationRule, Person, ShiftReminder } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import { notesAbout } from '../notes.ts';
 import * as api from './api.ts';
 
@@ -152,7 +153,7 @@ async function readRules({ source, notes }: api.Reading, of: User): Promise<Noti
     ];
   });
   // A person with two phones that run the app has two rules which are equal here.
-  return [...new Map(found.map((rule) => [JSON.stringify(rule), rule])).values()];
+  return uniqueBy(found, (rule) => JSON.stringify(rule));
 }
 
 function addressOf(method: Method, contact: z.infer<typeof contactMethod>): string | null {

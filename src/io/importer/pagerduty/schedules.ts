@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { DAY_MS, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Rotation, Schedule, Shift } from '../account.ts';
 import { dailyWindows, DAY_MINUTES, instantText, WEEK_MS } from '../calendar.ts';
+import { uniqueBy } from '../collections.ts';
 import type { Query, Source } from '../vendor.ts';
 import * as api from './api.ts';
 import { event, place, rotationOfEvent } from './events.ts';
@@ -81,11 +82,12 @@ export async function readSchedules(
     const text = `PagerDuty did not list shift-based schedules for this plan or token. If you have such a schedule, it is imported only if a policy names it.`;
     notes.push({ level: 'dropped', text, subject: null });
   }
-  const all = api.withoutRepeats<Listed>([
+  const mentioned: readonly Listed[] = [
     ...named,
     ...(withLayers ?? []),
     ...(withEvents ?? []).map((each) => ({ ...each, type: 'schedule_v3' })),
-  ]);
+  ];
+  const all = uniqueBy(mentioned, ({ id }) => id);
   const schedules = await source.each('Reading the shifts of schedules', all, async (each) => {
     const schedule = each.type?.startsWith('schedule_v3')
       ? await readShiftBased(source, each, users)

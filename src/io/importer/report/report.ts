@@ -3,6 +3,7 @@
 import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { shellQuoted } from '../../lib/text/text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
+import { groupBy, uniqueBy } from '../collections.ts';
 import type { Conversion, UrlChange, Verdict } from '../conversion.ts';
 import type { Note, NoteLevel, Subject, SubjectKind } from '../notes.ts';
 import type { Vendor } from '../vendor.ts';
@@ -33,7 +34,6 @@ export function reportText(conversion: Conversion, context: ReportContext): stri
   const { title } = context.vendor;
   const counts = KINDS.map((kind) => countedWithCommas(names[kind].size, kind, PLURALS[kind]));
   const agreeing = verdicts.filter(isProved).length;
-  const arranged = { ...conversion, notes: arrangedNotes(conversion) };
   const lines = [
     ...paragraph('', `Imported from ${title}: ${counts.join(', ')}.`),
     ...section(
@@ -42,9 +42,9 @@ export function reportText(conversion: Conversion, context: ReportContext): stri
         .sort((a, b) => Number(isProved(a)) - Number(isProved(b)))
         .flatMap((verdict) => paragraph('  - ', verdictText(verdict, title))),
     ),
-    ...section('NEEDS YOUR ATTENTION', noteLines(arranged, 'action')),
-    ...section('APPROXIMATED', noteLines(arranged, 'approximated')),
-    ...section('DROPPED', noteLines(arranged, 'dropped')),
+    ...section('NEEDS YOUR ATTENTION', noteLines(conversion, 'action')),
+    ...section('APPROXIMATED', noteLines(conversion, 'approximated')),
+    ...section('DROPPED', noteLines(conversion, 'dropped')),
     ...section('EXACT', exactLines(conversion)),
     ...section('URLS TO CHANGE', urlLines(conversion.urlChanges, context)),
     ...section('NEXT STEPS', nextSteps(conversion, context)),
@@ -72,41 +72,29 @@ function verdictText(verdict: Verdict, vendor: string): string {
   );
 }
 
-/** Prints each text once, above the items that it concerns. */
+/** Prints each text once, above the items that it concerns. Routine notes come last, so that they bury no real risk. */
 function noteLines({ names, notes }: Conversion, level: NoteLevel): readonly string[] {
-  const byText = new Map<string, Map<string, Note>>();
-  for (const note of notes.filter((each) => each.level === level)) {
-    const items = byText.get(note.text) ?? new Map<string, Note>();
-    byText.set(note.text, items.set(itemText(note, names), note));
-  }
+  const ordered = notes
+    .filter((note) => note.level === level)
+    .sort((a, b) => Number(a.isRoutine ?? 0) - Number(b.isRoutine ?? 0));
   return spaced(
-    [...byText].map(([text, items]) => [
+    [...groupBy(ordered, ({ text }) => text)].map(([text, group]) => [
       ...paragraph('  ', text),
-      ...[...items].flatMap(([item, { command }]) => [
-        ...(item === '' ? [] : paragraph('    - ', item)),
-        ...(command === undefined ? [] : [`        ${command}`]),
-      ]),
+      ...itemLines(group, names),
     ]),
   );
 }
 
-/** Puts routine notes last, and joins long lists of items, so that neither buries the real risks. */
-function arrangedNotes({ names, notes }: Conversion): readonly Note[] {
-  const groups = new Map<string, Note[]>();
-  for (const note of notes.toSorted(
-    (a, b) => Number(a.isRoutine ?? 0) - Number(b.isRoutine ?? 0),
-  )) {
-    const key = `${note.level} ${note.text}`;
-    groups.set(key, [...(groups.get(key) ?? []), note]);
-  }
-  return [...groups.values()].flatMap((group) => {
-    const hasDetails = group.some(
-      (note) => note.detail !== undefined || note.command !== undefined,
-    );
-    if (hasDetails || group.length <= ITEM_LINES_MAX) return group;
-    const detail = group.map((note) => itemText(note, names)).join(', ');
-    return group.slice(0, 1).map((first) => ({ ...first, subject: null, detail }));
-  });
+/** Lists the items of notes that have the same text. */
+function itemLines(notes: readonly Note[], names: Conversion['names']): readonly string[] {
+  const textOf = (note: Note): string => itemText(note, names);
+  const hasDetails = notes.some((note) => note.detail !== undefined || note.command !== undefined);
+  if (!hasDetails && notes.length > ITEM_LINES_MAX)
+    return paragraph('    - ', notes.map(textOf).join(', '));
+  return uniqueBy(notes, textOf).flatMap((note) => [
+    ...(textOf(note) === '' ? [] : paragraph('    - ', textOf(note))),
+    ...(note.command === undefined ? [] : [`        ${note.command}`]),
+  ]);
 }
 
 function itemText({ detail, subject }: Note, names: Conversion['names']): string {

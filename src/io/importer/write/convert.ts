@@ -10,6 +10,7 @@ import { ESCALATIONS_MAX } from '../../../commands/on-call/escalations.ts';
 import { SCHEDULES_MAX } from '../../../commands/on-call/schedules.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Account, Target } from '../account.ts';
+import { uniqueBy } from '../collections.ts';
 import type { Conversion, Definition } from '../conversion.ts';
 import { distinctNotes, type Note } from '../notes.ts';
 import { writeSchedule } from '../schedules/schedules.ts';
@@ -22,6 +23,7 @@ import {
   NO_SAVED_NAMES,
   notifiedNames,
   savedOrNewNames,
+  type Item,
   type NameMap,
   type SavedNames,
 } from './names.ts';
@@ -122,17 +124,10 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
   };
 }
 
-interface Item {
-  readonly id: string;
-  readonly name: string;
-}
-
 /** Sorts each list by id. An item that the vendor has listed twice, as on two pages of an answer, is kept once. */
 function inFixedOrder(account: Account): Account {
   const byId = <T extends Item>(items: readonly T[]): readonly T[] =>
-    [...new Map(items.map((item) => [item.id, item])).values()].sort((a, b) =>
-      compareStrings(a.id, b.id),
-    );
+    uniqueBy(items, ({ id }) => id).sort((a, b) => compareStrings(a.id, b.id));
   return {
     people: byId(account.people),
     schedules: byId(account.schedules),

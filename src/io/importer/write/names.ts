@@ -34,7 +34,8 @@ export interface SavedNames {
 
 export const NO_SAVED_NAMES: SavedNames = { of: () => new Map(), keep: () => {} };
 
-interface Item {
+/** An item of the account, with the vendor's id and name. */
+export interface Item {
   readonly id: string;
   readonly name: string;
 }

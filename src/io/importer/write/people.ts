@@ -1,7 +1,8 @@
 /** Writes the people of an account, with their identities and channels. */
 
 import { durationText } from '../../lib/time/durations.ts';
-import type { Account, Person, Schedule } from '../account.ts';
+import { membersOf, type Account, type Person, type Schedule } from '../account.ts';
+import { groupBy } from '../collections.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type Note } from '../notes.ts';
 import { PLAIN_EMAIL, usableEmail, usableSlackId, type ChannelTemplate } from './channels.ts';
@@ -89,19 +90,15 @@ function uniqueIdentities(
 ): ReadonlyMap<string, string> {
   const note = (person: Person, text: string, detail: string): void =>
     notesAbout(notes, subjectOf('person', person))('dropped', text, detail);
-  const claims = new Map<string, { readonly person: Person; readonly value: string }[]>();
-  for (const person of people) {
+  const claims = people.flatMap((person) => {
     const given = (key === 'email' ? person.email : person.slackId) ?? '';
     const usable = key === 'email' ? usableEmail(given) : usableSlackId(given);
     if (given !== '' && usable === null) note(person, UNUSABLE[key], given);
     const value = key === 'email' ? emailOf(person) : usable;
-    if (value === null) continue;
-    const rivals = claims.get(value.toLowerCase()) ?? [];
-    rivals.push({ person, value });
-    claims.set(value.toLowerCase(), rivals);
-  }
+    return value === null ? [] : [{ person, value }];
+  });
   const identities = new Map<string, string>();
-  for (const [lowerCase, rivals] of claims) {
+  for (const [lowerCase, rivals] of groupBy(claims, ({ value }) => value.toLowerCase())) {
     const owners =
       rivals.length === 1
         ? rivals
@@ -133,12 +130,9 @@ function noteUnreachable(
 ): void {
   if (people.length === 0) return;
   const schedulesById = new Map(people.map(({ id }) => [id, new Set<string>()]));
-  for (const { computed, name, overrides, rotations } of schedules) {
-    const members = [
-      ...rotations.flatMap(({ turns }) => turns.flat()),
-      ...[...computed.shifts, ...overrides].flatMap((shift) => shift.people),
-    ];
-    for (const { id } of members) schedulesById.get(id)?.add(name);
+  for (const schedule of schedules) {
+    const members = [...membersOf(schedule), ...schedule.overrides.flatMap((each) => each.people)];
+    for (const { id } of members) schedulesById.get(id)?.add(schedule.name);
   }
   for (const person of people) {
     const names = [...(schedulesById.get(person.id) ?? [])].sort();
