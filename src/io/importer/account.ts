@@ -109,11 +109,6 @@ export interface Rotation {
   readonly to: number | null;
   /** Absent if the rotation applies at all hours. */
   readonly hours?: Hours;
-  /**
-   * Whether a turn that lies wholly outside `hours` is not counted, so that nobody's turn is skipped. If the schedule
-   * does not verify, the writer tries the opposite too.
-   */
-  readonly skipsHiddenTurns?: boolean;
   /** Whether the rotation is on call together with the rotation before it. */
   readonly together: boolean;
 }

@@ -98,26 +98,20 @@ describe('a translation that agrees with the vendor', () => {
     expect(written.verdict.difference).toBeNull();
   });
 
-  it.each([true, false])(
-    'pads hidden turns if the vendor skips them (announced: %s)',
-    (announced) => {
-      const office = { turnMs: DAY, hours: hours(BERLIN, WEEKDAYS, 9, 8) };
-      const start = '2027-03-01T09:00+01:00';
-      const weeks = ['ana ben cho ana ben', 'cho ana ben cho ana', 'ben cho ana ben cho'];
-      const vendors = rotation(
-        turns(...weeks.flatMap((week) => [...week.split(' '), [], []])),
-        start,
-        office,
-      );
-      const given = rotation(turns('ana', 'ben', 'cho'), start, {
-        ...office,
-        skipsHiddenTurns: announced,
-      });
-      const written = write({ rotations: [given], computed: computed([vendors], BERLIN) });
-      expect(rotationsOf(written)).toMatchObject([{ people: { length: 21 } }]);
-      expect(written).toMatchObject({ notes: [], verdict: { difference: null } });
-    },
-  );
+  it('pads hidden turns if the vendor skips them', () => {
+    const office = { turnMs: DAY, hours: hours(BERLIN, WEEKDAYS, 9, 8) };
+    const start = '2027-03-01T09:00+01:00';
+    const weeks = ['ana ben cho ana ben', 'cho ana ben cho ana', 'ben cho ana ben cho'];
+    const vendors = rotation(
+      turns(...weeks.flatMap((week) => [...week.split(' '), [], []])),
+      start,
+      office,
+    );
+    const given = rotation(turns('ana', 'ben', 'cho'), start, office);
+    const written = write({ rotations: [given], computed: computed([vendors], BERLIN) });
+    expect(rotationsOf(written)).toMatchObject([{ people: { length: 21 } }]);
+    expect(written).toMatchObject({ notes: [], verdict: { difference: null } });
+  });
 
   it('has copies in which each turn goes to the next or the former person', () => {
     const rotations = [rotation(turns('ana', [], 'ben', 'cho'), '2027-03-01T00:00+01:00')];

@@ -272,7 +272,7 @@ function differingTimes(
     people.map(({ id }) => id).filter((id) => members.has(id));
   const draft = draftOf(
     rotations,
-    { zone, flipsHiddenTurns: false, turnsOf: (turns) => turns.map(idsOf) },
+    { zone, skipsHiddenTurns: false, turnsOf: (turns) => turns.map(idsOf) },
     range.from,
   );
   const ours = draft.chains.flat().length === 0 ? [] : coverageOfDraft(draft, range);

@@ -11,8 +11,8 @@ import { minutesOf } from './hours.ts';
 export interface Reading {
   /** The zone on whose clock the turns are counted. */
   readonly zone: string;
-  /** Whether hidden turns are counted in the opposite way to what the reader expects. */
-  readonly flipsHiddenTurns: boolean;
+  /** Whether a turn that lies wholly outside the hours of its rotation is not counted, so that nobody loses a turn. */
+  readonly skipsHiddenTurns: boolean;
   /** Returns the names of the people in each turn. It may leave out a turn. */
   readonly turnsOf: (turns: readonly (readonly Member[])[]) => Turns;
 }
@@ -56,8 +56,7 @@ function partsOf(rotation: Rotation, reading: Reading, now: number): readonly Dr
 
 function turnsOf(rotation: Rotation, reading: Reading): Turns {
   const turns = reading.turnsOf(rotation.turns);
-  const skips = (rotation.skipsHiddenTurns ?? false) !== reading.flipsHiddenTurns;
-  if (!skips || rotation.hours === undefined || turns.length < 2) return turns;
+  if (!reading.skipsHiddenTurns || rotation.hours === undefined || turns.length < 2) return turns;
   return padded(turns, visibleTurns(rotation, rotation.hours));
 }
 

@@ -54,8 +54,8 @@ function* readingsOf({ zone }: Schedule, people: SchedulePeople): Generator<Read
   for (const turnsOf of [kept, emptied, passedOn]) {
     // In UTC, a turn has the same length when the clocks change.
     for (const clock of [zone, 'UTC']) {
-      for (const flipsHiddenTurns of [false, true])
-        yield { zone: clock, flipsHiddenTurns, turnsOf };
+      for (const skipsHiddenTurns of [false, true])
+        yield { zone: clock, skipsHiddenTurns, turnsOf };
     }
   }
 }
