@@ -375,6 +375,18 @@ describe('bad input gets a message:', () => {
     expect(parse(read('definitions.yml')).people).toHaveLength(155);
   });
 
+  it('a link to the next page that leads in a circle', async () => {
+    const { fetch, file } = await scene(smallAccount(), () => ({ origin }) => ({
+      status: 200,
+      body: { data: [{ id: 'u-ana' }], paging: { next: `${origin}/v2/users?offset=1` } },
+    }));
+
+    const { code, stderr } = await fetch();
+
+    expect([code, existsSync(file('definitions.yml'))]).toEqual([1, false]);
+    expect(stderr).toContain('the list /v2/users does not end');
+  });
+
   it('a deleted user in a rotation', async () => {
     const { fetch } = await scene(smallAccount({}, [user('ana'), user('gone')]));
 

@@ -439,12 +439,7 @@ describe('the rest of an account', () => {
     ]);
   });
 
-  it('is not read without the right to read users, or with a list that never ends', async () => {
+  it('is not read without the right to read users', async () => {
     await expect(read({ forbidden: /users/ })).rejects.toThrow('/v2/users is refused');
-    const endless = {
-      status: 200,
-      body: { data: [{ id: 'u' }], paging: { next: 'https://api.opsgenie.com/v2/users?offset=0' } },
-    };
-    await expect(read({}, () => () => endless)).rejects.toThrow('/v2/users has over 1000 pages');
   });
 });

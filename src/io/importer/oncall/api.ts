@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { groupBy } from '../collections.ts';
-import type { Query, Source } from '../vendor.ts';
+import { listReaders } from '../pages.ts';
 
 const text = z.string().nullish();
 const number = z.number().nullish();
@@ -137,45 +137,11 @@ export type ApiStep = z.infer<typeof CHAIN_STEP>;
 export type ApiRoute = z.infer<typeof ROUTE>;
 export type ApiIntegration = z.infer<typeof INTEGRATION>;
 
-/** Reads all pages of the list at `path`, which is below `/api/v1/`. */
-export async function list<T>(
-  source: Source,
-  item: z.ZodType<T>,
-  path: string,
-): Promise<readonly T[]> {
-  return withLaterPages(source, item, await source.get(pageOf(item), `/api/v1/${path}`));
-}
-
-/** Like `list`, but returns null if this version of OnCall has no such list, or if the token may not read it. */
-export async function listIfAllowed<T>(
-  source: Source,
-  item: z.ZodType<T>,
-  path: string,
-  query?: Query,
-): Promise<readonly T[] | null> {
-  const first = await source.getIfAllowed(pageOf(item), `/api/v1/${path}`, query);
-  return first && withLaterPages(source, item, first);
-}
-
-interface Page<T> {
-  readonly next?: string | null | undefined;
-  readonly results: readonly T[];
-}
-
-function pageOf<T>(item: z.ZodType<T>): z.ZodType<Page<T>> {
-  return z.object({ next: text, results: z.array(item) });
-}
-
-async function withLaterPages<T>(
-  source: Source,
-  item: z.ZodType<T>,
-  first: Page<T>,
-): Promise<readonly T[]> {
-  const pages = [first];
-  for (let page = first; page.next; pages.push(page))
-    page = await source.get(pageOf(item), page.next);
-  return pages.flatMap(({ results }) => results);
-}
+export const { list, listIfAllowed } = listReaders((item) =>
+  z
+    .object({ next: text, results: z.array(item) })
+    .transform(({ next, results }) => ({ items: results, next })),
+);
 
 /** Groups steps, rules or routes by the id of their owner. Each group is in the order of the field `position`. */
 export function inOrderBy<T extends { readonly position?: number | null | undefined }>(

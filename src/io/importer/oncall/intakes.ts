@@ -47,8 +47,10 @@ export async function readIntakes(
   chains: Chains,
   notes: Note[],
 ): Promise<Pick<Account, 'heartbeats' | 'intakes'>> {
-  const integrations = await listIfAllowed(source, INTEGRATION, 'integrations/');
-  const allRoutes = integrations?.length ? await listIfAllowed(source, ROUTE, 'routes/') : [];
+  const integrations = await listIfAllowed(source, INTEGRATION, '/api/v1/integrations/');
+  const allRoutes = integrations?.length
+    ? await listIfAllowed(source, ROUTE, '/api/v1/routes/')
+    : [];
   if (integrations === null || allRoutes === null) {
     const text =
       integrations === null

@@ -23,9 +23,9 @@ export const ONCALL: Vendor = {
 
 async function read(source: Source): Promise<Account> {
   const notes: Note[] = [];
-  const users = await list(source, USER, 'users/');
+  const users = await list(source, USER, '/api/v1/users/');
   const members = new Members(users);
-  const listed = await list(source, SCHEDULE, 'schedules/');
+  const listed = await list(source, SCHEDULE, '/api/v1/schedules/');
   const schedules = await readSchedules(source, listed, members, notes);
   const chains = await readPolicies(source, { users, members, listed, schedules }, notes);
   const people = await readPeople(source, users, chains.ruleSets, notes);

@@ -69,7 +69,7 @@ export async function readPeople(
   ruleSets: RuleSets,
   notes: Note[],
 ): Promise<readonly Person[]> {
-  const all = await listIfAllowed(source, PERSONAL_RULE, 'personal_notification_rules/');
+  const all = await listIfAllowed(source, PERSONAL_RULE, '/api/v1/personal_notification_rules/');
   if (all === null) {
     const text =
       "The token may not read how people are notified, so everybody is imported as if they had chosen e-mail. Import again with an admin's token, or add their channels by hand.";

@@ -110,10 +110,12 @@ type Groups = ReadonlyMap<
 >;
 
 export async function readPolicies(source: Source, known: Known, notes: Note[]): Promise<Chains> {
-  const chains = await list(source, CHAIN, 'escalation_chains/');
-  const allSteps = await list(source, CHAIN_STEP, 'escalation_policies/');
+  const chains = await list(source, CHAIN, '/api/v1/escalation_chains/');
+  const allSteps = await list(source, CHAIN_STEP, '/api/v1/escalation_policies/');
   const hasGroups = allSteps.some((step) => step.group_to_notify);
-  const listedGroups = hasGroups ? await listIfAllowed(source, USER_GROUP, 'user_groups/') : null;
+  const listedGroups = hasGroups
+    ? await listIfAllowed(source, USER_GROUP, '/api/v1/user_groups/')
+    : null;
   const groups: Groups = new Map(listedGroups?.map(({ id, slack }) => [id, slack ?? {}]));
   const stepsOfChain = inOrderBy(allSteps, (step) => step.escalation_chain_id);
   const ruleSets = { default: new Set<string>(), important: new Set<string>() };

@@ -35,10 +35,10 @@ export async function readSchedules(
   notes: Note[],
 ): Promise<readonly Schedule[]> {
   if (listed.length === 0) return [];
-  const all = (await listIfAllowed(source, SHIFT, 'on_call_shifts/')) ?? [];
+  const all = (await listIfAllowed(source, SHIFT, '/api/v1/on_call_shifts/')) ?? [];
   // By default, OnCall leaves out the swaps that have already begun.
   const since = { starting_after: `${dateText(source.year.from - YEAR_MS)}T00:00:00Z` };
-  const swaps = await listIfAllowed(source, SWAP, 'shift_swaps/', since);
+  const swaps = await listIfAllowed(source, SWAP, '/api/v1/shift_swaps/', since);
   const note = notesAbout(notes, null);
   if (swaps === null) {
     const text =
@@ -80,7 +80,7 @@ async function shiftsOf(
   if (type === 'ical') return [];
   const listed = ids
     ? all.filter((shift) => shift.schedule === id || ids.includes(shift.id))
-    : await listIfAllowed(source, SHIFT, 'on_call_shifts/', { schedule_id: id });
+    : await listIfAllowed(source, SHIFT, '/api/v1/on_call_shifts/', { schedule_id: id });
   if (listed === null) return null;
   // The list of all shifts has no stable order, so its pages can repeat one shift and omit another.
   const shifts = new Map(listed.map((shift) => [shift.id, shift]));
@@ -104,7 +104,7 @@ async function computedShifts(source: Source, id: string): Promise<readonly Shif
     const part = await listIfAllowed(
       source,
       FINAL_SHIFT,
-      `schedules/${encodeURIComponent(id)}/final_shifts`,
+      `/api/v1/schedules/${encodeURIComponent(id)}/final_shifts`,
       dates,
     );
     if (part === null) return null;

@@ -4,12 +4,12 @@ import { z } from 'zod';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Period } from '../account.ts';
 import { instantText } from '../calendar.ts';
-import { ImportFailure, type Query, type Source } from '../vendor.ts';
+import { listReaders, type Page } from '../pages.ts';
+import type { Source } from '../vendor.ts';
 import * as shapes from './shapes.ts';
 import { isOutgoing } from './tools.ts';
 
-/** Ends the import if a list has more pages, because its links then probably lead in a circle. */
-const MAX_PAGES = 1_000;
+const { list, listIfAllowed } = listReaders(pageOf);
 
 /** Opsgenie documents no limit for a timeline. Six months at once are known to work. */
 const TIMELINE_MONTHS = '6';
@@ -30,15 +30,15 @@ export type Team = NonNullable<Download['teams']>[number];
 export type Schedule = Download['schedules'][number];
 
 export async function download(source: Source) {
-  const users = await wholeList(source, shapes.User, '/v2/users', { limit: '100' });
+  const users = await list(source, shapes.User, '/v2/users', { limit: '100' });
   const teams = await listIfAllowed(source, shapes.Team, '/v2/teams');
-  const schedules = await wholeList(source, shapes.Schedule, '/v2/schedules', {
+  const schedules = await list(source, shapes.Schedule, '/v2/schedules', {
     expand: 'rotation',
   });
   const integrations = await listIfAllowed(source, shapes.Integration, '/v2/integrations');
   return {
     year: source.year,
-    escalations: await wholeList(source, shapes.Escalation, '/v2/escalations'),
+    escalations: await list(source, shapes.Escalation, '/v2/escalations'),
     users: await source.each('Reading the notification rules of users', users, (user) =>
       withRules(source, user),
     ),
@@ -165,55 +165,17 @@ async function itemIfAllowed<T>(
   return (await source.getIfAllowed(z.object({ data: item }), path))?.data ?? null;
 }
 
-interface Page<T> {
-  readonly data: T[];
-  readonly paging?: { readonly next?: string | null | undefined } | null | undefined;
-}
-
 function pageOf<T>(item: z.ZodType<T>): z.ZodType<Page<T>> {
   // Only the list of heartbeats is wrapped in a further object.
   const unwrapped = (data: unknown): unknown =>
     typeof data === 'object' && data !== null && 'heartbeats' in data ? data.heartbeats : data;
-  return z.object({
-    data: z.preprocess(unwrapped, shapes.listOf(item)),
-    paging: z.object({ next: z.string().nullish() }).nullish(),
-  });
-}
-
-async function wholeList<T>(
-  source: Source,
-  item: z.ZodType<T>,
-  path: string,
-  query?: Query,
-): Promise<T[]> {
-  const schema = pageOf(item);
-  return withLaterPages(source, schema, path, await source.get(schema, path, query));
-}
-
-async function listIfAllowed<T>(
-  source: Source,
-  item: z.ZodType<T>,
-  path: string,
-  query?: Query,
-): Promise<T[] | null> {
-  const schema = pageOf(item);
-  const first = await source.getIfAllowed(schema, path, query);
-  return first && withLaterPages(source, schema, path, first);
-}
-
-async function withLaterPages<T>(
-  source: Source,
-  schema: z.ZodType<Page<T>>,
-  path: string,
-  first: Page<T>,
-): Promise<T[]> {
-  const pages = [first.data];
-  for (let page = first; page.paging?.next && page.data.length > 0; pages.push(page.data)) {
-    if (pages.length === MAX_PAGES)
-      throw new ImportFailure(
-        `${path} has over ${MAX_PAGES} pages: check that --api-url is Opsgenie's API`,
-      );
-    page = await source.get(schema, page.paging.next);
-  }
-  return pages.flat();
+  return z
+    .object({
+      data: z.preprocess(unwrapped, shapes.listOf(item)),
+      paging: z.object({ next: z.string().nullish() }).nullish(),
+    })
+    .transform(({ data, paging }) => ({
+      items: data,
+      next: data.length > 0 ? paging?.next : null,
+    }));
 }
