@@ -236,3 +236,11 @@ it('a note says that e-mail is left out only if the person gets no e-mail', () =
   expect(noted(reached, 'dropped', 'gets no e-mail')).toEqual(['ana']);
   expect(noted(fallenBack, 'dropped', '')).toEqual([]);
 });
+
+it('a person keeps the earliest 64 channels, and a note asks for action', () => {
+  const rules = Array.from({ length: 65 }, (_, minutes) => rule('email', minutes));
+  const conversion = converted({ people: [person('ana', { rules })] });
+  const channels = conversion.definitions.people[0]?.['email_configs'] as unknown[];
+  expect([channels.length, channels.at(-1)]).toEqual([64, { ...mail, after: '1h3m' }]);
+  expect(noted(conversion, 'action', 'more channels than fit')).toEqual(['ana']);
+});

@@ -55,35 +55,37 @@ it('a policy without a step is not written, and the routes that name it say so',
   expect(noted(conversion, 'action', 'intake pages nobody')).toEqual(['zabbix']);
 });
 
-it('a step with too many names is split, and the next step keeps its time', () => {
-  expect(withSteps([step(crowd, 5), step(['ana'], 5)]).steps).toEqual([
-    { notify: crowd.slice(0, 64), wait: '1s' },
-    { notify: crowd.slice(64, 128), wait: '1s' },
-    { notify: crowd.slice(128), wait: '4m58s' },
+it('a step keeps its first 64 names, and a note asks for action on the other names', () => {
+  const { conversion, steps } = withSteps([step(crowd, 5), step(['ana'], 5)]);
+  expect(steps).toEqual([
+    { notify: crowd.slice(0, 64), wait: '5m' },
     { notify: ['ana'], wait: '5m' },
+  ]);
+  expect(noted(conversion, 'action', 'This policy is larger')).toEqual([
+    `urgent: step 1: ${crowd.slice(64).join(', ')}`,
   ]);
 });
 
-it('the people of the steps beyond the limit are paged by earlier steps', () => {
-  const { conversion, steps } = withSteps(crowd.map((id) => step([id], 1)));
-  expect(steps).toEqual([
-    ...crowd.slice(0, 62).map((id) => ({ notify: [id], wait: '1m' })),
-    { notify: [crowd[62], ...crowd.slice(127)], wait: '1m' },
-    { notify: crowd.slice(63, 127), wait: '1m' },
+it('a policy keeps its first 64 steps, and a note asks for action on each later step', () => {
+  const { conversion, steps } = withSteps(crowd.slice(0, 66).map((id) => step([id], 1)));
+  expect(steps).toEqual(crowd.slice(0, 64).map((id) => ({ notify: [id], wait: '1m' })));
+  expect(noted(conversion, 'action', 'This policy is larger')).toEqual([
+    'urgent: step 65: p164',
+    'urgent: step 66: p165',
   ]);
-  expect(noted(conversion, 'approximated', 'more than 64 steps')).toEqual(['urgent']);
 });
 
 it('a policy with more names than a definition can hold names the people who are left out', () => {
   const ids = Array.from({ length: 1_600 }, (_, i) => `${'p'.repeat(36)}${1_000 + i}`);
+  const steps = Array.from({ length: 25 }, (_, i) => step(ids.slice(64 * i, 64 * (i + 1)), 5));
   const conversion = converted({
     people: ids.map((id) => person(id)),
-    policies: [policy('all', [step(ids, 5)])],
+    policies: [policy('all', steps)],
   });
   const written = JSON.stringify(conversion.definitions.escalations[0]);
   expect(written.length).toBeLessThan(65_536);
   const lost = ids.filter((id) => !written.includes(id));
-  expect(noted(conversion, 'action', 'more names than fit')).toEqual([`all: ${lost.join(', ')}`]);
+  expect(noted(conversion, 'action', 'This policy is larger').join().match(/p+\d+/g)).toEqual(lost);
 });
 
 it('whoever has the next turn is paged through a turned schedule', () => {

@@ -1,12 +1,12 @@
 /**
  * Writes the policies of an account. Where Tocsin cannot have a step as the vendor has it, people are paged at the same
- * time or earlier. The one exception is a step with too many names, whose parts follow each other by a second.
+ * time or earlier. Names beyond the limits of a policy are left out, and the report lists each of these names.
  */
 
 import { DEFINITION_TEXT_MAX } from '../../../commands/config/definitions.ts';
 import { NAMES_PER_STEP_MAX, STEPS_MAX } from '../../../commands/on-call/escalations.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { durationText, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Policy, Target } from '../account.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';
@@ -94,52 +94,20 @@ function joined(steps: readonly NamedStep[]): readonly NamedStep[] {
   return result.map(({ names, waitMs }) => ({ names: [...names].sort(), waitMs }));
 }
 
+const TOO_LARGE = `A policy can have ${STEPS_MAX} steps, and a step can have ${NAMES_PER_STEP_MAX} names. All names must also fit into one definition. This policy is larger, so these steps do not page the people and schedules that are listed here. Page them through a further step, a schedule or a second policy.`;
+
+/** Leaves out the names that do not fit into a policy, and the steps that then have no name. */
 function withinLimits(steps: readonly NamedStep[], note: AddNote): NamedStep[] {
-  const parts = steps.flatMap(split);
-  if (parts.length > steps.length) {
-    const text = `A step has more than ${NAMES_PER_STEP_MAX} names. It is split into steps that follow each other by one second.`;
-    note('approximated', text);
-  }
-  const kept = parts.slice(0, STEPS_MAX);
-  if (parts.length > STEPS_MAX) {
-    const text = `The policy has more than ${STEPS_MAX} steps. Whoever is named only in the later steps is paged by an earlier step.`;
-    note('approximated', text);
-    const early = new Set(kept.flatMap(({ names }) => names));
-    const late = [...namesIn(parts)].filter((name) => !early.has(name));
-    for (const [i, step] of [...kept.entries()].reverse()) {
-      const moved = late.splice(0, NAMES_PER_STEP_MAX - step.names.length);
-      kept[i] = { ...step, names: [...step.names, ...moved] };
-    }
-  }
-  let length = 0;
-  const fitting = kept
-    .map(({ names, waitMs }) => ({
-      names: names.filter((name) => (length += name.length + '"",'.length) <= NAMES_TEXT_MAX),
-      waitMs,
-    }))
-    .filter(({ names }) => names.length > 0);
-  const paged = namesIn(fitting);
-  const lost = [...namesIn(parts)].filter((name) => !paged.has(name));
-  if (length > NAMES_TEXT_MAX || lost.length > 0) {
-    const text =
-      'The policy has more names than fit into one definition, so its last names are left out. Put these people into a schedule, and name the schedule in the step.';
-    note('action', text, lost.length === 0 ? undefined : lost.join(', '));
-  }
-  return fitting;
-}
-
-function namesIn(steps: readonly NamedStep[]): ReadonlySet<string> {
-  return new Set(steps.flatMap(({ names }) => names));
-}
-
-/** Splits a step with too many names. The last part waits less, so that the next step keeps its time. */
-function split({ names, waitMs }: NamedStep): readonly NamedStep[] {
-  const count = Math.ceil(names.length / NAMES_PER_STEP_MAX);
-  const restMs = waitMs === 0 ? 0 : Math.max(SECOND_MS, waitMs - (count - 1) * SECOND_MS);
-  return Array.from({ length: count }, (_, i) => ({
-    names: names.slice(i * NAMES_PER_STEP_MAX, (i + 1) * NAMES_PER_STEP_MAX),
-    waitMs: i < count - 1 ? SECOND_MS : restMs,
-  }));
+  let textLength = 0;
+  return steps.flatMap(({ names, waitMs }, i) => {
+    const kept = names.slice(0, i < STEPS_MAX ? NAMES_PER_STEP_MAX : 0).filter((name) => {
+      textLength += name.length + '"",'.length;
+      return textLength <= NAMES_TEXT_MAX;
+    });
+    const lost = names.slice(kept.length);
+    if (lost.length > 0) note('action', TOO_LARGE, `step ${i + 1}: ${lost.join(', ')}`);
+    return kept.length > 0 ? [{ names: kept, waitMs }] : [];
+  });
 }
 
 function noteTiming(
