@@ -3,6 +3,8 @@
  *
  * An import writes `FILE.applied` beside its definitions. That record has a hash of each item as the import wrote it.
  * `apply` adds, for each cluster, a hash of each item as the node stored it. A node's item with another hash was edited.
+ *
+ * The record protects edits on a node. Edits of the file itself are protected by `written.json`, in the import's folder.
  */
 
 import { z } from 'zod';

@@ -31,7 +31,13 @@ import { OVERRIDES_FILE } from './saved-overrides.ts';
 
 export const DEFINITIONS_FILE = 'definitions.yml';
 export const REPORT_FILE = 'report.txt';
-/** Has the hashes of the definitions that conversions wrote. A file with another hash was edited by hand. */
+/**
+ * Has a hash of each whole file of definitions that a conversion wrote. A file with another hash was edited by hand, if
+ * only in a comment, and the next conversion must not overwrite that file.
+ *
+ * `FILE.applied` has another job: it keeps `apply` from overwriting edits on a node. It has a hash for each item, and
+ * it lies beside the definitions, where `apply` finds it without knowing this folder.
+ */
 const WRITTEN_FILE = 'written.json';
 /** How many hashes are kept. A file from an older conversion counts as edited, so it is kept too. */
 const HASHES_MAX = 100;
