@@ -1,8 +1,15 @@
 /** Serves the mock of a vendor on a loopback port. It imports nothing from src. */
 
 import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type RequestListener,
+  type ServerResponse,
+} from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { listenOnNewPort } from '../../support/listen.ts';
+import type { WebCertificate } from '../../support/web-certificates.ts';
 
 export interface MockRequest {
   readonly method: string;
@@ -33,10 +40,10 @@ export interface VendorServer {
   close(): Promise<void>;
 }
 
-/** Starts a server. A server that a test leaves open does not keep the process alive. */
-export async function serveVendor(mock: Mock): Promise<VendorServer> {
+/** Starts a server, with HTTPS if it gets a certificate. A server that a test leaves open does not keep the process alive. */
+export async function serveVendor(mock: Mock, certificate?: WebCertificate): Promise<VendorServer> {
   const requests: MockRequest[] = [];
-  const server = createServer(({ headers, method = '', url: target = '' }, response) => {
+  const listener: RequestListener = ({ headers, method = '', url: target = '' }, response) => {
     // A request that was meant for a proxy has a whole URL as its target.
     const { pathname: path, searchParams: query } = new URL(
       target.startsWith('/') ? url + target : target,
@@ -49,8 +56,9 @@ export async function serveVendor(mock: Mock): Promise<VendorServer> {
         body: { message: `the mock threw ${error.stack}` },
       }))
       .then((answer) => send(answer, response));
-  });
-  const url = `http://127.0.0.1:${await listenOnNewPort(server)}`;
+  };
+  const server = certificate ? createHttpsServer(certificate, listener) : createServer(listener);
+  const url = `${certificate ? 'https' : 'http'}://127.0.0.1:${await listenOnNewPort(server)}`;
   server.unref();
   return {
     url,
