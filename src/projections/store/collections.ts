@@ -32,6 +32,11 @@ export function* groupByInSteps<Key, Item>(
   return groups;
 }
 
+/** Keeps one item for each key: the last item with that key, at the place of the first item with that key. */
+export function uniqueBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}
+
 /** Whether two lists have identical items in the same order. */
 export function isSameList<Item>(a: readonly Item[], b: readonly Item[]): boolean {
   return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));

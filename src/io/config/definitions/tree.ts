@@ -14,8 +14,6 @@ import { DEPTH_MAX } from '../compose.ts';
 import { plainOf } from '../files/json.ts';
 import { SECTIONS } from '../sections.ts';
 
-export { isObject, type JsonObject } from '../../lib/text/json-values.ts';
-
 /** Converts JSON to a tree. The caller must have validated `json` with {@link faultOfJson}. */
 export function treeOf(json: unknown): Value {
   if (Array.isArray(json)) return json.map(treeOf);

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { groupBy } from '../collections.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
 import { listReaders } from '../pages.ts';
 
 const text = z.string().nullish();

@@ -1,9 +1,9 @@
 /** Reads OnCall's schedules, with their shifts, overrides and swaps, and the shifts that OnCall has computed. */
 
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { DAY_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Schedule, Shift } from '../account.ts';
 import { dateText } from '../calendar.ts';
-import { uniqueBy } from '../collections.ts';
 import { notesAbout, type Note } from '../notes.ts';
 import { coverageOfDraft, coverageOfShifts, differences, unionOf } from '../schedules/coverage.ts';
 import { translate as draftOf } from '../schedules/translation.ts';

@@ -1,8 +1,8 @@
 /** Looks up what a reference in Opsgenie's answers names, and collects the notes of the translation. */
 
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Member } from '../account.ts';
-import { uniqueBy } from '../collections.ts';
 import { notesAbout, type AddNote, type Note, type Subject } from '../notes.ts';
 import type { Download, Schedule, Team } from './download.ts';
 import type { Reference } from './shapes.ts';

@@ -1,8 +1,8 @@
 /** Translates Opsgenie's users, and their notification rules. */
 
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Method, NotificationRule, Person } from '../account.ts';
-import { uniqueBy } from '../collections.ts';
 import type { AddNote } from '../notes.ts';
 import { millisecondsOf, type Directory } from './directory.ts';
 import type { User } from './download.ts';

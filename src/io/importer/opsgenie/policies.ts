@@ -3,9 +3,9 @@
  * to several responders at once. A route in Tocsin has one policy, so each such list of responders gets a policy too.
  */
 
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Member, Policy, Target } from '../account.ts';
-import { uniqueBy } from '../collections.ts';
 import type { AddNote } from '../notes.ts';
 import { millisecondsOf, type Directory } from './directory.ts';
 import type { Reference } from './shapes.ts';

@@ -1,5 +1,6 @@
 /** Translates Opsgenie's schedules. All rotations of a schedule are on call together. */
 
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import type { Hours, Member, Rotation, Schedule, Shift } from '../account.ts';
 import {
@@ -10,7 +11,6 @@ import {
   WEEK_MINUTES,
   WEEKDAYS,
 } from '../calendar.ts';
-import { uniqueBy } from '../collections.ts';
 import type { AddNote } from '../notes.ts';
 import { millisecondsOf, type Directory } from './directory.ts';
 import type { Schedule as Given } from './download.ts';

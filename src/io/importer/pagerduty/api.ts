@@ -1,9 +1,9 @@
 /** What all of PagerDuty's REST routes have in common: references, times, zones and pages. */
 
 import { z } from 'zod';
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { isZoneName } from '../../lib/time/zone-database.ts';
 import type { Member } from '../account.ts';
-import { uniqueBy } from '../collections.ts';
 import type { Note } from '../notes.ts';
 import type { Query, Source } from '../vendor.ts';
 

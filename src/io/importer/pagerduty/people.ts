@@ -1,9 +1,9 @@
 /** Reads PagerDuty's users, with their contact methods and notification rules. */
 
 import { z } from 'zod';
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Method, NotificationRule, Person, ShiftReminder } from '../account.ts';
-import { uniqueBy } from '../collections.ts';
 import { notesAbout } from '../notes.ts';
 import * as api from './api.ts';
 

@@ -1,10 +1,10 @@
 /** Reads PagerDuty's two kinds of schedules, with the shifts that PagerDuty computes for them. */
 
 import { z } from 'zod';
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { DAY_MS, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import type { Member, Period, Rotation, Schedule, Shift } from '../account.ts';
 import { dailyWindows, DAY_MINUTES, instantText, WEEK_MS } from '../calendar.ts';
-import { uniqueBy } from '../collections.ts';
 import type { Query, Source } from '../vendor.ts';
 import * as api from './api.ts';
 import { event, place, rotationOfEvent } from './events.ts';

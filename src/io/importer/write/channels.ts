@@ -8,8 +8,8 @@
 
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import type { DefinitionProblem } from '../../config/definitions/read.ts';
-import { isObject, type JsonObject } from '../../config/definitions/tree.ts';
 import { IDENTITY_FIELDS } from '../../config/sections/identities.ts';
+import { isObject, type JsonObject } from '../../lib/text/json-values.ts';
 import { GLOBAL_DEFAULTS } from '../../schema/global.ts';
 import { Scalar } from '../../schema/tree.ts';
 import { problemsOf } from './acceptance.ts';

@@ -8,9 +8,9 @@
 import { DEFINITIONS_MAX } from '../../../commands/config/definitions.ts';
 import { ESCALATIONS_MAX } from '../../../commands/on-call/escalations.ts';
 import { SCHEDULES_MAX } from '../../../commands/on-call/schedules.ts';
+import { uniqueBy } from '../../../projections/store/collections.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Account, Target } from '../account.ts';
-import { uniqueBy } from '../collections.ts';
 import type { Conversion, Definition } from '../conversion.ts';
 import { distinctNotes, type Note } from '../notes.ts';
 import { writeSchedule } from '../schedules/schedules.ts';

@@ -3,8 +3,8 @@
  * `tocsin definition apply` as in the configuration file.
  */
 
-import { isObject } from '../../config/definitions/tree.ts';
 import { KEY_LENGTH_MAX, scalarOf } from '../../config/definitions/yaml-text.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import { fits, inUnits, truncate } from '../../lib/text/truncate.ts';
 import type { Conversion, Definition } from '../conversion.ts';
 

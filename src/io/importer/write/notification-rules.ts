@@ -7,7 +7,7 @@
 
 import { DEFINITION_TEXT_MAX } from '../../../commands/config/definitions.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
-import type { JsonObject } from '../../config/definitions/tree.ts';
+import type { JsonObject } from '../../lib/text/json-values.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { METHODS, type Method, type NotificationRule, type Person } from '../account.ts';
 import { subjectOf, type Note } from '../notes.ts';

@@ -1,8 +1,8 @@
 /** Writes the people of an account, with their identities and channels. */
 
+import { groupBy } from '../../../projections/store/collections.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { membersOf, type Account, type Person, type Schedule } from '../account.ts';
-import { groupBy } from '../collections.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type Note } from '../notes.ts';
 import { PLAIN_EMAIL, usableEmail, usableSlackId, type ChannelTemplate } from './channels.ts';

@@ -6,12 +6,13 @@
  */
 
 import { NAMES_FILE, type DefinitionProblem } from '../../config/definitions/read.ts';
-import { formsBelow, formsOf, typedValue, type JsonObject } from '../../config/definitions/tree.ts';
+import { formsBelow, formsOf, typedValue } from '../../config/definitions/tree.ts';
 import { didYouMean } from '../../config/nearest.ts';
 import { pathText, type Problem } from '../../config/problems.ts';
 import { Reader } from '../../config/reader.ts';
 import { period, urgencyField } from '../../config/sections/on-call-fields.ts';
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
+import type { JsonObject } from '../../lib/text/json-values.ts';
 import { maybe } from '../../schema/fields.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import { METHODS, type Method } from '../account.ts';
