@@ -1,8 +1,6 @@
 /** Lists the people and receivers that have a channel with an obstacle, and says what is wrong and what to do. */
 
-import { integrationKey, type Integration } from '../../../commands/config/config.ts';
-import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
-import { settingsOf } from '../../../projections/config/settings.ts';
+import { integrationKey } from '../../../commands/config/config.ts';
 import { countsAsFailing } from '../../../projections/notifications/deliveries.ts';
 import { obstaclesOf } from '../../../projections/notifications/obstacles.ts';
 import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
@@ -10,55 +8,9 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { Unreachable } from '../../api/unreachable.ts';
+import { obstacleWords } from '../../lib/text/obstacle-text.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { scheduleDetails } from '../on-call/schedules.ts';
-
-/** For the types that have a name here, the key of the token and the key of the recipient. */
-const SERVICES = new Map<string, readonly [name: string, token: string, recipient: string]>([
-  ['ntfy', ['ntfy', 'token or login', 'topic']],
-  ['pushover', ['Pushover', 'token', 'user_key']],
-  ['slack', ['Slack', 'app_token or api_url', 'channel']],
-  ['telegram', ['Telegram', 'bot_token', 'chat_id']],
-  ['twilio', ['Twilio', 'auth_token or API key', 'number']],
-]);
-
-function wordsOf(
-  obstacle: Obstacle,
-  integration: Integration,
-): readonly [problem: string, fix: string] {
-  const [service, token, recipient] = SERVICES.get(integration.type) ?? [
-    'the service',
-    'credentials',
-    'recipient',
-  ];
-  switch (obstacle) {
-    case 'unsubscribed': {
-      const { from } = settingsOf(integration);
-      const sender = typeof from === 'string' ? from : 'the number that sends the pages';
-      return ['the phone has unsubscribed with STOP', `send START from that phone to ${sender}`];
-    }
-    case 'blocked':
-      return [
-        'the Telegram bot is blocked, or is not in the chat',
-        'unblock the bot and press Start in its chat, or add it to the group again',
-      ];
-    case 'invalid-credentials':
-      return [
-        `${service} refuses the credentials as wrong or revoked`,
-        `replace the ${token}, and send a test`,
-      ];
-    case 'forbidden':
-      return [
-        `${service} does not allow messages to this ${recipient}`,
-        `grant the permission at ${service}, and send a test`,
-      ];
-    case 'unknown-recipient':
-      return [
-        `${service} does not know the recipient`,
-        `correct the ${recipient}, and send a test`,
-      ];
-  }
-}
 
 /** Returns the list without schedules. Entries that have no other channel come first, and people before receivers. */
 export function* unreachableIn(state: State): Steps<readonly Unreachable[]> {
@@ -72,7 +24,7 @@ export function* unreachableIn(state: State): Steps<readonly Unreachable[]> {
       yield;
       const [integration, obstacles] = [integrationKey(name, each), obstaclesOf(state, each)];
       for (const { obstacle, since } of obstacles) {
-        const [problem, fix] = wordsOf(obstacle, each);
+        const [problem, fix] = obstacleWords(obstacle, each);
         channels.push({ integration, obstacle, since: timeOrNull(since), problem, fix });
       }
       const isFailing = countsAsFailing(get(state.failures, integration));

@@ -1,0 +1,53 @@
+/** Words the reasons why an integration delivers nothing. */
+
+import type { Integration } from '../../../commands/config/config.ts';
+import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
+import { settingsOf } from '../../../projections/config/settings.ts';
+
+/** For the types that have a name here, the key of the token and the key of the recipient. */
+const SERVICES = new Map<string, readonly [name: string, token: string, recipient: string]>([
+  ['ntfy', ['ntfy', 'token or login', 'topic']],
+  ['pushover', ['Pushover', 'token', 'user_key']],
+  ['slack', ['Slack', 'app_token or api_url', 'channel']],
+  ['telegram', ['Telegram', 'bot_token', 'chat_id']],
+  ['twilio', ['Twilio', 'auth_token or API key', 'number']],
+]);
+
+/** Says what is wrong with an integration that has an obstacle, and how to fix it. */
+export function obstacleWords(
+  obstacle: Obstacle,
+  integration: Integration,
+): readonly [problem: string, fix: string] {
+  const [service, token, recipient] = SERVICES.get(integration.type) ?? [
+    'the service',
+    'credentials',
+    'recipient',
+  ];
+  switch (obstacle) {
+    case 'unsubscribed': {
+      const { from } = settingsOf(integration);
+      const sender = typeof from === 'string' ? from : 'the number that sends the pages';
+      return ['the phone has unsubscribed with STOP', `send START from that phone to ${sender}`];
+    }
+    case 'blocked':
+      return [
+        'the Telegram bot is blocked, or is not in the chat',
+        'unblock the bot and press Start in its chat, or add it to the group again',
+      ];
+    case 'invalid-credentials':
+      return [
+        `${service} refuses the credentials as wrong or revoked`,
+        `replace the ${token}, and send a test`,
+      ];
+    case 'forbidden':
+      return [
+        `${service} does not allow messages to this ${recipient}`,
+        `grant the permission at ${service}, and send a test`,
+      ];
+    case 'unknown-recipient':
+      return [
+        `${service} does not know the recipient`,
+        `correct the ${recipient}, and send a test`,
+      ];
+  }
+}
