@@ -58,6 +58,7 @@ import {
 } from './on-call/schedules/overrides.ts';
 import { announceAcks } from './notifications/ack-notices.ts';
 import { reviewSchedule } from './on-call/schedules/reviews.ts';
+import { resendRefusedPages } from './on-call/refused-pages.ts';
 import { wakeAffected } from './on-call/pauses.ts';
 import { IdSet } from './store/id-set.ts';
 import { NameIndex } from './store/name-index.ts';
@@ -220,6 +221,7 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
   if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
+  if (tx.hasEndedObstacle) yield* resendRefusedPages(tx);
   if (tx.changedSchedules.size + tx.changedPolicies.size > 0 || tx.hasEndedInhibition)
     yield* wakeAffected(tx);
 }

@@ -115,6 +115,8 @@ export class Transaction {
   forgottenBy: ForgottenBy | null = null;
   /** Whether this entry has resolved an alert whose inhibition had paused an escalation. */
   hasEndedInhibition = false;
+  /** Whether this entry has ended an obstacle, so that refused pages may get through. */
+  hasEndedObstacle = false;
   /**
    * The fingerprints of alerts that have fired again, and may still be in groups of routes that no longer match them.
    * They leave those groups at the end of the entry.

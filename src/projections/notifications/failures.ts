@@ -118,6 +118,7 @@ export function* reportObstacle(tx: Transaction, command: ReportObstacle): Steps
   }
   yield* observeObstacles(tx);
   if (!isGone) return;
+  tx.hasEndedObstacle = true;
   const key = rowKeyOf(tx, integration, obstacle);
   for (const [other, failure] of tx.entries('failures')) {
     yield;

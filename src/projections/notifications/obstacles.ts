@@ -1,9 +1,9 @@
 /**
- * Tracks the obstacles of integrations, such as a STOP, a blocked bot or a revoked token. An obstacle changes no
- * decision: the integration is still tried, because only an attempt can show for certain that it works.
+ * Tracks the obstacles of integrations, such as a STOP, a blocked bot or a revoked token. The integration is
+ * still tried, because only an attempt can show for certain that it works.
  *
  * An obstacle ends when a member reports that it has gone, when a later attempt succeeds, or when no integration has
- * the settings that the obstacle is about.
+ * the settings that the obstacle is about. Refused pages are then sent again: see `on-call/refused-pages.ts`.
  */
 
 import type { Config, Integration } from '../../commands/config/config.ts';
@@ -145,8 +145,10 @@ export function endObstacles(
 ): void {
   if (tx.base.obstacles.size === 0) return;
   for (const each of OBSTACLES) {
-    if (result !== 'accepted' || !REPORTED_LATE.has(each))
-      removeObstacle(tx, integration, each, tx.at - tookMs);
+    if (result === 'accepted' && REPORTED_LATE.has(each)) continue;
+    if (!removeObstacle(tx, integration, each, tx.at - tookMs)) continue;
+    // An accepted message may still be refused for a STOP. Two refused pages must not keep resending each other.
+    if (result !== 'accepted' || each === 'invalid-credentials') tx.hasEndedObstacle = true;
   }
 }
 
@@ -159,6 +161,8 @@ export function* forgetObstacles(tx: Transaction, { receivers }: Config): Steps<
   }
   for (const [key] of tx.entries('obstacles')) {
     yield;
-    if (!inUse.has(key)) tx.remove('obstacles', key);
+    if (inUse.has(key)) continue;
+    tx.remove('obstacles', key);
+    tx.hasEndedObstacle = true;
   }
 }

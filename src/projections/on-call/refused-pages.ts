@@ -1,0 +1,37 @@
+/**
+ * Sends a refused page again when the obstacle of its integration has ended. Otherwise the person would wait for the
+ * next round, which can be hours away.
+ */
+
+import type { Reach } from '../../commands/notifications/decisions.ts';
+import { hasObstacle } from '../notifications/obstacles.ts';
+import { withStepsDue } from '../reload/notified.ts';
+import type { Group } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import type { Transaction } from '../transaction.ts';
+
+/** Called at the end of an entry that has ended an obstacle. A paused escalation pages anyway when it resumes. */
+export function* resendRefusedPages(tx: Transaction): Steps<void> {
+  const isDue = ({ dueAt, integration, isOffCall, status }: Reach): boolean =>
+    status === 'refused' &&
+    dueAt === 0 &&
+    isOffCall !== true &&
+    hasObstacle(tx.base, integration, (key) => get(tx.base.obstacles, key)) &&
+    !hasObstacle(tx, integration, (key) => tx.get('obstacles', key));
+  const dueIn = ({ escalation }: Group): readonly string[] =>
+    escalation === undefined || escalation.pause !== undefined
+      ? []
+      : escalation.reached.filter(isDue).map(({ integration }) => integration);
+  const groups = yield* tx.selected('groups', (group) => dueIn(group).length > 0);
+  // Sort the keys, because members iterate over a table in different orders.
+  for (const key of yield* sortInSteps([...groups.keys()], compareStrings)) {
+    yield;
+    const group = groups.get(key);
+    if (group?.escalation === undefined) continue;
+    // Changing `index` makes the fold ignore any decision that the leader made before this entry.
+    const escalation = { ...group.escalation, index: tx.index };
+    tx.put('groups', key, withStepsDue(tx, { ...group, escalation }, dueIn(group)));
+  }
+}
