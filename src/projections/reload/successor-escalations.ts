@@ -8,6 +8,7 @@
 import { firingSuccessors } from '../life-cycle/successors.ts';
 import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
+import { DEADLINE_MISSED } from '../on-call/fallbacks.ts';
 import { wake } from '../on-call/pauses.ts';
 import { hasRule } from '../rules.ts';
 import type { Group } from '../state.ts';
@@ -58,7 +59,7 @@ function* follow(tx: Transaction, key: string): Steps<void> {
     if (stays) staying.push(fingerprint);
   }
   if (successorsByGroup.size === 0) return;
-  const stepsDue = owedSteps(tx, group.owed);
+  const stepsDue = [...owedSteps(tx, group.owed), ...unconfirmedPages(tx, group)];
   for (const [target, alerts] of successorsByGroup) {
     yield;
     const before = tx.get('groups', target) as Group;
@@ -82,6 +83,24 @@ function* follow(tx: Transaction, key: string): Steps<void> {
       ? withoutOwedSteps(tx, withoutEscalationPart(group))
       : { ...group, escalation: { ...escalation, alerts: staying, index: tx.index } };
   storeAndReview(tx, key, rest);
+}
+
+/**
+ * Returns the integrations whose page is unconfirmed and has a running delivery deadline. Only the old group learns
+ * whether that page arrives, so the new group must send its own page, or else it would never notify the fallback.
+ */
+function unconfirmedPages(
+  tx: Transaction,
+  { deadlines, escalation, told }: Group,
+): readonly string[] {
+  if (!hasRule(tx, 'unconfirmedPagesMove')) return [];
+  return (escalation?.reached ?? [])
+    .map(({ integration }) => integration)
+    .filter(
+      (key) =>
+        told[key]?.unconfirmed !== undefined &&
+        (deadlines?.[key] ?? DEADLINE_MISSED) !== DEADLINE_MISSED,
+    );
 }
 
 /** Stores a changed group, and has its escalation reviewed at the end of the entry. */

@@ -63,6 +63,26 @@ describe('an SMS to a person, whose alert dips from 0:30 to 2:30,', () => {
   });
 });
 
+describe('an SMS to a person, whose escalation an edit moves to the group of a successor,', () => {
+  const file = (name: string) =>
+    `${edited(
+      FILE,
+      [`${PUSH}, ${CALL}`, hook('ana-sms', ', send_resolved: false')],
+      ['{name: ana,', `{name: ana, ${PROMISE},`],
+    )}checks: [{name: ${name}, series: cpu, above: 90, severity: critical}]`;
+  const paged = () => new Site(file('A')).answers('ana', 'accepted', 'accepted').reading('cpu', 99);
+  const renamed = (site: Site) => site.at('1:00').reload(file('B')).at('9:00');
+
+  it('falls back on time if it stays unconfirmed', () => {
+    expect(renamed(paged()).ledger('mail')).toEqual(['4:00 mail-box fallback: B']);
+  });
+
+  it('is not repeated if it was delivered', () => {
+    const site = renamed(report(paged().at('0:30'), 'ana-sms', 'delivered'));
+    expect([site.ledger('ana').length, site.ledger('mail')]).toEqual([1, []]);
+  });
+});
+
 it.each([
   ['fails', 'rejected', ['3:00 mail-box fallback: A']],
   ['stays unconfirmed', null, ['6:00 mail-box fallback: A']],
