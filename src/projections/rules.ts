@@ -61,6 +61,8 @@ export const RULES = {
   returnMarks: { since: 10 },
   /** With on-call keys, a pushed alert starts no later than its arrival, because its start shows whether it has returned. */
   noFutureStarts: { since: 10 },
+  /** For one `group_interval` of a pause, any alert of the group resumes the escalation, even if a tick has come. */
+  replacementsResume: { since: 10 },
   /** If an escalation moves to the group of a successor, an unconfirmed page that has a delivery deadline is sent again. */
   unconfirmedPagesMove: { since: 10 },
 

@@ -26,7 +26,7 @@ import { alertsKnownTo, isNotifiedOfNewAlerts } from './announced.ts';
 import { policyOf, receiverOfKey, recipientOf } from './directory.ts';
 import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
-import { mutedAmong, resumeWithinMsOf } from './pauses.ts';
+import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from './pauses.ts';
 import { hasAnybody, stepAfter, targetsOf, type StepTarget } from './step-targets.ts';
 import { hasRunQuietly, serves } from './urgency.ts';
 
@@ -127,7 +127,7 @@ function* fateOf({ firing, group, muted, now, state }: EscalationInput): Steps<F
   const { inhibited, silenced } = yield* mutedAmong(before.alerts, unanswered);
   if (inhibited.size === 0 && (silenced.size > 0 || before.pause === undefined))
     return { fate: 'ends', open };
-  const takesAnyAlert = before.pause?.hasTicked !== true;
+  const takesAnyAlert = resumesForAnyAlert(state, group, now);
   return { fate: open.length > 0 && takesAnyAlert ? 'continues' : 'pauses', open };
 }
 

@@ -34,6 +34,21 @@ export function resumeWithinMsOf(
   return policy?.resumeWithinMs ?? RESUME_WITHIN_MS_DEFAULT;
 }
 
+/**
+ * Whether any open alert of the group resumes its paused escalation at the time `now`, as when one pod replaces
+ * another. Later, only an alert of the escalation resumes it.
+ */
+export function resumesForAnyAlert(
+  state: Pick<State, 'config' | 'reducers'>,
+  group: Group,
+  now: number,
+): boolean {
+  const pause = group.escalation?.pause;
+  if (pause?.hasTicked !== true) return true;
+  if (pause.cause !== 'resolved' || !hasRule(state, 'replacementsResume')) return false;
+  return now < pause.since + routeOfGroup(state, group).route.groupIntervalMs;
+}
+
 /** The muted alerts of an escalation, split by what mutes them. */
 export interface MutedAlerts {
   /**

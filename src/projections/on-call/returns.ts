@@ -10,7 +10,7 @@ import type { Transaction } from '../transaction.ts';
 import { announcedBySteps } from './ack-holds.ts';
 import { markExpiredAck, restoreAck } from './acks.ts';
 import { isExpectedToReturn, suspendedAck } from './dips.ts';
-import { scheduleExtraTick, wake } from './pauses.ts';
+import { resumesForAnyAlert, scheduleExtraTick, wake } from './pauses.ts';
 import { holdAlert } from './held-alerts.ts';
 
 /**
@@ -32,10 +32,12 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
   let isSameOccurrence = ack !== undefined || handBack !== undefined;
   let isInHoldingGroup = false;
   for (const each of alert.groups) {
-    const { ackHolds, escalation } = tx.get('groups', each) ?? {};
+    const group = tx.get('groups', each);
+    if (group === undefined) continue;
+    const { ackHolds, escalation } = group;
     if (ackHolds !== undefined) isInHoldingGroup = true;
     if (escalation !== undefined && isAwaited) isSameOccurrence = true;
-    if (escalation?.pause !== undefined && (isAwaited || !escalation.pause.hasTicked))
+    if (escalation?.pause !== undefined && (isAwaited || resumesForAnyAlert(tx, group, tx.at)))
       wake(tx, each);
     // The acknowledgement ended while the alert was resolved, so an escalation can start now.
     if (hasAckExpired || isAckWithdrawn) scheduleExtraTick(tx, each);

@@ -171,8 +171,8 @@ export interface Pause {
   /** The escalation ends unless it has resumed by this time. */
   readonly until: number;
   /**
-   * Whether the group has had a tick during the pause. Before that tick, any open alert of the group resumes the
-   * escalation; after it, only an alert of the escalation does.
+   * Whether the group has had a tick during the pause. That decides which alerts resume the escalation: see
+   * `resumesForAnyAlert`.
    */
   readonly hasTicked: boolean;
 }

@@ -107,6 +107,16 @@ describe('an escalation whose alert dips', () => {
     ]);
   });
 
+  it('goes on with an alert that replaces its alert within group_interval, across a tick', () => {
+    const replacedAt = (time: string) => end(deskOf().push(A).at('5:30'), A).at(time).push(B);
+    expect(toPeople(replacedAt('6:30').at('12:00')).slice(1)).toEqual([
+      '6:00 ana | all alerts resolved | resolved A',
+      '6:30 ana | new alerts added | firing B',
+      '11:00 ben | escalation step | firing B',
+    ]);
+    expect(steps(replacedAt('8:30').at('12:00')).at(-1)).toBe('8:30 round 1 step 1');
+  });
+
   it('climbs when two alerts take turns', () => {
     const desk = end(inDip().push(B).at('11:00'), B).at('14:00').push(A).at('21:00');
     expect(steps(desk).at(-1)).toBe('20:00 round 1 step 2');
