@@ -366,6 +366,19 @@ describe('alerts of intakes', () => {
     expect(open(present.append(closing('zabbix', 'disk')))).toEqual([]);
   });
 
+  test('an acknowledgement comes with its alert, but does not cover a later alert with the same id', async () => {
+    const old = site().append(trigger('zabbix', 'disk')).at('1:00');
+    const alerts = [...entries(old.state.alerts)].map(([key]) => key);
+    old.append({ kind: 'ack', alerts, author: 'ana', comment: '', durationMs: null, before: 99 });
+    const [without, later] = [
+      site().at('3:00'),
+      site().at('2:00').append(trigger('zabbix', 'disk')),
+    ];
+    for (const present of [without, later]) await merge(old, present);
+    expect([...entries(without.state.acks)]).toMatchObject([[alerts[0], { author: 'ana' }]]);
+    expect(later.state.acks.size).toBe(0);
+  });
+
   test('a close on either side holds', async () => {
     const both = [
       trigger('zabbix', 'here'),

@@ -112,19 +112,24 @@ export function revokedCalendarLinks(state: State): readonly string[] {
 
 /**
  * Carries an acknowledgement over, but only if its alert has been firing in the present cluster since before it was
- * acknowledged.
+ * acknowledged, or if the carry-over has opened the alert at its intake. `beforeIntakes` is the present state from
+ * before the alerts of intakes were carried over.
  */
 export function carriedAck(
   [fingerprint, { at, author, comment, expiresAt, isHeld }]: readonly [string, Ack],
   states: MergeStates,
   actor: Actor,
+  beforeIntakes: State,
 ): Carried<Acknowledge> {
   const { now, present } = states;
   const alert = get(present.alerts, fingerprint);
   const hasExpired = expiresAt !== 0 && expiresAt <= now;
   if (hasExpired || get(present.acks, fingerprint) !== undefined) return 'known';
-  if (alert === undefined || alert.resolved || logTimeOf(alert.startsAt, alert) > at)
-    return 'stale';
+  if (alert === undefined || alert.resolved) return 'stale';
+  // A carried trigger starts its alert at the time of the merge, although it is the alert that was acknowledged.
+  const isCarried =
+    alert.origin?.kind === 'intake' && get(beforeIntakes.alerts, fingerprint)?.resolved !== false;
+  if (!isCarried && logTimeOf(alert.startsAt, alert) > at) return 'stale';
   // A held acknowledgement must not become an acknowledgement by hand, which would begin a new hold.
   if (isHeld === true) return 'stale';
   if (mayBeRemoved([labelsText(alert.labels), SEVERAL_ALERTS], at, states)) return 'stale';

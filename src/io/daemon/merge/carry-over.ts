@@ -249,7 +249,7 @@ export async function carryState(
   const acknowledgements = await carryRows(entries(old.acks), modules, {
     *select(entry) {
       yield;
-      return carriedAck(entry, states(), actor);
+      return carriedAck(entry, states(), actor, beforeIntakes);
     },
     commands: (items) => items,
   });
