@@ -316,12 +316,24 @@ describe('a link', () => {
       410,
       expect.stringContaining('Escalation paused'),
     ]);
-    expect((await desk.request(link, { method: 'POST' })).text).toMatch(
-      /has ended their paused escalation\. If they fire again, they are not acknowledged/,
-    );
+    expect(await desk.request(link, { method: 'POST' })).toMatchObject({
+      status: 200,
+      text: expect.stringMatching(
+        /has ended their paused escalation\. If they fire again, they are not acknowledged/,
+      ),
+    });
     await push(desk, 'A');
     const again = await desk.get(link);
     expect([again.status, again.text]).toEqual([410, expect.stringContaining('Firing again')]);
+  });
+
+  it.each(['escalate', 'silence'])('answers 200 if %s takes effect in a dip', async (action) => {
+    const desk = await escalating();
+    const link = linkOf(desk);
+    for (const name of ['A', 'B'])
+      await push(desk, name, { startsAt: time(-MINUTE), endsAt: time(0) });
+    const body = new URLSearchParams({ action });
+    expect((await desk.request(link, { method: 'POST', body })).status).toBe(200);
   });
 
   it('says that a duration which is given in a dip covers the return', async () => {

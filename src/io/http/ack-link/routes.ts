@@ -70,7 +70,11 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
       .get('work')
       .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));
     const shown = { ...moment, index, next, outcome, ...coverage };
-    if (coverage.alerts.length === 0) return c.html(endedPage(shown, answerInDip), 410);
+    if (coverage.alerts.length === 0)
+      return c.html(
+        endedPage(shown, answerInDip),
+        hasTakenEffect(outcome, answerInDip) ? 200 : 410,
+      );
     return c.html(await c.get('work').steps(ackPage(shown)), status);
   };
   if (c.req.method !== 'POST') return show('asked');
@@ -103,6 +107,12 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (inDip.length > 0)
     answerInDip = { hasEndedPause: isPaused, durationMs: terms.value.durationMs };
   return show('posted');
+}
+
+/** Whether a request has changed something although none of the link's alerts fires, as an answer during a dip does. */
+function hasTakenEffect(outcome: Outcome, answer: AnswerInDip | undefined): boolean {
+  if (answer !== undefined) return answer.hasEndedPause || answer.durationMs !== null;
+  return typeof outcome !== 'string' && 'done' in outcome;
 }
 
 /**
