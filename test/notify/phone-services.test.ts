@@ -231,11 +231,11 @@ describe('a message of ntfy', () => {
     expect(result.detail).toBe('published');
   });
 
-  test('a resolution for a person makes no sound, unless a priority is set', async () => {
+  test('a resolution for a person makes no sound, even if a priority is set', async () => {
     const onCall = { escalation: 'ops', round: 1, step: 1, person: 'ana' };
     const some = { notification: notification({ reason: 'some alerts resolved', onCall }) };
     expect((await viaNtfy(NTFY, some)).body).toMatchObject({ priority: 2 });
-    expect((await viaNtfy(`${NTFY}, priority: high`, some)).body).toMatchObject({ priority: 3 });
+    expect((await viaNtfy(`${NTFY}, priority: high`, some)).body).toMatchObject({ priority: 2 });
   });
 
   test('a resolution beside firing alerts has the normal priority, and makes no call', async () => {

@@ -265,3 +265,23 @@ test('an acknowledged warning becomes critical: Ana is paged', async () => {
     "
   `);
 });
+
+test('a held alert resolves: Pushover makes no sound, as ntfy makes none', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:03': (week) => week.fires(host(2)),
+      '03:07': (week) => week.heals(host(2)),
+      '03:12': (week) => week.heals(host(1)),
+      '03:16': null,
+    },
+    { policy: 'ack_hold: 1h', push: 'pushover' },
+  );
+  expect(ledger.match(/(?<=ana Pushover )\S+ +\[\w+/g)?.map((each) => each.split(/ +\[/))).toEqual([
+    ['2', 'FIRING'],
+    ['-1', 'COVERED'],
+    ['-1', 'UPDATE'],
+    ['-1', 'RESOLVED'],
+  ]);
+});

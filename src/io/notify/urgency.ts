@@ -4,9 +4,18 @@ import { isNotice } from '../../commands/notifications/decisions.ts';
 import { isQuiet } from '../../projections/on-call/urgency.ts';
 import type { Notification } from '../../projections/state.ts';
 
-/** Whether a notification must make no sound: a notice, the announcement of a held alert, or a message of low urgency. */
+/**
+ * Whether a notification must make no sound: a notice, the announcement of a held alert, a message of low urgency, or a
+ * resolution for a person, who may have been told of the alert only quietly.
+ */
 export function isSilent(notification: Pick<Notification, 'onCall' | 'reason'>): boolean {
-  return isQuiet(notification) || isNotice(notification.reason);
+  const { onCall, reason } = notification;
+  if (isQuiet(notification) || isNotice(reason)) return true;
+  return onCall?.person !== undefined && isResolution(reason);
+}
+
+function isResolution(reason: Notification['reason']): boolean {
+  return reason === 'some alerts resolved' || reason === 'all alerts resolved';
 }
 
 /**
@@ -14,9 +23,7 @@ export function isSilent(notification: Pick<Notification, 'onCall' | 'reason'>):
  * group still fire. The announcement of a held alert, and each message of a policy of low urgency, are quiet too.
  */
 export function isUrgent(notification: Pick<Notification, 'onCall' | 'reason'>): boolean {
-  if (isSilent(notification)) return false;
-  const { reason } = notification;
-  return reason !== 'some alerts resolved' && reason !== 'all alerts resolved';
+  return !isSilent(notification) && !isResolution(notification.reason);
 }
 
 /**
