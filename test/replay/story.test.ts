@@ -59,6 +59,20 @@ describe('the story of an alert', () => {
     expect(text).not.toContain('has not been yet');
   });
 
+  test('does not blame the recipient for a rejected message, and names the obstacle', async () => {
+    const desk = new Desk().answers('team', 401);
+    const about = { integration: 'team/webhook[0]', obstacle: 'invalid-credentials' } as const;
+    desk.commit({ kind: 'obstacle', ...about, isGone: false });
+    const { text } = await explained(desk.push({ alertname: 'Down' }).at('1:00'), 'Down');
+    expect(text).toContain(
+      'team not reached: the service refuses the credentials as wrong or revoked (401)',
+    );
+    const other = new Desk().answers('team', 404).push({ alertname: 'Down' }).at('1:00');
+    expect((await explained(other, 'Down')).text).toContain(
+      'team not reached: the message was rejected (404)',
+    );
+  });
+
   test('says "resolved before this channel was told" only of a firing that the integration missed', async () => {
     const team = receiver('team');
     const integrations = team.integrations.flatMap((each) => [each, { ...each, position: 1 }]);

@@ -423,3 +423,22 @@ test.each([
   );
   expect(/ana SMS +(\w+) .*80% full/.exec(ledger)?.[1]).toBe(word);
 });
+
+test.each([
+  [401, { code: 20_003 }, 'Twilio refuses the credentials as wrong or revoked. To fix it, replace'],
+  [400, { message: '{{ 1 }}' }, 'its last attempt failed (rejected 400'],
+])(
+  'Twilio answers %i: the alert of delivery_failures gives the cause',
+  async (status, body, cause) => {
+    const { ledger } = await play(
+      {
+        '03:00': (week) => week.twilioAnswers(status, body),
+        '03:01': (week) => week.fires(host(1)),
+        '03:02': (week) => week.presses('ana', 'Acknowledge'),
+        '03:08': null,
+      },
+      { sections: 'delivery_failures: {receiver: team}', hasOnlySms: true },
+    );
+    expect(ledger).toContain(`Tocsin could not reach ana/twilio[0]: ${cause}`);
+  },
+);

@@ -255,6 +255,11 @@ export class Week {
     this.#note('Slack goes down');
   }
 
+  twilioAnswers(status: number, body: object): void {
+    this.#team.twilio.intercept = () => [status, body];
+    this.#note(`Twilio answers every request with ${status}`);
+  }
+
   changesTeam(people: readonly string[]): void {
     this.#note(`the file is reloaded with the team ${people.join(', ')}`);
     for (const warning of this.#load({ ...this.#setup, people })) this.#note(`warning: ${warning}`);

@@ -37,6 +37,7 @@ import { silentMembersOf, type SilentMembers } from '../../projections/census/si
 import { get } from '../../projections/store/table.ts';
 import { listText, oneLine, timeText } from '../lib/text/message-words.ts';
 import type { Delivery } from '../ports/notifier.ts';
+import { withFailureCause } from './failure-causes.ts';
 
 /** The summary of a notification, which `summary/summary.ts` builds. */
 export interface Summary extends SummaryTexts {
@@ -60,7 +61,7 @@ export function* withSortedAlerts(notification: Notification): Steps<Notificatio
 
 /**
  * Returns the notification with words added to each alert of a check: its value and its threshold, and what has happened
- * to its series.
+ * to its series. The alert of `delivery_failures` gets its cause.
  */
 export function* withBreaches(
   delivery: Pick<Delivery, 'notification' | 'seriesId' | 'state'>,
@@ -84,7 +85,7 @@ export function* withBreaches(
       ? `Ended by ${oneLine(forgottenBy.author)}, who told Tocsin to forget its series. The problem may remain.`
       : silence && `${silence}.`;
     alerts.push({
-      ...alert,
+      ...(state === undefined ? alert : withFailureCause(alert, state)),
       ...(breach && { breach }),
       ...(missing && { noDataSince: missing.since }),
       ...(silentMembers && { silentMembers }),

@@ -12,6 +12,9 @@ import { keyed, section } from './layout.ts';
  */
 export const FAILURES_SERIES = 'tocsin.delivery_failures';
 
+/** The name of the alert that the section `delivery_failures` raises for such a series. */
+export const FAILURES_ALERT_NAME = 'TocsinDeliveryFailing';
+
 /** Returns the key of the integration whose failures `series` counts, or null for any other series. */
 export function integrationOfSeries(series: string): string | null {
   const prefix = `${FAILURES_SERIES};integration=`;

@@ -10,7 +10,7 @@ import type { Check, Config } from '../../../commands/config/config.ts';
 import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { isForward } from '../../../projections/notifications/forwards.ts';
-import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
+import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { duration, fields, maybe, name, text } from '../../schema/fields.ts';
 import { isFields, Scalar } from '../../schema/tree.ts';
@@ -18,7 +18,6 @@ import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 
 const SECTION = 'delivery_failures';
-const ALERT_NAME = 'TocsinDeliveryFailing';
 const AFTER_MS = 5 * MINUTE_MS;
 
 /** A template for the key of the integration, such as `ana/twilio[0]`. */
@@ -52,7 +51,7 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   const taken = positionOfNamesake(reader);
   if (taken >= 0) {
     const hint = `it is the alert of ${SECTION}: give the check another name`;
-    reader.problem(['checks', taken, 'name'], `the name ${ALERT_NAME} is taken`, hint);
+    reader.problem(['checks', taken, 'name'], `the name ${FAILURES_ALERT_NAME} is taken`, hint);
   }
   const { route } = config;
   // The section says who is notified, so do not inherit the escalation policy of the root route.
@@ -60,7 +59,7 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   const own = {
     ...inherited,
     receiver,
-    matchers: [{ name: 'alertname', op: '=', value: ALERT_NAME }] as const,
+    matchers: [{ name: 'alertname', op: '=', value: FAILURES_ALERT_NAME }] as const,
     groupBy: ['series'],
     groupByAll: false,
     groupWaitMs: 0,
@@ -82,19 +81,19 @@ function positionOfNamesake({ sections }: Reader): number {
   if (!Array.isArray(checks)) return -1;
   return checks.findIndex((check) => {
     const given = isFields(check) ? check['name'] : null;
-    return given instanceof Scalar && given.text === ALERT_NAME;
+    return given instanceof Scalar && given.text === FAILURES_ALERT_NAME;
   });
 }
 
 function checkFor(forMs: number, severity: string | undefined): Check {
   const bounds = { low: 0, high: 0, recoverLow: 0, recoverHigh: 0, missingMs: 0 };
   return {
-    name: ALERT_NAME,
+    name: FAILURES_ALERT_NAME,
     series: `${FAILURES_SERIES};integration=*`,
     condition: { kind: 'above', ...bounds },
     forMs,
     labels: labelsFrom([
-      ['alertname', ALERT_NAME],
+      ['alertname', FAILURES_ALERT_NAME],
       ...(severity === undefined ? [] : [['severity', severity] as const]),
     ]),
     annotations: annotationsFrom([

@@ -3,6 +3,9 @@
 import type { Integration } from '../../../commands/config/config.ts';
 import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
 import { settingsOf } from '../../../projections/config/settings.ts';
+import { obstaclesOf } from '../../../projections/notifications/obstacles.ts';
+import { recipientOf } from '../../../projections/on-call/directory.ts';
+import type { State } from '../../../projections/state.ts';
 
 /** For the types that have a name here, the key of the token and the key of the recipient. */
 const SERVICES = new Map<string, readonly [name: string, token: string, recipient: string]>([
@@ -50,4 +53,16 @@ export function obstacleWords(
         `correct the ${recipient}, and send a test`,
       ];
   }
+}
+
+/** Returns the words for the first obstacle of the integration with this key, or undefined if it has no obstacle. */
+export function firstObstacleWords(
+  state: State,
+  key: string,
+): ReturnType<typeof obstacleWords> | undefined {
+  const recipient =
+    state.config === null ? undefined : recipientOf(state.config.command.config, key);
+  if (recipient === undefined) return undefined;
+  const [first] = obstaclesOf(state, recipient.integration);
+  return first && obstacleWords(first.obstacle, recipient.integration);
 }

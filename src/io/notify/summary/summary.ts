@@ -1,9 +1,11 @@
 /** Builds the summary of a notification, which the default texts of all channels that people read are made of. */
 
+import { labelValue } from '../../../commands/labels.ts';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { sendsMessages } from '../../../projections/notifications/notices.ts';
 import type { Notification } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { Summary } from '../template-data.ts';
@@ -48,11 +50,14 @@ const OWNED_TAGS: Readonly<Partial<Record<Notification['reason'], string>>> = {
  * Whether the default texts of an integration of this type are made of the summary. A plain receiver of a route without
  * a policy keeps Alertmanager's texts, if Alertmanager has its type. Those texts would show the hashed id of an
  * intake's alert in place of its summary, so a message with such an alert is always made of the summary.
+ * So is a message with the alert of `delivery_failures`, whose cause Alertmanager's text for Slack would leave out.
  */
 export function usesSummary(type: string, { alerts, onCall = {} }: Notification): boolean {
   if (alerts.length === 0 || type === 'webhook') return false;
   if (alerts.some(({ labels }) => isOfIntake(labels))) return true;
   if (!sendsMessages(type)) return false;
+  if (alerts.some(({ labels }) => labelValue(labels, 'alertname') === FAILURES_ALERT_NAME))
+    return true;
   const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
   return isOnCall || type === 'ntfy' || type === 'twilio';
 }

@@ -13,6 +13,7 @@ import { isUnconfirmedAlert } from '../../../projections/notifications/followed.
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { firstObstacleWords } from '../../lib/text/obstacle-text.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { BLOCKING_REASONS, withheldBlocker } from '../../queries/why-not/blocker.ts';
 import type { Unrecovered } from '../../api/stories.ts';
@@ -181,7 +182,10 @@ export function noteOutcome(
       return void addReceiverLine(lines, progress, event, { ...line, text: line.text + receipt });
     }
     case 'rejected': {
-      const text = acceptedFor === undefined ? `refused it: ${answer}` : `tried: ${answer}`;
+      const [problem = 'the message was rejected'] =
+        (alert.state && firstObstacleWords(alert.state, event.integration)) ?? [];
+      const text =
+        acceptedFor === undefined ? `not reached: ${problem} (${answer})` : `tried: ${answer}`;
       const line = addReceiverLine(lines, progress, event, { what: 'refused', text });
       line.blocker = { kind: 'refused', tries: line.times, lastResult: line.text };
       return;
