@@ -73,6 +73,21 @@ describe('the history', () => {
     expect(text).not.toMatch(/resolved: private (?:load|\{)/);
   });
 
+  test('replay, --against and what-ifs say that such an alert has ended', async () => {
+    const closed = site().sends('trigger', 'fan').at('1:00').closesByHand('fan').at('9:00');
+    const [data, empty] = [
+      await recorded(closed),
+      await recorded(site().at('9:00').sends('close', 'x')),
+    ];
+    const timeline = await ask(replayCommand, data, '--what', 'notify');
+    const whatIf = await ask(replayCommand, data, '--without', 'intake:zabbix');
+    const against = await ask(replayCommand, data, '--against', empty);
+    expect(timeline.text).toMatch(/all alerts ended; .*1 ended/);
+    expect(whatIf.text).toMatch(/ ended .*A: all alerts ended/);
+    expect(against.text).toContain('zabbix fan ended');
+    expect(timeline.text + whatIf.text + against.text).not.toContain('resolved');
+  });
+
   test.each([
     ['LINK', 1, 'link'],
     ['private link is down (zabbix, critical)', 2, 'link'],

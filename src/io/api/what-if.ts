@@ -32,6 +32,9 @@ const notification = z
     group: z.string().default(''),
     firing: names.default([]).describe('The firing alerts in the notification of this side.'),
     resolved: names.default([]),
+    unrecovered: names
+      .optional()
+      .describe('The alerts in `resolved` that have ended without a recovery.'),
     only: z
       .object({ firing: names, resolved: names })
       .nullable()

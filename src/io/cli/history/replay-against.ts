@@ -36,6 +36,7 @@ import type { Summary } from './replay-print.ts';
 import { Progress } from './replay-progress.ts';
 import { endOf } from '../../replay/recording/range.ts';
 import { openRecording, type Recording } from '../../replay/recording/recording.ts';
+import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
 import { alertName, readableReason } from '../../queries/wording/names.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
@@ -330,14 +331,21 @@ function columnsFor(labels: LabelsOf): readonly Column<Difference>[] {
 /** The number of alerts listed for one notification. It may have thousands, and the first few identify it. */
 const ALERTS_SHOWN = 3;
 
-function alertsText({ firing, resolved }: Content, labelsOf: LabelsOf, nameOf = shortName): string {
+function alertsText(
+  { firing, resolved, unrecovered }: Content & Pick<Decision, 'unrecovered'>,
+  labelsOf: LabelsOf,
+  nameOf = shortName,
+): string {
+  const ended = new Set(unrecovered);
   const text = (fingerprint: string): string => {
     const labels = labelsOf(fingerprint);
     return labels === null ? fingerprint : nameOf(labels);
   };
   const all = [
     ...firing.map((fingerprint) => `${text(fingerprint)} firing`),
-    ...resolved.map((fingerprint) => `${text(fingerprint)} resolved`),
+    ...resolved.map(
+      (fingerprint) => `${text(fingerprint)} ${ended.has(fingerprint) ? 'ended' : 'resolved'}`,
+    ),
   ];
   const rest = all.length - ALERTS_SHOWN;
   return [...all.slice(0, ALERTS_SHOWN), ...(rest > 0 ? [`${rest} more`] : [])].join(', ');
@@ -356,16 +364,20 @@ function whyText(
   { what, a, b, laterMs, instead, notification }: Difference,
   labels: LabelsOf,
 ): string {
-  if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${(a ?? b).reason}`;
+  if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${reasonText(a)}`;
   const other = what === 'only in A' ? 'B' : 'A';
   if (instead === null) return `${other} decided nothing about it`;
-  const { decidedAt: at, until, group, muted, reason } = instead;
+  const { decidedAt: at, until, group, muted } = instead;
   const causes = causesOf(muted);
   const mutedText = causes.length === 0 ? '' : ` (${causes.join(', ')})`;
   const verb = instead.what === 'notify' ? `notified ${group}` : 'did not notify';
   const when = until === at ? timeText(at) : `${timeText(at)} to ${timeText(until)}`;
   const alerts = instead.what === 'notify' ? otherAlertsText(notification, instead, labels) : '';
-  return `${other} ${verb} at ${when}: ${readableReason(reason)}${alerts}${mutedText}`;
+  return `${other} ${verb} at ${when}: ${reasonText(instead)}${alerts}${mutedText}`;
+}
+
+function reasonText({ reason, unrecovered = [] }: Decision): string {
+  return readableReason(unrecovered.length === 0 ? reason : reasonWithoutRecovery(reason));
 }
 
 /**
@@ -374,7 +386,7 @@ function whyText(
  */
 function otherAlertsText(notification: Decision, instead: Decision, labels: LabelsOf): string {
   const only = (word: string, one: Decision, other: Decision): string => {
-    const text = alertsText(alertsOnlyIn(one, other), labels, alertName);
+    const text = alertsText({ ...one, ...alertsOnlyIn(one, other) }, labels, alertName);
     return text === '' ? '' : `, ${word} ${text}`;
   };
   return only('without', notification, instead) + only('with', instead, notification);

@@ -23,6 +23,7 @@ import {
 } from '../shared/render-table.ts';
 import type { Span } from './what-if-run.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
 
 type Row = WhatIfDocument['pages'][number];
 type ReceiverLine = WhatIfDocument['receivers'][number];
@@ -132,19 +133,28 @@ const NAMES_MAX = 3;
 /** Returns the ALERTS cell of a row. It lists the alerts of A and B separately if they differ. */
 function sidesText(row: Row): string {
   const { a, b } = row;
-  if (a === null || b === null || onlyTexts(row).length === 0) return alertsText(row);
+  if (a === null || b === null || onlyTexts(row).length === 0)
+    return alertsText({ ...row, unrecovered: (a ?? b)?.unrecovered });
   return `A: ${alertsText(a)} / B: ${alertsText(b)}`;
 }
 
 function onlyTexts({ a, b }: Row): readonly string[] {
   return Object.entries({ A: a, B: b }).flatMap(([name, side]) => {
-    const text = alertsText(side?.only ?? { firing: [], resolved: [] });
+    const text = side?.only ? alertsText({ ...side, ...side.only }) : '';
     return text === '' ? [] : [`only in ${name}: ${text}`];
   });
 }
 
-function alertsText({ firing, resolved }: Pick<Row, 'firing' | 'resolved'>): string {
-  const parts = [namesText(firing, 'firing'), namesText(resolved, 'resolved')];
+type Side = NonNullable<Row['a']>;
+
+function alertsText({
+  firing,
+  resolved,
+  unrecovered,
+}: Pick<Side, 'firing' | 'resolved' | 'unrecovered'>): string {
+  // Alerts can share a name, so one word must fit them all. `ended` is also true of an alert that has recovered.
+  const end = unrecovered === undefined ? 'resolved' : 'ended';
+  const parts = [namesText(firing, 'firing'), namesText(resolved, end)];
   return parts.filter((part) => part !== '').join('; ');
 }
 
@@ -179,8 +189,9 @@ function becauseText(row: Row): string {
   return sentences.join('; ');
 }
 
-function reasonText({ reason, through }: NonNullable<Row['a']>): string {
-  return through === undefined ? reason : `${reason} (${through})`;
+function reasonText({ reason, through, unrecovered }: Side): string {
+  const text = unrecovered === undefined ? reason : reasonWithoutRecovery(reason);
+  return through === undefined ? text : `${text} (${through})`;
 }
 
 function verdict(

@@ -17,6 +17,14 @@ export function unrecoveredIn(state: State | null, fingerprint: string): Unrecov
   return mark && WORDS[mark];
 }
 
+/** Returns the alerts among `resolved` that have ended without a recovery. */
+export function unrecoveredAmong(
+  state: State | null,
+  resolved: readonly string[],
+): readonly string[] {
+  return resolved.filter((each) => unrecoveredIn(state, each) !== undefined);
+}
+
 /** Rewords the reason of a notification in which at least one alert has ended without a recovery. */
 export function reasonWithoutRecovery(reason: string): string {
   return reason.replace('alerts resolved', 'alerts ended');

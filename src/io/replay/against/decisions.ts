@@ -19,7 +19,7 @@ import type { Replay } from '../recording/run.ts';
 type DecisionEvent = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;
 
 /** A decision about one integration of one group. */
-export interface Decision extends Message, Pick<DecisionEvent, 'what' | 'muted'> {
+export interface Decision extends Message, Pick<DecisionEvent, 'what' | 'muted' | 'unrecovered'> {
   /** The labels of the group: `{alertname="HighCpu"}`. */
   readonly group: string;
   /** The time of the last of the consecutive decisions that were merged into this one. */
@@ -154,7 +154,8 @@ export class Decisions {
     }
     const named = [...firing, ...resolved, ...muted.map(({ fingerprint }) => fingerprint)];
     for (const fingerprint of named) this.#learn(fingerprint, run);
-    const about = { integration, reason, firing, resolved, muted, episodes };
+    const { unrecovered = [] } = event;
+    const about = { integration, reason, firing, resolved, unrecovered, muted, episodes };
     const decision = { what, index, decidedAt: at, until: at, times: 1, group, ...about };
     for (const fingerprint of new Set(named)) {
       const name = nameOf(integration, fingerprint);

@@ -141,7 +141,10 @@ function differenceOf(run: WhatIf, difference: MessageDifference): WhatIfDocumen
  * Returns the names of a message's firing or resolved alerts. Only alerts whose labels the message carries are
  * included.
  */
-export function namesIn({ alerts }: WhatIfMessage, what: 'firing' | 'resolved'): string[] {
+export function namesIn(
+  { alerts }: Pick<WhatIfMessage, 'alerts'>,
+  what: 'firing' | 'resolved',
+): string[] {
   const isWanted = what === 'resolved';
   return alerts
     .filter(({ resolved }) => resolved === isWanted)
@@ -169,10 +172,17 @@ function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null
     message;
   const isDelivered = result === 'delivered';
   const through = contextText(message.onCall);
+  const unrecovered = new Set(message.unrecovered);
   return {
     group: message.group,
     firing: namesIn(message, 'firing'),
     resolved: namesIn(message, 'resolved'),
+    ...(unrecovered.size > 0 && {
+      unrecovered: namesIn(
+        { alerts: alerts.filter(({ fingerprint }) => unrecovered.has(fingerprint)) },
+        'resolved',
+      ),
+    }),
     only: other === null ? null : onlyIn(message, other),
     decidedIndex: index,
     decidedAt: timeText(decidedAt),

@@ -305,7 +305,7 @@ export class WhatIf {
     this.#last = { index, at: batch.at };
     this.#note(batch);
     this.#options.alertFilter?.take(transitions);
-    const owed = this.#a.take({ at: batch.at, index, transitions, isModelled: false });
+    const owed = this.#a.take({ after, at: batch.at, index, transitions, isModelled: false });
     this.#modules.receivers.take(batch.at, transitions);
     for (const { id, message } of owed) {
       if (second.hasRecorded(id)) this.kept++;
@@ -342,7 +342,7 @@ export class WhatIf {
   #ownEntry({ after, at, index, isRecorded, transitions }: OwnEntry): void {
     this.#options.alertFilter?.take(transitions);
     this.#modules.onTransitions?.(at, transitions, after);
-    const entry = { at, index: Math.floor(index), transitions, isModelled: !isRecorded };
+    const entry = { after, at, index: Math.floor(index), transitions, isModelled: !isRecorded };
     this.#owedByB.push(...this.#b.take(entry));
   }
 

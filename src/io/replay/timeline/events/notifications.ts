@@ -17,6 +17,7 @@ import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
+import { reasonWithoutRecovery, unrecoveredAmong } from '../../../queries/wording/endings.ts';
 import {
   contextText,
   mutedPhrase,
@@ -44,6 +45,8 @@ export const decision = defineEvent(
     tickAt: timeField,
     firing: fingerprints,
     resolved: fingerprints,
+    /** The alerts in `resolved` that have ended without a recovery; absent if there are none. */
+    unrecovered: fingerprints.optional(),
     muted: z
       .array(z.object({ fingerprint: z.string(), by: z.array(z.string()).readonly() }))
       .readonly(),
@@ -57,18 +60,23 @@ export const decision = defineEvent(
   {
     stage: 'decision',
     subject: ({ integration }) => integration,
-    text({ fallbackFor, firing, group, muted, reason, resolved, via }, causeText) {
+    text(
+      { fallbackFor, firing, group, muted, reason, resolved, unrecovered = [], via },
+      causeText,
+    ) {
+      const recovered = resolved.length - unrecovered.length;
       const causes = [...new Set(muted.flatMap(({ by }) => by))].map(causeText);
       const counts = [
         ...(via === undefined ? [] : [viaText(via)]),
         ...(fallbackFor === undefined ? [] : [contextText({ fallbackFor })]),
         ...(firing.length === 0 ? [] : [`${firing.length} firing`]),
-        ...(resolved.length === 0 ? [] : [`${resolved.length} resolved`]),
+        ...(recovered === 0 ? [] : [`${recovered} resolved`]),
+        ...(unrecovered.length === 0 ? [] : [`${unrecovered.length} ended without a recovery`]),
         ...(muted.length === 0 ? [] : [`${muted.length} ${mutedPhrase(causes)}`]),
       ];
       // Hide the route's position at the start of the group key. It only serves to make the key unique.
       return [
-        readableReason(reason),
+        readableReason(unrecovered.length === 0 ? reason : reasonWithoutRecovery(reason)),
         ...counts,
         ...(group === '' ? [] : [group.replace(/^\d+ /, '')]),
       ].join('; ');
@@ -81,22 +89,27 @@ export const decision = defineEvent(
       notification(
         { id, row: { firing, integration, reason, resolved, status, tries } },
         position,
+        { after },
       ) {
         if ((reason !== 'digest' && !isNotice(reason)) || status !== 'owed' || tries > 0) return [];
         const about = { group: '', tickAt: position.at, firing, resolved, muted: [] };
-        return [{ ...position, what: 'notify', integration, reason, notification: id, ...about }];
+        const fields = { integration, reason, notification: id, ...about };
+        return [withUnrecovered({ ...position, what: 'notify', ...fields }, after)];
       },
       decision({ flush, integration, notification, notify, reason }, position, { after }) {
         const what = notify ? 'notify' : 'withhold';
         const verdict = flush.verdicts.find((each) => each.integration === integration);
         const fields = { ...flushFields(flush), what, integration, reason, notification } as const;
         return [
-          {
-            ...position,
-            ...fields,
-            ...verdictFields(verdict),
-            ...ownAlerts(flush, notification, position.at, after),
-          },
+          withUnrecovered(
+            {
+              ...position,
+              ...fields,
+              ...verdictFields(verdict),
+              ...ownAlerts(flush, notification, position.at, after),
+            },
+            after,
+          ),
         ];
       },
     },
@@ -139,6 +152,14 @@ export const decision = defineEvent(
     },
   },
 );
+
+function withUnrecovered<const Event extends Pick<Flush, 'resolved'>>(
+  event: Event,
+  state: State | null,
+) {
+  const unrecovered = unrecoveredAmong(state, event.resolved);
+  return { ...event, ...(unrecovered.length > 0 && { unrecovered }) };
+}
 
 function flushFields({ firing, group, muted, resolved, tick }: Flush) {
   return { group, tickAt: tick, firing, resolved, muted };

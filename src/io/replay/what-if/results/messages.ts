@@ -14,6 +14,7 @@ import type { Transition } from '../../../../projections/transitions.ts';
 import { withCommas } from '../../../lib/text/counted.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { BlockedAlert } from '../../../queries/why-not/first-blocker.ts';
+import { unrecoveredAmong } from '../../../queries/wording/endings.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {
@@ -27,6 +28,8 @@ export interface WhatIfMessage extends Delivery {
   /** The alerts in the message's latest decision. */
   firing: readonly string[];
   resolved: readonly string[];
+  /** The alerts in `resolved` that have ended without a recovery. */
+  unrecovered: readonly string[];
   alerts: readonly NotifiedAlert[];
   /** The episode of each alert of `firing`, in the same order. */
   firingEpisodes: readonly Episode[];
@@ -97,6 +100,8 @@ export interface EntryOfSide {
   readonly index: number;
   readonly at: number;
   readonly transitions: readonly Transition[];
+  /** The state after the entry. */
+  readonly after: State;
   /** Whether the outcomes in this entry come from a model and not from the record. */
   readonly isModelled: boolean;
 }
@@ -136,18 +141,18 @@ export class Messages {
     // oxlint-disable-next-line walks/in-steps -- once, by a tool
     for (const [id, row] of entries(state.notifications)) {
       if (row.status === 'owed' || row.status === 'trying')
-        this.#onDecision(id, row, Number.parseInt(id, 10));
+        this.#onDecision(id, row, Number.parseInt(id, 10), state);
     }
   }
 
   /** Processes the transitions of an entry, and returns the notifications that the entry created. */
-  take({ at, index, isModelled, transitions }: EntryOfSide): readonly Owed[] {
+  take({ after, at, index, isModelled, transitions }: EntryOfSide): readonly Owed[] {
     const owed: Owed[] = [];
     for (const transition of transitions) {
       if (transition.kind !== 'notification') continue;
       const { acceptance, givenUp, id, outcome, row, wasAccepted } = transition;
       if (row.status === 'owed' && row.tries === 0 && outcome === undefined) {
-        owed.push({ id, message: this.#onDecision(id, row, index) });
+        owed.push({ id, message: this.#onDecision(id, row, index, after) });
         continue;
       }
       const message = this.#deliveries.waiting(id);
@@ -173,7 +178,7 @@ export class Messages {
     return owed;
   }
 
-  #onDecision(id: string, row: Notification, index: number): WhatIfMessage {
+  #onDecision(id: string, row: Notification, index: number, state: State): WhatIfMessage {
     const name = refusalKey(row);
     // A later escalation step is a new message, and does not continue a rejected one.
     const refused = row.reason === 'escalation step' ? undefined : this.#refused.get(name);
@@ -181,7 +186,8 @@ export class Messages {
     this.#refused.delete(name);
     const { alerts, decidedAt, firing, resolved } = row;
     const firingEpisodes = firing.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt));
-    const content = { firing, resolved, alerts, firingEpisodes };
+    const unrecovered = unrecoveredAmong(state, resolved);
+    const content = { firing, resolved, unrecovered, alerts, firingEpisodes };
     if (before !== undefined) {
       if (before.result !== 'waiting') this.#deliveries.resume(id, before);
       return Object.assign(before, content);
