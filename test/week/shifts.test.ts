@@ -101,22 +101,22 @@ test('Eli leaves the team during her override: Ana is told that the shift is her
     { people: ['ben', 'eli', 'ana'], person: 'shift_notice: 1h' },
   );
   expect(ledger).toMatch(/03:00:00 ana SMS .* The shifts of ana in that time apply again/);
-  expect(ledger).toMatch(/03:10:00 ana SMS .* eli takes over from ana/);
+  expect(ledger).toMatch(/03:10:00 ana SMS .* eli takes over .* The shifts of ana .* do not apply/);
   expect(ledger).toMatchInlineSnapshot(`
     "
     02:30:00 > POST /tocsin/v1/schedules/primary/overrides {"person":"eli","endsAt":"2024-03-06T06:00:00Z","author":"eli"}
     02:30:00 eli ntfy 2   [SHIFT] eli in primary | New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    02:30:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    02:30:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
     02:30:00 eli SMS      New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    02:30:00 ana SMS      New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    02:30:00 ana SMS      New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
     03:00:00 > the file is reloaded with the team ben, ana
     03:00:00 ana ntfy 2   [SHIFT] ana in primary | Override cancelled: eli no longer takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time apply again.
     03:00:00 ana SMS      Override cancelled: eli no longer takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time apply again.
     03:10:00 > the file is reloaded with the team ben, eli, ana
     03:10:00 eli ntfy 2   [SHIFT] eli in primary | New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    03:10:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    03:10:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
     03:10:00 eli SMS      New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    03:10:00 ana SMS      New override: eli takes over from ana in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
+    03:10:00 ana SMS      New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
     "
   `);
 });

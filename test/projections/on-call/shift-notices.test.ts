@@ -222,7 +222,7 @@ describe('an override', () => {
     ]);
     expect(texts(desk)).toEqual([
       'New override: cy is on call in primary from 05:00 until 06:00 (UTC).',
-      'New override: cy takes over from ben in primary from 05:00 until 06:00 (UTC).',
+      'New override: cy takes over in primary from 05:00 until 06:00 (UTC). The shifts of ben in that time do not apply.',
       'Override cancelled: cy no longer takes over in primary from 05:00 until 06:00 (UTC).',
       'Override cancelled: cy no longer takes over in primary from 05:00 until 06:00 (UTC). The shifts of ben in that time apply again.',
     ]);

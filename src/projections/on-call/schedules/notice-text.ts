@@ -25,7 +25,8 @@ export function noticeText(shift: ShiftNotice, person = '', schedule = ''): stri
     case 'relieved':
       if (substitutes.length === 0)
         return `New override: nobody is on call ${when}. The shifts of ${person} in that time do not apply.`;
-      return `New override: ${namesText(substitutes)} ${takesOver} from ${person} ${when}.`;
+      // The period is the override's period. The person may be on call for only a part of it.
+      return `New override: ${namesText(substitutes)} ${takesOver} ${when}. The shifts of ${person} in that time do not apply.`;
     case 'cancelled':
       return `Override cancelled: ${person} no longer takes over ${when}.`;
     case 'restored':
