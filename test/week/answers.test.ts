@@ -224,3 +224,19 @@ test('Ben acknowledges with a comment: the team reads it in Slack, as text', asy
   expect(ledger).toMatch(/#ops post 2 .* Comment: On it, &lt;!channel&gt;/);
   expect(ledger).toMatch(/#ops edit 1 .* Acknowledged by ben; comment: On it, &lt;!channel&gt;/);
 });
+
+test('Ana hands an alert to Cem of another team: she pages him by hand, and he takes over', async () => {
+  const { ledger, woken } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:02': (week) => week.repliesBySms('ana'),
+    '03:03': (week) =>
+      week.posts('/tocsin/v1/pages', { to: 'cem', summary: 'node-1 is yours', author: 'ana' }),
+    '03:04': (week) => week.repliesBySms('cem'),
+    '03:05': (week) => week.presses('cem', 'Take over', 1),
+    '03:30': (week) => week.heals(host(1)),
+    '04:30': null,
+  });
+  expect(woken).toEqual(['03:00 ana', '03:03 cem']);
+  expect(ledger).toMatch(/03:05:00 ana ntfy 2 .*cem has taken over from you/);
+  expect(ledger).toMatch(/cem ntfy 2 +\[RESOLVED] HostDown on node-1/);
+});
