@@ -6,7 +6,7 @@
 import type { Reach } from '../../commands/notifications/decisions.ts';
 import { hasObstacle } from '../notifications/obstacles.ts';
 import { withStepsDue } from '../reload/notified.ts';
-import type { Group } from '../state.ts';
+import type { Group, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -18,7 +18,7 @@ export function* resendRefusedPages(tx: Transaction): Steps<void> {
     status === 'refused' &&
     dueAt === 0 &&
     isOffCall !== true &&
-    hasObstacle(tx.base, integration, (key) => get(tx.base.obstacles, key)) &&
+    hasFailedDuringObstacle(tx.base, integration) &&
     !hasObstacle(tx, integration, (key) => tx.get('obstacles', key));
   const dueIn = ({ escalation }: Group): readonly string[] =>
     escalation === undefined || escalation.pause !== undefined
@@ -34,4 +34,13 @@ export function* resendRefusedPages(tx: Transaction): Steps<void> {
     const escalation = { ...group.escalation, index: tx.index };
     tx.put('groups', key, withStepsDue(tx, { ...group, escalation }, dueIn(group)));
   }
+}
+
+/** Whether an attempt has failed since one of the integration's obstacles began. An earlier refusal had another cause. */
+function hasFailedDuringObstacle(state: State, integration: string): boolean {
+  const failedAt = get(state.failures, integration)?.lastAt ?? -Infinity;
+  return hasObstacle(state, integration, (key) => {
+    const row = get(state.obstacles, key);
+    return row !== undefined && row.since <= failedAt ? row : undefined;
+  });
 }

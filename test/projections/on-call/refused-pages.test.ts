@@ -55,3 +55,9 @@ it('a page that was delivered is not repeated when an obstacle comes and goes', 
   const site = obstacle(new Site(ONE_CHANNEL).push(A).at('1:00'), false, 'invalid-credentials');
   expect(ended(site.at('2:00')).at('29:00').ledger('ana')).toHaveLength(1);
 });
+
+it('a page that was refused before the obstacle began is not sent again', () => {
+  const site = new Site(ONE_CHANNEL).answers('ana', 400).push(A).at('1:00');
+  obstacle(site, false, 'invalid-credentials');
+  expect(ended(site.at('2:00')).at('29:00').ledger('ana')).toEqual([]);
+});
