@@ -52,8 +52,17 @@ const ROWS_PER_YIELD = 1_024;
 /** With more series than this, a count is reused for one millisecond per `SERIES_PER_REUSED_MS` series. */
 const EXACT_SERIES_MAX = 50_000;
 const SERIES_PER_REUSED_MS = 100;
+/** A series of an expression check counts as this many further series, because the count evaluates its windows. */
+const TRACK_WEIGHT = 10;
 
-const lastCounts = new WeakMap<AppliedConfig, readonly [at: number, tally: UnknownTally]>();
+interface LastCount {
+  readonly at: number;
+  readonly tally: UnknownTally;
+  /** The number of series that expression checks had, counted once for each check. */
+  readonly tracks: number;
+}
+
+const lastCounts = new WeakMap<AppliedConfig, LastCount>();
 
 /** Computes the status of the instances of checks, in one state and at one log time. */
 export class InstanceStatuses {
@@ -165,17 +174,19 @@ export function* unknownCountOf(state: State, compiled: AnyCheck, at: number): S
 export function* unknownCounts(state: State, at: number): Steps<UnknownTally> {
   const tally: Tally = new Map();
   if (state.config === null) return tally;
-  const total = seriesTotal(state.facts);
-  const [lastAt = -Infinity, last = tally] = lastCounts.get(state.config) ?? [];
-  if (total > EXACT_SERIES_MAX && at >= lastAt && at - lastAt < total / SERIES_PER_REUSED_MS)
-    return last;
+  const last = lastCounts.get(state.config);
+  if (last !== undefined && at >= last.at) {
+    const weight = seriesTotal(state.facts) + TRACK_WEIGHT * last.tracks;
+    if (weight > EXACT_SERIES_MAX && at - last.at < weight / SERIES_PER_REUSED_MS)
+      return last.tally;
+  }
   const statuses = new InstanceStatuses(state, at);
   yield* addPlain(tally, state, listeningTime(state.facts, at));
-  yield* addTracks(tally, state, statuses);
+  const tracks = yield* addTracks(tally, state, statuses);
   for (const compiled of expressionChecksOf(state).all) {
     if (compiled.check.isNamed) yield* addNamed(tally, state, compiled, statuses);
   }
-  lastCounts.set(state.config, [at, tally]);
+  lastCounts.set(state.config, { at, tally, tracks });
   return tally;
 }
 
@@ -190,7 +201,9 @@ function* addNamed(
   }
 }
 
-function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Steps<void> {
+/** Counts the instances of the expression checks with a single pattern. Returns the number of tracks of all checks. */
+function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Steps<number> {
+  let tracks = 0;
   const { byId } = expressionChecksOf(state);
   let yieldAt = rowsVisited() + ROWS_PER_YIELD;
   for (const [position, page] of pagesIn(state.tracks)) {
@@ -198,6 +211,7 @@ function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Ste
     for (let row = 0; row < page.rows.length; row++) {
       const id = idAt(position, page, row);
       for (const track of page.rows[row] ?? []) {
+        tracks++;
         const compiled = typeof track.instance === 'string' ? undefined : byId.get(track.checkId);
         if (compiled !== undefined)
           add(tally, compiled.id, statuses.ofTrack(compiled, id, track), id);
@@ -207,6 +221,7 @@ function* addTracks(tally: Tally, state: State, statuses: InstanceStatuses): Ste
       yieldAt = rowsVisited() + ROWS_PER_YIELD;
     }
   }
+  return tracks;
 }
 
 /**

@@ -183,3 +183,19 @@ describe('in version 8', () => {
     expect(commandFor(file, history.restarted, announced)).toBe(file);
   });
 });
+
+it.for([
+  ['is made again at once for 5,000 plain series', '', false],
+  ['is reused for 5,000 series with a window', "value: 'avg(series, 5m)', ", true],
+] as const)('the count of unknown instances %s', ([, value, isReused]) => {
+  const history = new History();
+  history.fold(fileWith(`{name: C, series: 's.*', ${value}above: 1}`));
+  history.fold(history.readings(Array.from({ length: 5_000 }, (_, i) => i)));
+  const countAfter = (ms: number) =>
+    runToCompletion(unknownCounts(history.running.state, history.at + ms));
+
+  const first = countAfter(0);
+
+  expect(countAfter(100) === first).toBe(isReused);
+  expect(countAfter(1_000)).not.toBe(first);
+});
