@@ -2,11 +2,14 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { definitionsIn } from '../../src/io/cli/client/definition-file.ts';
 import { recordImport } from '../../src/io/cli/vendors/apply-record.ts';
 import { inProcess } from '../blackbox/in-process.ts';
 import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
+import { opsgenieMock } from './opsgenie/mock.ts';
+import { accountWith } from './support/account-of-today.ts';
+import { serveVendor } from './support/vendor-server.ts';
 
 const person = (name: string, port = 1, email = `${name}@example.com`) =>
   `{name: ${name}, email: ${email}, webhook_configs: [{url: 'http://127.0.0.1:${port}/', max_alerts: ${port}}]}`;
@@ -17,9 +20,13 @@ const heartbeat = (interval: string) =>
 const INTAKE =
   'intakes: [{name: zabbix, key: 0123456789abcdef0123, routes: [{escalation: urgent}]}]\n';
 
-async function node() {
+/** Starts a node whose configuration file has the receiver `nobody`, and the given sections. */
+async function node(sections = '') {
   const home = await scratch();
-  const config = await configFile(home, 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n');
+  const config = await configFile(
+    home,
+    `route: {receiver: nobody}\nreceivers: [{name: nobody}]\n${sections}`,
+  );
   const daemon = await start({ config, dataDir: path.join(home, 'data') });
   await until(() => isReady(daemon));
   const definition = (...args: string[]) =>
@@ -28,7 +35,8 @@ async function node() {
     await writeFile(path.join(home, 'own.yml'), text);
     expect(await definition('apply', path.join(home, 'own.yml'))).toMatchObject({ code: 0 });
   };
-  return { definition, byHand, exported: async () => (await definition('export')).stdout };
+  const exported = async () => (await definition('export')).stdout;
+  return { definition, byHand, exported, url: daemon.url('') };
 }
 
 async function imported(file: string, text: string) {
@@ -111,4 +119,88 @@ it("keeps a person of another source, and applies nothing if another source has 
   });
   expect(await exported()).toContain('max_alerts: 7');
   expect(await readFile(`${file}.applied`, 'utf8')).not.toContain('0123456789abcdef');
+});
+
+it('gives a team its rotation if the configuration file already has its people', async () => {
+  const home = await scratch();
+  const [folder, token] = [path.join(home, 'moved'), path.join(home, 'token')];
+  const [file, names] = [path.join(folder, 'definitions.yml'), path.join(folder, 'names.yml')];
+  const account = accountWith(['eve', -5, 5]);
+  const server = await serveVendor(opsgenieMock(account));
+  onTestFinished(() => server.close());
+  await writeFile(token, account.token);
+  const vendor = ['--api-url', server.url, '--token-file', token];
+  await inProcess('import', 'opsgenie', ...vendor, '--save', folder);
+  const { definition, exported, url } = await node(
+    `global: {smtp_smarthost: '127.0.0.1:9', smtp_from: tocsin@example.com}
+people: [${person('ben', 7, 'Ben@example.com')}, ${person('evelyn', 7, 'eve@example.com')}]\n`,
+  );
+
+  // The configuration file has Eve under another name. The hint of the refusal solves that.
+  const before = await exported();
+  expect(await definition('apply', file)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('change the name "eve" to "evelyn" in names.yml'),
+  });
+  expect(await exported()).toBe(before);
+  await writeFile(names, (await readFile(names, 'utf8')).replace(/(name: "?)eve\b/, '$1evelyn'));
+  await inProcess('import', 'opsgenie', '--saved', folder);
+
+  for (const flags of [[], [], ['--overwrite', 'all']]) {
+    const { code, stdout } = await definition('apply', file, ...flags);
+    expect([code, stdout.match(/^.* kept: .*/gm)]).toEqual([
+      0,
+      ['ben', 'evelyn'].map(
+        (name) =>
+          `people/${name} kept: the configuration file has this person, who is paged on the channels in that file`,
+      ),
+    ]);
+  }
+  const overrides = ['--saved', folder, '--overrides', '--url', url];
+  expect(await inProcess('import', 'opsgenie', ...overrides)).toMatchObject({ code: 0 });
+  expect((await inProcess('oncall', 'who', '--url', url)).stdout).toMatch(
+    /platform_schedule.*evelyn/,
+  );
+  expect((await definition('ls', 'people')).stdout).toMatch(/evelyn +file/);
+});
+
+it("applies nothing if an item of the configuration file could be paged in an imported item's place", async () => {
+  const schedule = (name: string) =>
+    `schedules: [{name: ${name}, rotations: [{people: [ana], start: '2026-01-05T09:00', shift: 1w}]}]\n`;
+  const noEmail = "{name: cho, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}";
+  const { definition, exported } = await node(
+    `people: [${person('ana')}, ${noEmail}]\n${schedule('primary')}${policy('9m')}`,
+  );
+  const [file, before] = [path.join(await scratch(), 'definitions.yml'), await exported()];
+  const refusalOf = async (text: string, overwrite = 'all') => {
+    await imported(file, text + heartbeat('1y'));
+    const { code, stderr } = await definition('apply', file, '--overwrite', overwrite);
+    expect([code, await exported()]).toEqual([1, before]);
+    return stderr;
+  };
+
+  expect(await refusalOf(`people: [${person('ana', 1, 'a@example.org')}]\n`)).toMatch(
+    /definitions.yml:1:\d+: .*"ana" with the email ana@example.com, but the imported person has the email a@example.org .*names.yml/,
+  );
+  expect(await refusalOf(`people: [${person('cho')}]\n`)).toMatch(
+    /"cho" with no email.*set "email: cho@example.com" in the configuration file/,
+  );
+  expect(await refusalOf(schedule('primary') + policy('5m'))).toMatch(
+    /file already has the schedule "primary".*names.yml.*\n.*file already has the policy "urgent".*names.yml/,
+  );
+  expect(await refusalOf(schedule('nobody'))).toMatch(/has the receiver "nobody".*names.yml/);
+  expect(await refusalOf(`people: [${person('primary')}]\n`)).toMatch(
+    /has the schedule "primary".*names.yml/,
+  );
+  expect(await refusalOf(`people: [${person('ana')}]\n`, 'people/ana')).toContain(
+    '--overwrite cannot replace the person "ana"',
+  );
+
+  // A file that no import wrote is refused even for the same person.
+  const own = path.join(path.dirname(file), 'own.yml');
+  await writeFile(own, `people: [${person('ana')}]\n`);
+  expect(await definition('apply', own)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('is owned by the configuration file: change it there'),
+  });
 });

@@ -3,12 +3,14 @@
  *
  * `apply` sends nothing if the file is malformed, or if it uses a name that the configuration file owns. Otherwise it
  * sends one request for each item, after the items that it refers to. The output says for each item whether it was
- * applied. If an import wrote the file, `apply` keeps the items that somebody has edited on the node.
+ * applied. If an import wrote the file, `apply` keeps the items that somebody has edited on the node, and the people
+ * whom the node or its configuration file already has.
  */
 
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import { definitionKey } from '../../../commands/config/definitions.ts';
+import { NOTIFIED_KINDS } from '../../../projections/definitions/references.ts';
 import { deletedSchema, pathsOfKind, type DefinitionKind } from '../../api/definitions.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { jsonOf } from '../../config/files/json.ts';
@@ -70,8 +72,22 @@ export async function applyDefinitions(
   const problems = [...read.otherSections, ...problemsOfNames(read.items)];
   if (problems.length > 0) return refuseFile(problems, io);
   await new Output(io.stderr).lines(read.warnings);
-  const stored = await askStored(read.items, flags);
+  const isImported = existsSync(recordFileOf(file));
+  const kinds = read.items.map(({ kind }) => kind);
+  // An imported person or schedule can collide with any receiver, person or schedule, because they share their names.
+  if (isImported && kinds.some((kind) => NOTIFIED_KINDS.includes(kind)))
+    kinds.push(...NOTIFIED_KINDS);
+  const stored = await askStored(kinds, flags);
   if (!stored.ok) return printFailure(stored, io);
+  if (read.items.length === 0) await new Output(io.stderr).lines(['the file has no definitions']);
+  const send = (items: readonly FileItem[]): Promise<Outcome> =>
+    applyEach(items, stored.value, flags, io);
+  const items = inOrder(read.items);
+  if (isImported) {
+    const { applyImported } = await import('../vendors/apply-imported.ts');
+    const refuse = (lines: readonly string[]): Promise<ExitCode> => refuseFile(lines, io);
+    return applyImported({ file, items, stored: stored.value, send, refuse }, flags, io);
+  }
   const ofFile = read.items
     .filter((item) => stored.value.get(keyOf(item))?.owner === 'file')
     .map((item) => {
@@ -79,15 +95,7 @@ export async function applyDefinitions(
       return item.located(`name: ${titleOf(item)} ${owned}`);
     });
   if (ofFile.length > 0) return refuseFile(ofFile, io);
-  if (read.items.length === 0) await new Output(io.stderr).lines(['the file has no definitions']);
-  const send = (items: readonly FileItem[]): Promise<Outcome> =>
-    applyEach(items, stored.value, flags, io);
-  const items = inOrder(read.items);
-  if (!existsSync(recordFileOf(file))) return (await send(items)).exit;
-  const { applyImported } = await import('../vendors/apply-imported.ts');
-  const onNode = (key: string): unknown => stored.value.get(key)?.definition;
-  const refuse = (lines: readonly string[]): Promise<ExitCode> => refuseFile(lines, io);
-  return applyImported({ file, items, onNode, send, refuse }, flags, io);
+  return (await send(items)).exit;
 }
 
 export async function removeDefinition(
@@ -140,11 +148,11 @@ function problemsOfNames(items: readonly FileItem[]): readonly string[] {
 }
 
 async function askStored(
-  items: readonly FileItem[],
+  kinds: readonly DefinitionKind[],
   flags: NodeFlags,
 ): Promise<NodeResponse<Stored>> {
   const stored = new Map<string, z.infer<typeof storedSchema>>();
-  for (const kind of new Set(items.map((item) => item.kind))) {
+  for (const kind of new Set(kinds)) {
     const path = listPathOf(kind);
     const asked = await askNode({ method: 'GET', path }, z.array(storedSchema), flags);
     // A token may be allowed to change definitions but not to read them. The items are then sent without a comparison.

@@ -4,7 +4,6 @@
  */
 
 import { z } from 'zod';
-import { singular } from '../../../commands/config/definitions.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { printable } from '../../lib/text/characters.ts';
@@ -13,7 +12,14 @@ import { keyOf, recordFileOf, titleOf, type FileItem } from '../client/definitio
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { ApplyRecord, readRecord, type Standing } from './apply-record.ts';
+import {
+  apiCollision,
+  configCollision,
+  emailCollisions,
+  kindCollisions,
+  type NodeDefinitions,
+} from './apply-collisions.ts';
+import { ApplyRecord, isSamePerson, readRecord, type Standing } from './apply-record.ts';
 
 export interface ApplyFlags extends NodeFlags {
   /** Items as `KIND/NAME`, separated by commas, or `all`. */
@@ -31,20 +37,21 @@ export interface Outcome {
 export interface ImportedFile {
   readonly file: string;
   readonly items: readonly FileItem[];
-  /** Returns the node's definition for `KIND/NAME`, or undefined if the node has none. */
-  readonly onNode: (key: string) => unknown;
+  readonly stored: NodeDefinitions;
   readonly send: (items: readonly FileItem[]) => Promise<Outcome>;
   /** Prints the problems, and says that nothing was applied. */
   readonly refuse: (problems: readonly string[]) => Promise<ExitCode>;
 }
 
 export async function applyImported(
-  { file, items, onNode, refuse, send }: ImportedFile,
+  { file, items, refuse, send, stored }: ImportedFile,
   flags: ApplyFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const stored = readRecord(file);
-  if (stored === null)
+  const onNode = (key: string): unknown => stored.get(key)?.definition;
+  const isInConfig = (item: FileItem): boolean => stored.get(keyOf(item))?.owner === 'file';
+  const saved = readRecord(file);
+  if (saved === null)
     return refuse([`${recordFileOf(file)} is damaged: convert again with --saved`]);
   const overwritten = new Set(flags.overwrite?.split(','));
   const keys = new Set(['all', ...items.map(keyOf)]);
@@ -54,10 +61,12 @@ export async function applyImported(
       `--overwrite: the file has no ${unknown} (hint: write KIND/NAME, as in people/ana)`,
     ]);
   }
+  const fixed = items.filter((item) => isInConfig(item) && overwritten.has(keyOf(item)));
+  if (fixed.length > 0) return refuse(fixed.map(cannotOverwriteText));
   const request = { method: 'GET', path: `${TOCSIN_API}/status` } as const;
   const status = await askNode(request, z.object({ clusterId: z.string() }), flags);
   if (!status.ok) return printFailure(status, io);
-  const record = new ApplyRecord(file, stored, status.value.clusterId);
+  const record = new ApplyRecord(file, saved, status.value.clusterId);
   const by: Record<Standing, FileItem[]> = {
     send: [],
     edited: [],
@@ -67,10 +76,19 @@ export async function applyImported(
   };
   for (const item of items) {
     const isOverwritten = overwritten.has('all') || overwritten.has(keyOf(item));
-    by[isOverwritten ? 'send' : record.standingOf(item, onNode(keyOf(item)))].push(item);
+    const definition = onNode(keyOf(item));
+    // The API cannot change a definition of the configuration file, so such an item is never sent.
+    if (isInConfig(item)) by[isSamePerson(item, definition) ? 'samePerson' : 'foreign'].push(item);
+    else by[isOverwritten ? 'send' : record.standingOf(item, definition)].push(item);
   }
-  // The other items would refer to the node's item, and so might page another team.
-  if (by.foreign.length > 0) return refuse(by.foreign.map(foreignText));
+  const collisions = [
+    ...by.foreign.map((item) =>
+      isInConfig(item) ? configCollision(item, onNode(keyOf(item))) : apiCollision(item),
+    ),
+    ...kindCollisions(by.send, stored),
+    ...emailCollisions(by.send, stored),
+  ];
+  if (collisions.length > 0) return refuse(collisions);
 
   record.save(by.send);
   const outcome = await send(by.send);
@@ -80,7 +98,14 @@ export async function applyImported(
 
   const kept = (item: FileItem, why: string): string => printable(`${keyOf(item)} kept: ${why}`);
   await new Output(io.stdout).lines([
-    ...by.samePerson.map((item) => kept(item, 'the node already had this person')),
+    ...by.samePerson.map((item) =>
+      kept(
+        item,
+        isInConfig(item)
+          ? 'the configuration file has this person, who is paged on the channels in that file'
+          : 'the node already had this person',
+      ),
+    ),
     ...[...by.edited, ...by.conflict].map((item) =>
       kept(
         item,
@@ -88,7 +113,9 @@ export async function applyImported(
       ),
     ),
   ]);
-  const former = record.formerKeys.filter((key) => !keys.has(key) && onNode(key) !== undefined);
+  const former = record.formerKeys.filter(
+    (key) => !keys.has(key) && stored.get(key)?.owner === 'api',
+  );
   await new Output(io.stderr).lines(former.map(formerText));
   if (by.conflict.length === 0) return outcome.exit;
   await new Output(io.stderr).lines([
@@ -99,13 +126,14 @@ export async function applyImported(
   return outcome.exit === EXIT.ok ? EXIT.refused : outcome.exit;
 }
 
+function cannotOverwriteText(item: FileItem): string {
+  return item.located(
+    `name: --overwrite cannot replace ${titleOf(item)} of the configuration file (hint: change the configuration file and reload, and leave ${keyOf(item)} out of --overwrite)`,
+  );
+}
+
 function formerText(key: string): string {
   return printable(
     `warning: the import no longer has ${key}, but the node keeps it (hint: tocsin definition rm ${key.replace('/', ' ')})`,
   );
-}
-
-function foreignText(item: FileItem): string {
-  const hint = `give the imported ${singular(item.kind)} another name in names.yml and convert again, or add --overwrite ${keyOf(item)}`;
-  return item.located(`name: the node has ${titleOf(item)} from another source (hint: ${hint})`);
 }

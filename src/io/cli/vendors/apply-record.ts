@@ -74,8 +74,7 @@ export class ApplyRecord {
     if (hash !== imported || hash === hashOf(onNode)) return 'send';
     if (last === undefined) {
       if (onNode === undefined) return 'send';
-      const email = emailOf(item.definition);
-      return email !== undefined && email === emailOf(onNode) ? 'samePerson' : 'foreign';
+      return isSamePerson(item, onNode) ? 'samePerson' : 'foreign';
     }
     if (last.onNode === SENDING || last.onNode === hashOf(onNode)) return 'send';
     return last.imported === imported ? 'edited' : 'conflict';
@@ -111,6 +110,12 @@ function hashOf(definition: unknown): string {
   return sha256(jsonOf(definition ?? null));
 }
 
-function emailOf(definition: unknown): string | undefined {
+/** Returns whether the item and the node's definition with the item's name have the same e-mail address. */
+export function isSamePerson(item: FileItem, onNode: unknown): boolean {
+  const email = emailOf(item.definition);
+  return email !== undefined && email === emailOf(onNode);
+}
+
+export function emailOf(definition: unknown): string | undefined {
   return z.object({ email: z.string() }).safeParse(definition).data?.email.toLowerCase();
 }
