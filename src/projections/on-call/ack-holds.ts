@@ -23,10 +23,12 @@ import {
   areAlike,
   holdAlert,
   likenessOf,
+  releaseAlert,
   reviewHeld,
   runningHolds,
   type Likeness,
 } from './held-alerts.ts';
+import { mutedAmong } from './pauses.ts';
 
 /** The most holds in one group. A further acknowledgement covers only its own alerts. */
 export const ACK_HOLDS_MAX = 256;
@@ -170,6 +172,8 @@ export function* endHolds(
 /**
  * Updates the holds of a group after a tick. A hold ends if none of its alerts fires, so an alert that returns later
  * pages again. A held alert that is muted does not count: a host under maintenance would keep the hold alive.
+ *
+ * A silenced alert leaves its hold. The author is not told of it, so it must page when its silence ends.
  */
 export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush): Steps<void> {
   const group = tx.get('groups', key);
@@ -178,11 +182,13 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
   const holds = runningHolds(tx, group).map((hold) => ({ ...hold, announced: [] as string[] }));
   const begunBy = new Set(holds.flatMap((hold) => hold.begunBy));
   const alive = new Set<AckHold>();
+  const { silenced } = yield* mutedAmong(group.alerts, muted);
   // Sort the alerts, because their order in a group differs between members.
   for (const fingerprint of yield* sortInSteps(group.alerts, compareStrings)) {
     yield;
     const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
     if (ack === undefined || alert === undefined) continue;
+    if (ack.isHeld === true && silenced.has(fingerprint)) releaseAlert(tx, fingerprint);
     const likeness = likenessOf(alert);
     const hold = holds.find((each) => areAlike(each, likeness));
     if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;
@@ -193,7 +199,8 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
   yield* keepHolds(
     tx,
     key,
-    group,
+    // Releasing an alert has changed the row.
+    tx.get('groups', key) as Group,
     holds.filter((each) => alive.has(each)),
   );
 }

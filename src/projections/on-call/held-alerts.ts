@@ -75,6 +75,13 @@ export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): v
   for (const key of alert.groups) tx.escalationsToReview.add(key);
 }
 
+/** Ends the acknowledgement of a held alert. */
+export function releaseAlert(tx: Transaction, fingerprint: string): void {
+  endAck(tx, fingerprint, 'hold ended');
+  // A hold earlier in this entry must not end an escalation when the entry is reviewed.
+  tx.acknowledgedAlerts.delete(fingerprint);
+}
+
 /** Ends or updates the acknowledgement of each held alert among `alerts`, after holds have ended or changed. */
 export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<void> {
   // Sort the alerts, because their order in a group or a table differs between members.
@@ -84,9 +91,7 @@ export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Steps<v
     if (before?.isHeld !== true || alert === undefined) continue;
     const due = heldAckOf(tx, alert);
     if (due === undefined) {
-      endAck(tx, fingerprint, 'hold ended');
-      // A hold earlier in this entry must not end an escalation when the entry is reviewed.
-      tx.acknowledgedAlerts.delete(fingerprint);
+      releaseAlert(tx, fingerprint);
     } else if (
       due.author !== before.author ||
       due.expiresAt !== before.expiresAt ||

@@ -70,8 +70,15 @@ describe('a hold', () => {
   ] as const)(
     'leaves an unanswered alert in its escalation after a dip, if the acknowledged alert returns %s',
     ([, first, second]) => {
-      const desk = ack(new Desk({ config: holding() }).dies().push(H1).push(H2).leads('node-1').at('1:00'), H1);
-      end(end(desk.at('6:30'), H1), H2).at('6:35').push(first).push(second).at('12:00');
+      const desk = ack(
+        new Desk({ config: holding() }).dies().push(H1).push(H2).leads('node-1').at('1:00'),
+        H1,
+      );
+      end(end(desk.at('6:30'), H1), H2)
+        .at('6:35')
+        .push(first)
+        .push(second)
+        .at('12:00');
       expect([H1, H2].map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, undefined]);
       expect(messages(desk).filter((line) => line.includes(' ben '))).toHaveLength(1);
     },
@@ -82,6 +89,17 @@ describe('a hold', () => {
     (more) => {
       const desk = acknowledged().push(host('h2', more)).at('4:00');
       expect(messages(desk)).toEqual(['3:00 ana | escalation step | h1 h2']);
+    },
+  );
+
+  it.for(['before', 'after'])(
+    'leaves a silenced host that fails %s the acknowledgement to page when its silence ends',
+    (when) => {
+      const desk = new Desk({ config: holding() }).silence('s', ['host="h2"'], { until: '10:00' });
+      desk.push(H1);
+      if (when === 'before') desk.push(H2);
+      ack(desk.at('1:00'), H1).push(H2).at('13:30');
+      expect(messages(desk)).toEqual([expect.stringContaining('ana | escalation step | h1 h2')]);
     },
   );
 
