@@ -42,6 +42,15 @@ Examples:
   tocsin start --data-dir /var/lib/tocsin …
   gunzip < tocsin-monday.gz | tocsin restore - /var/lib/tocsin`;
 
+const AFTER_A_RESTORE = [
+  'Everything that happened after that time is lost. When the node has started:',
+  '  1. Run `tocsin status`. If the configuration file is refused, the configuration of the backup is in force.',
+  '  2. Compare `tocsin alert ls` with each tool that sends to an intake. Alerts that were opened after the',
+  '     backup are gone: send them again. Alerts that were closed after the backup are open: close them.',
+  '  3. Repeat the definitions, overrides, silences and acknowledgements that were made after the backup.',
+  '  4. A cron job that was due after the backup is reported as late. If the job did run, send its ping by hand.',
+];
+
 async function restore(file: string, directory: string, { stderr }: Terminals): Promise<ExitCode> {
   const output = new Output(stderr);
   if (file === '-' && process.stdin.isTTY) {
@@ -66,6 +75,7 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
     const time = new Date(head.at).toISOString();
     await output.lines([
       `${directory}: cluster ${clusterId} continues from entry ${index} (${time}) of ${head.clusterId}`,
+      ...AFTER_A_RESTORE,
     ]);
     return EXIT.ok;
   } catch (error) {

@@ -195,10 +195,8 @@ export class ConfigFile implements NodeConfiguration {
 
   commandFor(state: State, announced: string | null, isUpgraded = false): ApplyConfig | null {
     const command = commandFor(this.#command, state, announced);
-    if (command === null || !isUpgraded || !isOutdated(this.#command, state, announced))
-      return command;
-    this.#warn([OUTDATED]);
-    return null;
+    if (command === null) return null;
+    return isUpgraded && isOutdated(this.#command, state, announced) ? null : command;
   }
 
   /**
@@ -218,6 +216,8 @@ export class ConfigFile implements NodeConfiguration {
     if (!this.#isStartOpen) return;
     const needs = heldBackBy(this.#command, state);
     if (needs.length === 0) {
+      // The node has joined the cluster with another file, or it has missed a reload on another member.
+      if (state.config?.command.source !== this.#command.source) this.#warn([OUTDATED]);
       this.#warn(ignoredWarnings(this.#command, state));
       this.#accept();
     } else if (this.#failedReload === null) {

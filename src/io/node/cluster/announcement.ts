@@ -35,6 +35,8 @@ export interface AnnouncementModules {
   readonly state: () => State;
   /** Whether the state is recent. Only then does a missing record mean that a proposal is needed. */
   readonly ready: () => boolean;
+  /** Whether this node is the only voter of its cluster. */
+  readonly isOnlyVoter: () => boolean;
   /** Whether a configuration is so small a change that it can skip admission. */
   readonly isHarmless: (config: ApplyConfig) => Steps<boolean>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
@@ -42,6 +44,9 @@ export interface AnnouncementModules {
 
 /** How often this node is compared with its record while they match. */
 const REVIEW_TICKS = 10;
+
+/** The hash in the record of a node whose file is still to be applied. No file has this hash. */
+const NO_FILE = '';
 
 export class Announcement {
   readonly #options: AnnouncementOptions;
@@ -71,12 +76,24 @@ export class Announcement {
 
   /**
    * Returns the announcement for a leader's first entry. That entry skips admission and must not be refused. So if the
-   * configuration needs admission, this returns nothing, and a later tick makes the announcement.
+   * configuration needs admission, this leaves the file out, and a later tick announces the file.
    */
   *firstCommands(): Steps<readonly Command[]> {
-    const commands = this.#commands();
+    const isRestored = this.#isRestored();
+    const commands = this.#commands(isRestored);
     const config = commands.find((command) => command.kind === 'config');
-    return config === undefined || (yield* this.#modules.isHarmless(config)) ? commands : [];
+    if (config === undefined || (yield* this.#modules.isHarmless(config))) return commands;
+    // Without any record, a restored node would later look like a node that has joined, which applies no file.
+    return isRestored ? [{ ...this.#record(this.#modules.state()), configHash: NO_FILE }] : [];
+  }
+
+  /**
+   * Whether this is the first start after `tocsin restore`. A restored node has a new id, so it is the only voter of a
+   * cluster that has a configuration, but no record of this node.
+   */
+  #isRestored(): boolean {
+    const { isOnlyVoter, nodeId, state } = this.#modules;
+    return state().config !== null && get(state().members, nodeId) === undefined && isOnlyVoter();
   }
 
   #isFileAnnounced(): boolean {
@@ -100,17 +117,17 @@ export class Announcement {
 
   /**
    * Returns the commands that bring the log up to date with this node. They include the configuration file if the
-   * cluster has none yet, or if the file has changed since this node last announced it. So if two members have
-   * different files, the file that changed is applied.
+   * cluster has none yet, if its configuration comes from a backup, or if the file has changed since this node last
+   * announced it. So if two members have different files, the file that changed is applied.
    */
-  #commands(): readonly Command[] {
+  #commands(isRestored = false): readonly Command[] {
     const state = this.#modules.state();
     const { configuration, name } = this.#options;
     const record = this.#record(state);
     const row = get(state.members, record.node);
     const isKnown = row !== undefined && isRecorded(row, record);
     const isTouched = row !== undefined && row.configHash !== record.configHash;
-    const isWanted = state.config === null || isTouched;
+    const isWanted = state.config === null || isRestored || isTouched;
     const isUpgraded = row !== undefined && row.version !== record.version;
     const config = isWanted
       ? configuration.commandFor(state, row?.configHash ?? null, isUpgraded)

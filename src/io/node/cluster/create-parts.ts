@@ -106,6 +106,7 @@ export function createCluster(
     build,
     state,
     ready: () => parts().leadership.isReady(),
+    isOnlyVoter: () => cluster.otherVoters().length === 0,
     isHarmless: (config) => isHarmless(config, state(), options.configuration.refusalOf),
     propose: (commands) => admission.admit(commands),
   });
