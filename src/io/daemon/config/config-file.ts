@@ -33,7 +33,9 @@ import {
   asReadBy,
   commandFor,
   configHash,
+  hasGroupInFirstWait,
   isOutdated,
+  isUnchanged,
   readConfiguration,
   type ConfigurationOptions,
   type ReadConfiguration,
@@ -285,13 +287,14 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /**
-   * Reads the file again and proposes it to the cluster. The timers of alert groups restart even if nothing changed.
+   * Reads the file again and proposes it to the cluster, which restarts the timers of alert groups. So an unchanged file
+   * is not proposed while a group waits for its first notification.
    */
   async reload(
     node: Pick<NodeHandle, 'linearizableRead' | 'propose' | 'ready' | 'view'>,
     actor: Actor,
   ): Promise<Reloaded> {
-    const { logger } = this.#modules;
+    const { clock, logger } = this.#modules;
     const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
       ok: false,
       message,
@@ -318,12 +321,16 @@ export class ConfigFile implements NodeConfiguration {
       return this.#refuse(tooNew);
     }
     this.#keep(config.command, config.details);
-    const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
-    if (!result.ok) {
+    const command = asReadBy(config.command, state);
+    // An edited file is proposed without a further wait, so that reloads keep their order.
+    const isSkipped =
+      isUnchanged(command, state) && (await runInTurns(clock, hasGroupInFirstWait(state)));
+    const result = isSkipped ? null : await node.propose([{ ...command, actor }]);
+    if (result?.ok === false) {
       const refusal = this.#refuse(result.message, result.code === 'indeterminate');
       return TEMPORARY.includes(result.code) ? { ...refusal, isTemporary: true } : refusal;
     }
-    const outcome = this.#outcomes.get(result.index);
+    const outcome = result === null ? undefined : this.#outcomes.get(result.index);
     const reloaded = outcome?.reloaded ?? { ok: true };
     if (!reloaded.ok) return this.#refuse(reloaded.message);
     this.#accept();
