@@ -12,6 +12,7 @@ import { whatIfSchema } from '../../src/io/api/what-if.ts';
 import { reportSchema } from '../../src/io/api/report.ts';
 import { bisectCommand } from '../../src/io/cli/what-if/bisect.ts';
 import { configCommand } from '../../src/io/cli/history/config.ts';
+import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../src/io/cli/history/export.ts';
 import { messageCommand } from '../../src/io/cli/history/message.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
@@ -86,6 +87,18 @@ test.for([
     const { code, lines } = await ask(command, folder, ...flags, ...FROM);
     expect({ code, lines }).toEqual({ code: expected.code, lines: expected.lines });
   }
+});
+
+test('explain and the report suggest another member for the entries that the log lacks', async () => {
+  const { cut } = await logs();
+
+  const explained = await ask(explainCommand, cut, 'host="y"');
+  const report = await ask(reportCommand, cut, '-o', 'md');
+
+  // The state is known from 5:00 on, and the alert fires at 6:30.
+  expect(explained.text).toMatch(/00:05:00\.000 +#1 +the log begins at entry/);
+  expect(explained.talk).toContain('another member may have the missing entries');
+  expect(report.text).toContain('Another member may have the missing entries');
 });
 
 test('bisect and config give what the whole log gives', async () => {

@@ -71,8 +71,13 @@ export function closingLines(run: Replay, tookMs: number): readonly string[] {
   ];
 }
 
+const ASK_ANOTHER_MEMBER =
+  'note: another member may have the missing entries; give its address with --url, or its data directory';
+
 function knowledgeLines({ unknown, logFrom, tally }: Replay): readonly string[] {
-  if (unknown.length > 0) return unknown.map((each) => unknownLine(each, tally.lastIndex));
+  const lines = unknown.map((each) => unknownLine(each, tally.lastIndex));
+  if (unknown.some(({ missingFrom }) => missingFrom > 0)) return [...lines, ASK_ANOTHER_MEMBER];
+  if (lines.length > 0) return lines;
   if (logFrom === 1) return [];
   return [`note: the log begins at entry ${logFrom}; all of the range is known`];
 }

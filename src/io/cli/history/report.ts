@@ -79,8 +79,8 @@ export function reportCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 Without a range, the report covers the whole log. It contains labels, names and comments, but no
-secrets of the configuration. The data directories of all members give the same report, and the
-report includes the command that reproduces it.
+secrets of the configuration. All members that have the history of the range give the same report,
+and the report includes the command that reproduces it.
 
 The file of --incident can describe what people saw and did. It may have up to 64 KiB, and is shown
 as it is written.

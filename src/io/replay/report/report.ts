@@ -1,7 +1,7 @@
 /**
  * Builds the report of an incident in one pass over a range of the log, with the hashes that prove it.
  *
- * The report depends only on the entries of the range and the state before them. The data directories of all members
+ * The report depends only on the entries of the range and the state before them. All members that have these entries
  * give the same report, byte for byte.
  */
 

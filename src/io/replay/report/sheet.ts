@@ -131,6 +131,9 @@ function problemSection({ report }: SectionContext): readonly Section[] {
   const more = problems.length - blocks.length;
   if (more > 0)
     blocks.push({ kind: 'text', text: `${countedWithCommas(more, 'more part')}.`, tone: 'warn' });
+  const text = 'Another member may have the missing entries. Ask that member for this report.';
+  if (problems.some((event) => event.what === 'gap' && event.missingFrom > 0))
+    blocks.push({ kind: 'text', text });
   return [{ id: 'unknown', title: 'What is not known', blocks }];
 }
 
@@ -487,8 +490,8 @@ function proofSection({ report }: SectionContext): Section {
 }
 
 const PROOF =
-  'The state follows from the log alone. The directory of every member gives this report, to the byte, and has ' +
-  'these hashes after the last entry.';
+  'The state follows from the log alone. Every member that has the history of the whole range gives the same ' +
+  'report, and has these hashes after the last entry.';
 
 function shellQuote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;

@@ -305,8 +305,11 @@ export class StoryCollector {
         const text = detailText(event);
         this.unknown.push(text);
         if (event.what === 'gap') this.#openGap = event;
-        this.#gap = { event, text };
-        for (const story of this.#stories.values()) story.onUnknownPart(event, text);
+        // The missing start of a log has no time of its own, so its line gets the time from which the state is known.
+        const dated =
+          event.what === 'gap' && event.at === 0 ? { ...event, at: event.knownAt } : event;
+        this.#gap = { event: dated, text };
+        for (const story of this.#stories.values()) story.onUnknownPart(dated, text);
         return;
       }
       case 'snapshot':

@@ -127,14 +127,17 @@ export class StoryLines {
 }
 
 export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
-  // A line about the missing start of a compacted log has no time. Give it the first known time.
-  const knownAt = lines.find(({ at }) => at > 0)?.at ?? 0;
+  // The line about the missing start of a log comes first, so it gets the earliest time that any line has.
+  const times = lines.map(({ at }) => at).filter((at) => at > 0);
+  const earliest = times.length === 0 ? 0 : Math.min(...times);
+  const timeOf = ({ index, what }: Pick<Line, 'index' | 'what'>, at: number): string =>
+    timeText(at === 0 || (what === 'not known' && index === 1) ? earliest : at);
   return lines
     .filter(({ key }) => key !== UNSHOWN_KEY)
     .map(({ blocker: _blocker, key: _key, ...line }) => ({
       ...line,
-      at: timeText(line.at === 0 ? knownAt : line.at),
-      until: timeText(line.until === 0 ? knownAt : line.until),
+      at: timeOf(line, line.at),
+      until: timeOf(line, line.until),
     }));
 }
 
