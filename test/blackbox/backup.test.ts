@@ -8,6 +8,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
+import { BACKUP_KEY_FILE, BACKUP_KEY_FILE_HEADER } from '../../src/io/api/backup-key.ts';
 import { BackupDamaged, readBackup } from '../../src/io/disk/backup-format.ts';
 import { freePort } from '../support/ports.ts';
 import { inProcess } from './in-process.ts';
@@ -60,6 +61,23 @@ test('Ctrl-C in the middle of it leaves no half of a file', { timeout: TIMEOUT_M
   child.kill('SIGINT');
   expect(await once(child, 'exit')).toEqual([130, null]);
   expect(await readdir(folder)).toEqual([]);
+});
+
+test('a key that the member refuses points to a load balancer', async () => {
+  const folder = await scratch();
+  const keyFile = path.join(folder, BACKUP_KEY_FILE);
+  await writeFile(keyFile, `${'a'.repeat(64)}\n`);
+  // Behind a load balancer, the second request reaches a member that has another key.
+  const server = createServer((_, response) => {
+    response.writeHead(403, { [BACKUP_KEY_FILE_HEADER]: keyFile }).end();
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const refused = await inProcess('backup', '--url', url, path.join(folder, 'backup'));
+
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('load balancer') });
 });
 
 longIt(

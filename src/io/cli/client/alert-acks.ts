@@ -113,6 +113,10 @@ async function acknowledge(
       return `${counted(count, 'alert')} already acknowledged by ${JSON.stringify(name)}${take ? '' : '; add --take to take over'}`;
     }),
   );
+  if (take && earlier.size > 0) {
+    const message = `${flags.url} has not taken over these alerts (hint: a member that runs an earlier release ignores --take; upgrade the member, or run \`tocsin alert unack\` and acknowledge again)`;
+    return printFailure({ exit: EXIT.refused, message }, io);
+  }
   await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));
   await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;

@@ -167,6 +167,14 @@ async function fetchBackup<Result>(
     if (answer.statusCode === 403 && typeof keyFile === 'string') {
       await answer.body.dump();
       answer = await ask({ [BACKUP_KEY_HEADER]: await readBackupKey(keyFile, endpoint) });
+      if (answer.statusCode === 403) {
+        const hint =
+          'give the address of one member with --url, and not the address of a load balancer';
+        throw new BackupFailed(
+          `${endpoint} has refused the key in ${keyFile}: ${hint}`,
+          EXIT.refused,
+        );
+      }
     }
     if (answer.statusCode !== 200) {
       const text = (await answer.body.text()).slice(0, 1_000);

@@ -84,7 +84,11 @@ export function errorText(
   { json, status }: { readonly json: unknown; readonly status: number },
 ): string {
   const reason = typeof json === 'string' && json !== '' ? `: ${json}` : '';
-  return `${url} answered ${status}${reason}`;
+  const isUnknownRoute = status === 404 && reason.startsWith(': route not found');
+  const hint = isUnknownRoute
+    ? ' (hint: the member runs an earlier release than this command, so upgrade the member; or the path in --url is wrong)'
+    : '';
+  return `${url} answered ${status}${reason}${hint}`;
 }
 
 export const CREDENTIALS_HINT = 'put valid credentials in the file of --web-client-config';
