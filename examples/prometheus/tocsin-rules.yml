@@ -170,8 +170,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'Only {{ $value }} members of Tocsin answer'
-          description: A cluster needs a majority of its members.
+          summary: >-
+            Only {{ $value }} members of Tocsin answer
+            {{- range query `up{job="tocsin"} == 0` }}; {{ .Labels.instance }} is down{{ end }}
+          description: A cluster needs a majority of its members. `tocsin status` shows each member.
 
       - alert: TocsinNotReady
         expr: tocsin_ready{job="tocsin"} == 0
