@@ -62,7 +62,7 @@ test('a colleague has left the team: her link and her code do nothing', async ()
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
     03:01:00 > the file is reloaded with the team ben, cem, dia, eli
-    03:01:00 > warning: this change moves the running shift of the schedule "primary" from "ana" to "cem" (hint: to leave the shift with "ana", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
+    03:01:00 > warning: this change moves the running shift of the schedule "primary" from "ana" to "cem"
     03:01:00 > warning: this change moves the running shift of the schedule "secondary" from "ben" to "dia" (hint: to leave the shift with "ben", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
     03:01:00 cem ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
     03:01:00 cem SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge

@@ -108,6 +108,16 @@ describe('a file', () => {
     ]);
   });
 
+  test('that removes the person on call gets no hint on how to keep the person on call', () => {
+    const people = FILE.people.filter(({ name }) => name !== 'ben');
+    const rotation = { ...ROTATION, people: ['ana', 'cem'] };
+    const without = [{ name: 'primary', ...scheduleOf(rotation) }];
+    const after = JSON.stringify({ ...FILE, people, schedules: without, escalations });
+    expect(warningsOf(source, after)).toEqual([
+      'this change moves the running shift of the schedule "primary" from "ben" to "cem"',
+    ]);
+  });
+
   test('that deletes a schedule gets a warning only if a policy notified the schedule', () => {
     const bare = JSON.stringify(FILE);
     expect(warningsOf(source, bare)).toEqual([expect.stringContaining('from "ben" to nobody')]);

@@ -66,6 +66,7 @@ function* compareSchedules(
   now: number,
 ): Steps<readonly MovedShift[]> {
   const schedules = new Map(after.schedules?.map((each) => [each.name, each]));
+  const receivers = new Set(after.receivers.map(({ name }) => name));
   const notified = new Set<string>();
   for (const { steps } of before.escalations ?? [])
     yield steps.forEach(({ notify }) => notify.forEach((name) => notified.add(name)));
@@ -81,10 +82,13 @@ function* compareSchedules(
     );
     const to = schedule ? [...peopleOfRotations(after, schedule, now, localTimeIn)] : [];
     if (from.length === 0 || hasSamePeople(from.toSorted(), to.toSorted())) continue;
+    // The shift cannot stay with a person whom the change removes.
+    const hint = from.every((person) => receivers.has(person))
+      ? ` (hint: to leave the shift with ${peopleText(from)}, ${remedyFor(before, former, schedule, now)})`
+      : '';
     const warning =
       `this change moves the running shift of the schedule ${JSON.stringify(name)} ` +
-      `from ${peopleText(from)} to ${peopleText(to)} ` +
-      `(hint: to leave the shift with ${peopleText(from)}, ${remedyFor(before, former, schedule, now)})`;
+      `from ${peopleText(from)} to ${peopleText(to)}${hint}`;
     moved.push({ schedule: name, from, to, warning });
   }
   return moved;
