@@ -36,7 +36,7 @@ checks: [{name: DiskFull, series: '*.disk', above: 90, stale_after: 2s}]`,
     await page.getByRole('dialog').getByRole('button', { name: 'Forget series' }).click();
     await field('Your name').fill('ben');
     await button('Continue').click();
-    await expectMessage(page, 'Forgot 1 series, and ended 1 alert.');
+    await expectMessage(page, 'Forgot 1 series of DiskFull on db-1.disk, and ended 1 alert.');
     await button('Forget series').waitFor({ state: 'detached' });
     expect(complaints).toEqual([]);
   },

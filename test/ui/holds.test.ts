@@ -57,14 +57,14 @@ receivers: [{name: team}]`,
     await button('Take over').click();
     await field('Your name').fill('ben');
     await button('Continue').click();
-    await expectMessage(page, 'Took over HostDown as ben.');
+    await expectMessage(page, 'Took over HostDown on web-1 as ben.');
     await expect.poll(acked).toEqual(['ben has web-1', 'ben holds web-2']);
     await button('Take over').waitFor({ state: 'detached' });
 
     await row('web-2').getByText('HostDown').click();
     await button('Acknowledge').click();
     await row('web-2').getByText('ben has it').waitFor();
-    await expectMessage(page, 'Acknowledged HostDown as ben.');
+    await expectMessage(page, 'Acknowledged HostDown on web-2 as ben.');
     expect(await button('Undo').count()).toBe(0);
 
     await visit(page, `${node.url}/#/notifications`);

@@ -112,7 +112,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     const ack = { filter: '{instance="web-1"}', author: 'omar', comment: MARKUP, duration: '2h' };
     await post('tocsin/v1/acks', ack);
     await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
-    await expectMessage(page, 'Somebody else was first: omar has DiskFull.');
+    await expectMessage(page, 'Somebody else was first: omar has DiskFull on web-1.');
     await row('web-1').getByText(MARKUP).waitFor();
     await page.locator('.why').getByText('Acknowledged by omar').waitFor();
     await expectUsable(page);

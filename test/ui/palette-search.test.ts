@@ -1,6 +1,7 @@
 /** How the palette finds and ranks its entries. */
 
 import { expect, it } from 'vitest';
+import { alertTitle } from '../../src/io/ui/web/components/notifications/alert-title.ts';
 import { search, type Group } from '../../src/io/ui/web/views/palette/search.ts';
 
 function group(title: string, titles: readonly string[], verb?: string): Group {
@@ -37,4 +38,51 @@ it('shows the best few of 10,000 matches, and counts them all', () => {
     6,
     'Disk',
   ]);
+});
+
+/** Returns a group with an entry for each of 20 hosts, in which `web-1` comes after `web-10` to `web-19`. */
+function hosts(title: string, detailOf: (host: string) => string, verb?: string): Group {
+  const entries = Array.from({ length: 20 }, (_, i) => `web-${19 - i}`).map(
+    (id) => ({ id, title, detail: detailOf(id), icon: 'dot', does: '' }) as const,
+  );
+  return { title, entries, ...(verb !== undefined && { verb }) };
+}
+
+it.each([
+  ['a label value', (host: string) => `instance=${host} · severity=critical`],
+  ['a host with a port', (host: string) => `instance=${host}:9100`],
+  ['a host with a domain', (host: string) => `instance=${host}.example.com`],
+  ['a word of the summary', (host: string) => `Memory is low on ${host}.`],
+  ['a label value that other summaries name', (host: string) => `host=${host} · web-1 is slow`],
+])('ranks an exact match of %s first, before it cuts the list', (_, detailOf) => {
+  const groups = [
+    hosts('Memory', detailOf),
+    hosts('Acknowledge Memory', detailOf, 'acknowledge'),
+    hosts('Silence Memory', detailOf, 'silence'),
+  ];
+  for (const text of ['web-1', 'ack web-1', 'silence mem WEB-1'])
+    expect(search(groups, text)[0]?.entries[0]?.id).toBe('web-1');
+});
+
+it('ranks a group with an exact match before a group whose titles only begin with the text', () => {
+  const groups = [group('Checks', ['web-10']), hosts('Memory', (host) => `host=${host}`)];
+  expect(search(groups, 'web-1').map(({ title }) => title)).toEqual(['Memory', 'Checks']);
+});
+
+it('ranks a view first for the singular of its title', () => {
+  const groups = [group('Actions', ['New check']), group('Views', ['Checks'])];
+  expect(search(groups, 'check')[0]?.title).toBe('Views');
+});
+
+it.each([
+  [{ alertname: 'Memory', instance: 'web-1', severity: 'critical' }, 'Memory on web-1'],
+  [
+    { alertname: 'Disk', host: 'db-1', instance: 'x:9100', mountpoint: '/var' },
+    'Disk on db-1 /var',
+  ],
+  [{ alertname: 'Backlog', queue: 'mail', severity: 'warning' }, 'Backlog (queue=mail)'],
+  [{ alertname: 'Fire', severity: 'critical' }, 'Fire'],
+  [{ alertname: 'zabbix', intake: 'zabbix', intake_id: '17' }, 'zabbix (intake_id=17)'],
+])('a confirmation calls the alert %j "%s"', (labels, title) => {
+  expect(alertTitle(labels)).toBe(title);
 });

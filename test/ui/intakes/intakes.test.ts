@@ -269,7 +269,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
         .or(page.getByRole('dialog').getByRole('textbox'))
         .fill('ana');
       await page.keyboard.press('Enter');
-      await expectMessage(page, 'ana has closed 1 alert.');
+      await expectMessage(page, 'ana has closed Disk full');
       await page.keyboard.press('Control+k');
       await page.getByRole('dialog').getByRole('combobox').fill('close queue');
       await page.getByRole('option', { name: /^Close Queue stuck/ }).click();

@@ -2,12 +2,12 @@
 
 import type { AckAnswer, AckRequest } from '../../../../api/acks.ts';
 import { missingScopeMessage } from '../../core/access.ts';
-import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 import { RequestError, send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
+import { alertsTitle } from './alert-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
@@ -62,21 +62,21 @@ export async function postAcks(
   const own = acks.filter(({ author }) => author === terms.author);
   const others = acks.filter(({ author }) => author !== terms.author);
   if (acks.length === 0) {
-    showMessage(
-      `Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} resolved.`,
-    );
+    showMessage(`Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} ended.`);
   }
   if (others.length > 0) {
     const names = [...new Set(others.map(({ author }) => author))];
     const who = names.length > 3 ? `${names.length} others` : names.join(' and ');
     const has = names.length === 1 ? 'has' : 'have';
-    showMessage(`Somebody else was first: ${who} ${has} ${named(others)}.`, { isProblem: true });
+    showMessage(`Somebody else was first: ${who} ${has} ${alertsTitle(others)}.`, {
+      isProblem: true,
+    });
   }
   if (own.length === 0) return;
-  if (action === 'edit') showMessage('The acknowledgement is changed.');
-  else if (action === 'take') showMessage(`Took over ${named(own)} as ${terms.author}.`);
+  if (action === 'edit') showMessage(`The acknowledgement of ${alertsTitle(own)} is changed.`);
+  else if (action === 'take') showMessage(`Took over ${alertsTitle(own)} as ${terms.author}.`);
   else
-    showMessage(`Acknowledged ${named(own)} as ${terms.author}.`, {
+    showMessage(`Acknowledged ${alertsTitle(own)} as ${terms.author}.`, {
       ...(action === 'add' && { undo: () => unacknowledge(own) }),
     });
 }
@@ -89,7 +89,7 @@ export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
   };
   try {
     await Promise.all(Array.from({ length: PARALLEL }, work));
-    showMessage(`No longer acknowledged: ${named(acks)}.`);
+    showMessage(`No longer acknowledged: ${alertsTitle(acks)}.`);
   } catch (error) {
     left.length = 0;
     showMessage(messageOf(error), { isProblem: true });
@@ -105,8 +105,4 @@ function ignoreIfGone(error: unknown): null {
   // Check the message too, because a member of an earlier release answers 404 for the whole route.
   if (isGone && /is firing|^acknowledgement not found/i.test(error.message)) return null;
   throw error;
-}
-
-function named(acks: readonly AckAnswer[]): string {
-  return (acks.length === 1 && acks[0]?.labels['alertname']) || counted(acks.length, 'alert');
 }

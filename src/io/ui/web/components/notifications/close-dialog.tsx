@@ -9,7 +9,7 @@ import { send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
-import { alertName } from './alert-names.ts';
+import { alertTitle } from './alert-title.ts';
 
 /** The most alerts that the dialog names. More would push its buttons off a phone. */
 const NAMED_MAX = 3;
@@ -19,7 +19,7 @@ const NAME_LENGTH_MAX = 160;
 const BATCH_MAX = 10_000;
 
 function nameOf({ annotations, labels }: AlertAnswer): string {
-  const name = alertName(labels, annotations) ?? 'without a name';
+  const name = alertTitle(labels, annotations);
   return name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX).toWellFormed()}…` : name;
 }
 
@@ -66,7 +66,8 @@ async function close(all: readonly AlertAnswer[], author: string): Promise<void>
       left === 0
         ? ''
         : ` ${counted(left, 'alert')} did not come through an intake, and cannot be closed.`;
-    showMessage(`${author} has closed ${counted(closed, 'alert')}.${rest}`, {
+    const only = all.length === 1 && closed === 1 ? all[0] : undefined;
+    showMessage(`${author} has closed ${only ? nameOf(only) : counted(closed, 'alert')}.${rest}`, {
       isProblem: left > 0,
     });
   } catch (error) {

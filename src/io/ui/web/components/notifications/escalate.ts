@@ -1,11 +1,12 @@
 /** Takes the next escalation step, or closes a page by hand, through the API, and shows the user the result. */
 
-import type { EscalationAnswer } from '../../../../api/acks.ts';
+import type { AckAnswer, EscalationAnswer } from '../../../../api/acks.ts';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
+import { alertsTitle } from './alert-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
@@ -14,14 +15,17 @@ const NAMED_MAX = 10_000;
 let isEscalating = false;
 
 /** Takes the next escalation step of alerts, in the user's name. */
-export function escalate(alerts: readonly string[]): void {
+export function escalate(alerts: readonly Pick<AckAnswer, 'fingerprint' | 'labels'>[]): void {
   withAuthor(async (author) => {
     if (isEscalating) return;
     isEscalating = true;
     try {
-      const body = { alerts: alerts.slice(0, NAMED_MAX), author };
+      const body = {
+        alerts: alerts.slice(0, NAMED_MAX).map(({ fingerprint }) => fingerprint),
+        author,
+      };
       const rows = await send<EscalationAnswer[]>('POST', 'tocsin/v1/escalations/next', body);
-      showMessage(escalatedText(rows ?? []));
+      showMessage(escalatedText(alertsTitle(alerts), rows ?? []));
     } catch (error) {
       showMessage(messageOf(error), { isProblem: true });
     } finally {
@@ -33,18 +37,18 @@ export function escalate(alerts: readonly string[]): void {
 /** A fast server can answer between the two clicks of a double click. */
 const DOUBLE_CLICK_MS = 1_000;
 
-function escalatedText(rows: readonly EscalationAnswer[]): string {
+function escalatedText(subject: string, rows: readonly EscalationAnswer[]): string {
   const [only] = rows;
   if (only === undefined)
-    return 'The next step is requested. An alert that has just resolved takes the step only if it fires again.';
-  if (rows.length > 1) return `Escalated in ${counted(rows.length, 'group')}.`;
+    return `The next step is requested for ${subject}. An alert that has just ended takes the step only if it fires again.`;
+  if (rows.length > 1) return `Escalated ${subject} in ${counted(rows.length, 'group')}.`;
   const round = only.round > 1 ? `, round ${only.round}` : '';
-  return `Escalated to step ${only.step} of ${only.escalation}${round}.`;
+  return `Escalated ${subject} to step ${only.step} of ${only.escalation}${round}.`;
 }
 
-export function closePage(fingerprint: string): void {
+export function closePage(fingerprint: string, to: string): void {
   send('DELETE', `tocsin/v1/pages/${fingerprint}`).then(
-    () => showMessage('The page is closed.'),
+    () => showMessage(`The page to ${to} is closed.`),
     (error) => showMessage(messageOf(error), { isProblem: true }),
   );
 }

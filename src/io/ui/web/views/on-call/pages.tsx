@@ -151,7 +151,7 @@ export function OpenPages({ pages, people }: OpenPagesProps) {
               </span>
             </p>
             <span class="changes">
-              <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint)}>
+              <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint, to)}>
                 Close page
               </Button>
             </span>

@@ -210,6 +210,10 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
       ? []
       : [{ id, title: `Acknowledge ${title}`, detail, icon: 'check', does }];
   });
+  // An acknowledged alert stays in the list. Otherwise a second `ack web-1` and Enter would acknowledge web-10.
+  const alreadyAcknowledged = shown
+    .filter((_, i) => subjects[i]?.alerts.every(({ fingerprint }) => acked.has(fingerprint)))
+    .map((entry): Entry => ({ ...entry, title: `Already acknowledged: ${entry.title}` }));
   const toSilence = subjects.map(({ detail, id, labels, title }): Entry => {
     const does = () => go(linkTo(['silences', 'new'], { filter: filterOf(labels) }));
     return { id, title: `Silence ${title}`, detail, icon: 'silences', does };
@@ -227,7 +231,11 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   });
   return [
     { title: 'Alerts', entries: shown },
-    { title: 'Acknowledge', verb: 'acknowledge', entries: toAcknowledge },
+    {
+      title: 'Acknowledge',
+      verb: 'acknowledge',
+      entries: [...toAcknowledge, ...alreadyAcknowledged],
+    },
     { title: 'Silence', verb: 'silence', entries: toSilence },
     { title: 'Close', verb: 'close', entries: toClose },
   ];

@@ -37,9 +37,42 @@ const SHOWN_MAX = 6;
 /** The title and the whole text of each entry as plain text, so that a key press does not convert 10,000 alerts again. */
 const texts = new WeakMap<Entry, readonly [title: string, all: string]>();
 
+/** How exactly a typed word matches an entry. A lower number is better. */
+const MATCH = {
+  /** The typed word is a whole word of the title, or a whole label value. */
+  exact: 0,
+  /** The typed word is a label value without its port or domain, as `web-1` is in `web-1:9100`. */
+  host: 1,
+  /** The typed word is a whole word of the other text. */
+  word: 2,
+  /** The typed word is only a part of a word, as `web-1` is in `web-10`. */
+  part: 3,
+} as const;
+
+const WORD_CHARACTER = /[\p{L}\p{N}_-]/u;
+
+function matchOf(word: string, title: string, all: string): number {
+  let best: number = MATCH.part;
+  for (let at = all.indexOf(word); at >= 0; at = all.indexOf(word, at + 1)) {
+    const isInTitle = at < title.length;
+    let end = at + word.length;
+    // The word `check` means the view Checks as much as the action New check.
+    if (isInTitle && all[end] === 's') end++;
+    const [before, after] = [all[at - 1] ?? ' ', all[end] ?? ' '];
+    if (WORD_CHARACTER.test(before) || WORD_CHARACTER.test(after)) continue;
+    const isValue = before === '=' || word.includes('=');
+    if (isInTitle || (isValue && after.trim() === '')) return MATCH.exact;
+    best = Math.min(best, isValue ? MATCH.host : MATCH.word);
+  }
+  return best;
+}
+
+/** The number of ranks that the title can give. They decide only between entries that match equally exactly. */
+const TITLE_RANKS = 4;
+
 /**
- * Returns how well an entry fits: 0 if the words are its title, 1 if they begin its title, 2 if they are in its title,
- * and 3 if they are anywhere in it. Returns null if a word is missing.
+ * Returns how well an entry fits, or null if a word is missing. A lower number is better. First counts how exactly the
+ * words match. Then counts whether `phrase` is the title or begins the title, and whether all words are in the title.
  */
 function rankOf(entry: Entry, words: readonly string[], phrase: string): number | null {
   const { detail = '', keywords = '', title: written } = entry;
@@ -49,8 +82,9 @@ function rankOf(entry: Entry, words: readonly string[], phrase: string): number 
   ];
   if (!texts.has(entry)) texts.set(entry, [title, all]);
   if (!words.every((word) => all.includes(word))) return null;
-  if (title.startsWith(phrase)) return title === phrase ? 0 : 1;
-  return words.every((word) => title.includes(word)) ? 2 : 3;
+  const rank = TITLE_RANKS * words.reduce((sum, word) => sum + matchOf(word, title, all), 0);
+  if (title.startsWith(phrase)) return rank + (title === phrase ? 0 : 1);
+  return rank + (words.every((word) => title.includes(word)) ? 2 : 3);
 }
 
 /** Returns the groups that have a match, the group with the best match first. Equal matches keep their order. */
@@ -60,15 +94,19 @@ export function search(groups: readonly Group[], text: string): readonly Found[]
   const found = groups.flatMap((group) => {
     const { verb } = group;
     if (verb !== undefined && !(first.length >= 3 && verb.startsWith(first))) return [];
-    const words = verb === undefined ? typed : [verb, ...others];
-    const phrase = words.join(' ');
-    const byRank: Entry[][] = [[], [], [], []];
-    for (const entry of group.entries) byRank[rankOf(entry, words, phrase) ?? -1]?.push(entry);
+    const words = verb === undefined ? typed : others;
+    const phrase = (verb === undefined ? typed : [verb, ...others]).join(' ');
+    const byRank: Entry[][] = [];
+    for (const entry of group.entries) {
+      const rank = rankOf(entry, words, phrase);
+      if (rank !== null) (byRank[rank] ??= []).push(entry);
+    }
     const matches = byRank.flat();
     if (matches.length === 0) return [];
     // A verb that is still being typed may be the beginning of something else, such as `sil` of the view Silences.
+    const rankOfVerb = TITLE_RANKS * (first === verb ? MATCH.exact : MATCH.part) + 1.5;
     const isBare = verb !== undefined && others.length === 0;
-    const rank = isBare ? 1.5 : byRank.findIndex((each) => each.length > 0);
+    const rank = isBare ? rankOfVerb : byRank.findIndex(Boolean);
     return { ...group, rank, count: matches.length, entries: matches.slice(0, SHOWN_MAX) };
   });
   return found.toSorted((a, b) => a.rank - b.rank);

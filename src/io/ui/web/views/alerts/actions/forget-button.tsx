@@ -1,16 +1,18 @@
 /** The button that ends an alert whose series have stopped reporting, by forgetting these series. */
 
 import { useState } from 'preact/hooks';
+import type { AlertAnswer } from '../../../../../api/alertmanager.ts';
 import type { ForgottenAnswer } from '../../../../../api/forgetting.ts';
 import { withAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';
+import { alertsTitle } from '../../../components/notifications/alert-title.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { send } from '../../../core/request.ts';
 
-export function ForgetButton({ fingerprint }: { readonly fingerprint: string }) {
+export function ForgetButton({ alert }: { readonly alert: AlertAnswer }) {
   const [isAsking, setAsking] = useState(false);
   return (
     <>
@@ -21,7 +23,7 @@ export function ForgetButton({ fingerprint }: { readonly fingerprint: string }) 
         <Confirm
           title="Forget the series of this alert?"
           does="Forget series"
-          onConfirm={() => withAuthor((author) => forget(fingerprint, author))}
+          onConfirm={() => withAuthor((author) => forget(alert, author))}
           onClose={() => setAsking(false)}
         >
           <p>
@@ -35,14 +37,14 @@ export function ForgetButton({ fingerprint }: { readonly fingerprint: string }) 
   );
 }
 
-async function forget(alert: string, author: string): Promise<void> {
+async function forget(alert: AlertAnswer, author: string): Promise<void> {
   try {
     const answer = await send<ForgottenAnswer>('POST', 'tocsin/v1/series/forget', {
-      alert,
+      alert: alert.fingerprint,
       author,
     });
     const { endedCount = 0, series = 0, warnings = [] } = answer ?? {};
-    const done = `Forgot ${series} series, and ended ${counted(endedCount, 'alert')}.`;
+    const done = `Forgot ${series} series of ${alertsTitle([alert])}, and ended ${counted(endedCount, 'alert')}.`;
     showMessage([done, ...warnings.map((each) => `${each}.`)].join(' '));
   } catch (error) {
     showMessage(messageOf(error), { isProblem: true });

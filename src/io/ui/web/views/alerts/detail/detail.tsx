@@ -67,18 +67,18 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         <div class="bar">
           <AckButtons rows={[row]} />
           {canChange && groups.some(({ policy }) => policy !== undefined) && (
-            <Button icon="up" needs="silence" onClick={() => escalate([fingerprint])}>
+            <Button icon="up" needs="silence" onClick={() => escalate([row.alert])}>
               Escalate
             </Button>
           )}
           {canChange && page !== undefined && (
-            <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint)}>
+            <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint, page.to)}>
               Close page
             </Button>
           )}
           <SilenceButton rows={[row]} />
           <CloseButton rows={[row]} />
-          {canChange && noDataSince && <ForgetButton fingerprint={fingerprint} />}
+          {canChange && noDataSince && <ForgetButton alert={row.alert} />}
           {source !== null && (
             <a class="button plain" href={source} target="_blank" rel="noreferrer">
               <Icon name="link" />
