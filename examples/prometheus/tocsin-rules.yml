@@ -58,8 +58,8 @@ groups:
         annotations:
           summary: '{{ $value }} firing alerts reach nobody'
           description: >-
-            No route of these alerts leads to a channel. `tocsin status` names them. See "Alerts that reach nobody" in
-            docs/guides/routing.md.
+            No route of these alerts leads to a channel, or nobody is on call. `tocsin status` names them. See
+            "Alerts that reach nobody" in docs/guides/routing.md.
 
       - alert: TocsinCannotNotify
         expr: >-

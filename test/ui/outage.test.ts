@@ -222,6 +222,25 @@ receivers: [{name: team}, {name: 'null'}]
       receiver: 'chat',
     });
     await expect.poll(() => page.locator('.stale').count()).toBe(0);
+
+    // The same alerts now go to a policy in which nobody is on call.
+    const at = 'tocsin/v1/definitions';
+    await send('PUT', `${at}/people/ana`, { webhook_configs: [{ url: `${sink.url}/ana` }] });
+    await send('PUT', `${at}/schedules/later`, {
+      rotations: [{ people: ['ana'], start: '2090-01-02T09:00', shift: '1w' }],
+    });
+    await send('PUT', `${at}/escalations/ops`, { steps: [{ notify: ['later'] }] });
+    await send('PUT', `${at}/subscriptions/critical`, {
+      matchers: [query.get('matchers')],
+      escalation: 'ops',
+    });
+    await textOf(banner).toContain('Nobody is on call in any step of the policy ops.');
+    await banner.getByRole('link', { name: '2 alerts reach nobody' }).click();
+    const row = page.locator('tbody tr', { hasText: 'KubePodCrashLooping' });
+    await textOf(row).toMatch(/reaches nobody\s+nobody is on call in ops/);
+    await textOf(row).not.toContain('goes to');
+    await banner.getByRole('link', { name: 'Put somebody on call' }).click();
+    await page.getByRole('dialog').getByText('ana').first().waitFor();
     expect(complaints).toEqual([]);
   });
 });

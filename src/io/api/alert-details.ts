@@ -100,6 +100,11 @@ export const alertDetailsSchema = z.object({
     .string()
     .nullable()
     .describe('The policy that cannot escalate the alert, because nobody is on call in any step.'),
+  receiversWithoutChannel: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('The receivers of the alert that have no channel. Absent if there are none.'),
   reachesNobody: z
     .object({
       isOnPurpose: z
@@ -109,7 +114,19 @@ export const alertDetailsSchema = z.object({
       policy: z
         .string()
         .nullable()
-        .describe('The policy of its route, in which no step has a channel, or null.'),
+        .describe('The policy of its route, which has nobody to notify, or null.'),
+      emptySchedule: z
+        .string()
+        .optional()
+        .describe(
+          'Present if nobody is on call in any step of the policy. It names the first schedule that the policy pages.',
+        ),
+      matchesNoRoute: z
+        .literal(true)
+        .optional()
+        .describe(
+          'Present if the alert is dropped on purpose, and no route below the root matches it.',
+        ),
       matchesNoSubscription: z
         .literal(true)
         .optional()

@@ -93,7 +93,13 @@ const reachingNobodySchema = z.object({
   policy: z
     .string()
     .nullable()
-    .describe('The policy of the most urgent alert, in which no step has a channel, or null.'),
+    .describe('The policy of the most urgent alert, which has nobody to notify, or null.'),
+  emptySchedule: z
+    .string()
+    .optional()
+    .describe(
+      'Present if nobody is on call in any step of the policy. It names the first schedule that the policy pages.',
+    ),
   matchesNoSubscription: z
     .literal(true)
     .optional()
@@ -110,7 +116,7 @@ const reachingNobodySchema = z.object({
     .string()
     .nullable()
     .describe(
-      'Matchers for a subscription to the most urgent alert and similar alerts. Null if no subscription would take that alert, as with a page by hand or an own route of a check.',
+      'Matchers for a subscription to the most urgent alert and similar alerts. Null if no subscription would help, as with a page by hand, an own route of a check, or an empty schedule.',
     ),
 });
 

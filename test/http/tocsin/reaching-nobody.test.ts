@@ -103,6 +103,14 @@ describe('a route to a receiver without integrations', () => {
     expect(await verdictOf(desk)).toBe(verdict);
   });
 
+  it.each([
+    ['CPUThrottlingHigh', true],
+    ['Watchdog', undefined],
+  ])('says whether %s is dropped only because no route matches', async (alertname, expected) => {
+    const [row] = await detailsOf(await open(KUBE_PROMETHEUS, { alertname, severity: 'info' }));
+    expect(row?.reachesNobody?.matchesNoRoute).toBe(expected);
+  });
+
   it('loses no alert that another route delivers', async () => {
     const text = `route: {receiver: team, routes: [{continue: true}, {receiver: top}]}
 receivers: [{name: team}, {name: top, ${HOOK}}]`;
@@ -162,11 +170,36 @@ escalations: [{name: ops, ${policy}}]`;
 
   it.each([
     ['steps: [{notify: [room], wait: 5m}, {notify: [ana]}]', 'reached'],
-    ['steps: [{notify: [later]}]', 'reached'],
+    ['steps: [{notify: [later]}]', 'lost'],
+    ['steps: [{notify: [later], wait: 5m}, {notify: [ben]}]', 'reached'],
     ['steps: [{notify: [room]}]', 'lost'],
     ['urgency: low, steps: [{notify: [later]}]', 'lost'],
   ])('with %s, an alert is %s', async (policy, verdict) => {
     expect(await verdictOf(await open(withPolicy(policy), { alertname: 'A' }))).toBe(verdict);
+  });
+
+  it('reaches nobody while nobody is on call, in the summary, the filter and the gauge', async () => {
+    const desk = await open(withPolicy('steps: [{notify: [later]}]'), { severity: 'critical' });
+    expect(await summaryOf(desk)).toMatchObject({
+      policy: 'ops',
+      emptySchedule: 'later',
+      matchers: null,
+    });
+    expect(await detailsOf(desk, '?reachesNobody=true')).toMatchObject([
+      { receiversWithoutChannel: ['null'] },
+    ]);
+    expect((await desk.get('/metrics')).text).toContain('\ntocsin_alerts_reaching_nobody 1\n');
+    desk.node.fold([{ ...override('o1', 'ben', NOON, NOON + 60_000), schedule: 'later' }]);
+    expect(await verdictOf(desk)).toBe('reached');
+  });
+
+  it('needs nobody on call for an alert that is acknowledged, or that a channel gets', async () => {
+    const text = withPolicy('steps: [{notify: [later]}]');
+    const acked = await open(text, { alertname: 'A' });
+    await acked.post('/tocsin/v1/acks', { filter: '{alertname="A"}', author: 'ben' });
+    expect(await verdictOf(acked)).toBe('reached');
+    const withChannel = text.replace("{name: 'null'}", `{name: 'null', ${HOOK}}`);
+    expect(await verdictOf(await open(withChannel, { alertname: 'A' }))).toBe('reached');
   });
 
   it('reaches the person of an override', async () => {

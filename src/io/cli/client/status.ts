@@ -162,9 +162,9 @@ export async function status(
 function troubleLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): readonly string[] {
   const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
   return [
+    ...unstaffedLines(seen),
     ...reachLines(seen),
     ...expiredLines(seen),
-    ...unstaffedLines(seen),
     ...fullIntakeLines(seen),
     ...(seen.attention?.unreachable?.first ?? []).flatMap(unreachableLines),
     ...failingLines(
@@ -265,12 +265,16 @@ function namesText({ count, names }: { count: number; names: readonly string[] }
 
 function reachLines({ attention }: NodeAnswer): readonly string[] {
   if (attention?.reachingNobody === undefined) return [];
-  const { alerts, count, matchers } = attention.reachingNobody;
+  const { alerts, count, emptySchedule, matchers } = attention.reachingNobody;
   const cause = cellText(unreachedText(attention.reachingNobody));
   const about = count === 1 ? cause : `for the first of them, ${cause}`;
+  const wayOut =
+    emptySchedule === undefined
+      ? 'add one'
+      : `add an override to the schedule ${cellText(emptySchedule)}`;
   return [
     `${counted(count, 'alert reaches', 'alerts reach')} nobody: ${namesText(alerts)}`,
-    `  ${about}; add one${matchers === null ? '' : `, or create a subscription for ${cellText(matchers)}`}`,
+    `  ${about}; ${wayOut}${matchers === null ? '' : `, or create a subscription for ${cellText(matchers)}`}`,
     '',
   ];
 }

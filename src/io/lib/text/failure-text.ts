@@ -34,7 +34,10 @@ export function unreachedText(cause: {
   readonly receiver: string;
   readonly policy: string | null;
   readonly matchesNoSubscription?: true | undefined;
+  readonly emptySchedule?: string | undefined;
 }): string {
+  if (cause.emptySchedule !== undefined)
+    return `nobody is on call in any step of the policy ${cause.policy}`;
   const ofRoute =
     cause.policy === null
       ? `the receiver ${cause.receiver} has no channel`

@@ -9,7 +9,12 @@ import {
 } from '../../../projections/notifications/deliveries.ts';
 import { intakeOriginOf } from '../../../projections/intakes/open-alerts.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
-import { configOf } from '../../../projections/match/routing.ts';
+import {
+  configOf,
+  integrationsOf,
+  routeOfGroup,
+  routingOf,
+} from '../../../projections/match/routing.ts';
 import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
 import {
   policyOf,
@@ -229,6 +234,7 @@ class DetailsFinder {
     const paging = [...new Set(escalations.flatMap((each) => each.paging ?? []))];
     const notifying = [...new Set(escalations.flatMap((each) => each.notifying ?? []))];
     const policies = policiesOf(state, alert);
+    const receiversWithoutChannel = receiversWithoutChannelOf(state, alert);
     const intake = intakeOriginOf(alert)?.check;
     const ofRule = alert.origin?.kind === 'rule' ? alert.origin.value : null;
     return {
@@ -246,6 +252,7 @@ class DetailsFinder {
           : { ...soonest, paging, ...(notifying.length > 0 && { notifying }) },
       ...(policies.length > 0 && { policies }),
       unstaffed,
+      ...(receiversWithoutChannel.length > 0 && { receiversWithoutChannel }),
       ...(unreached !== null && { reachesNobody: findingJson(unreached) }),
       acknowledgedBy,
     };
@@ -290,6 +297,17 @@ function policiesOf(state: State, alert: Alert): readonly string[] {
   const names = alert.groups.flatMap((key) => {
     const group = get(state.groups, key);
     return (group && policyOfGroup(state, group)?.name) ?? [];
+  });
+  return [...new Set(names)];
+}
+
+function receiversWithoutChannelOf(state: State, alert: Alert): readonly string[] {
+  const names = alert.groups.flatMap((key) => {
+    const group = get(state.groups, key);
+    if (group === undefined) return [];
+    const { receiver } = routeOfGroup(state, group).route;
+    const routing = routingOf(configOf(state).command.config);
+    return integrationsOf(routing, receiver).length === 0 ? receiver : [];
   });
   return [...new Set(names)];
 }

@@ -1,10 +1,9 @@
 /**
  * Finds the active alerts that reach nobody: on none of their routes does the receiver have an integration, or the
- * policy have a step with an integration.
+ * policy have somebody to notify now.
  *
  * The answer is derived when it is read. Each route is examined once, and a count visits only the alerts of groups that
- * reach nobody. A policy whose people have integrations counts as reaching them even while nobody is on call; that
- * case is reported as `unstaffed`.
+ * reach nobody.
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
@@ -37,6 +36,7 @@ import { causesOf, isFiring } from '../../../projections/views.ts';
 import type { AlertDetails } from '../../api/alert-details.ts';
 import { SEVERITY_RANKS, type Severity } from '../../api/severity.ts';
 import type { ReachingNobody } from '../../api/status.ts';
+import { ackInForce } from '../on-call/acks.ts';
 import { TopN } from '../top-n.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from './intended-drops.ts';
 
@@ -45,6 +45,8 @@ interface DeadEnd {
   readonly node: RouteNode;
   /** The severities of the alerts that the route drops on purpose. */
   readonly dropped: readonly Severity[];
+  /** Present if the route's policy lacks only somebody on call: the first schedule that the policy pages. */
+  readonly emptySchedule?: string;
 }
 
 /** The route that best explains why an alert reaches nobody. */
@@ -53,6 +55,7 @@ interface Finding {
   readonly isOnPurpose: boolean;
   /** Whether there are subscriptions that could take the alert, but none of them matches it. */
   readonly matchesNoSubscription: boolean;
+  readonly emptySchedule?: string;
 }
 
 /** Examines routes and alerts in one state at one time. */
@@ -60,6 +63,7 @@ export class ReachFinder {
   readonly #at: StateAtTime;
   readonly #onCall: OnCallNow;
   readonly #deadEnds = new Map<RouteNode, DeadEnd | null>();
+  readonly #presentDeadEnds = new Map<RouteNode, DeadEnd | null>();
   readonly #policiesReach = new Map<string, boolean>();
   #suppressions: Suppressions | undefined;
 
@@ -72,11 +76,11 @@ export class ReachFinder {
 
   /** Returns null if a firing alert will notify somebody, is muted, or is not routed yet. */
   *of(fingerprint: string, alert: Alert): Steps<Finding | null> {
-    const { state } = this.#at;
+    const { now, state } = this.#at;
     const ends: DeadEnd[] = [];
     for (const key of alert.groups) {
       const group = get(state.groups, key);
-      const end = group === undefined ? null : this.deadEndOf(routeOfGroup(state, group));
+      const end = group === undefined ? null : this.presentDeadEndOf(routeOfGroup(state, group));
       if (end === null) return null;
       ends.push(end);
     }
@@ -87,6 +91,13 @@ export class ReachFinder {
     this.#suppressions ??= yield* Suppressions.at(this.#at);
     yield* this.#suppressions.lookInto(alert.labels);
     if (causesOf(state, fingerprint, alert, this.#suppressions).length > 0) return null;
+    const { node, emptySchedule } = ends.find((end) => end.emptySchedule !== undefined) ?? first;
+    if (emptySchedule !== undefined) {
+      // An acknowledged alert has a person who looks after it, and would page nobody anyway.
+      if (ackInForce(state, now, fingerprint)) return null;
+      const isOnPurpose = isMereSignal(alert.labels);
+      return { node, isOnPurpose, matchesNoSubscription: false, emptySchedule };
+    }
     const severity = severityOfLabels(alert.labels);
     const lost = chosen.find(({ dropped }) => !dropped.includes(severity));
     const isOnPurpose = lost === undefined || isMereSignal(alert.labels);
@@ -99,7 +110,30 @@ export class ReachFinder {
     return { node: (lost ?? first).node, isOnPurpose, matchesNoSubscription };
   }
 
-  /** Returns null if the route's receiver or policy has an integration. */
+  /** Like {@link deadEndOf}, but a route also leads nowhere while nobody is on call in any step of its policy. */
+  presentDeadEndOf(node: RouteNode): DeadEnd | null {
+    const known = this.#presentDeadEnds.get(node);
+    if (known !== undefined) return known;
+    const end = this.deadEndOf(node) ?? this.#unstaffedEndOf(node);
+    this.#presentDeadEnds.set(node, end);
+    return end;
+  }
+
+  #unstaffedEndOf(node: RouteNode): DeadEnd | null {
+    const { state } = this.#at;
+    const { config } = configOf(state).command;
+    const { escalation, receiver } = node.route;
+    if (escalation === undefined || integrationsOf(routingOf(config), receiver).length > 0)
+      return null;
+    const policy = policyOf(config, escalation);
+    if (policy === undefined || hasAnybody({ state, onCall: this.#onCall }, policy)) return null;
+    const emptySchedule = policy.steps
+      .flatMap(({ notify }) => notify)
+      .find((name) => directoryOf(config).schedules.has(name));
+    return emptySchedule === undefined ? null : { node, dropped: [], emptySchedule };
+  }
+
+  /** Returns null if the route's receiver or policy has an integration, even while nobody is on call. */
   deadEndOf(node: RouteNode): DeadEnd | null {
     const known = this.#deadEnds.get(node);
     if (known !== undefined) return known;
@@ -143,15 +177,18 @@ function hasIntegration(state: State, policy: EscalationPolicy): boolean {
 }
 
 export function findingJson({
+  emptySchedule,
   isOnPurpose,
   matchesNoSubscription,
-  node: { route },
+  node: { index, route },
 }: Finding): NonNullable<AlertDetails['reachesNobody']> {
   return {
     isOnPurpose,
     receiver: route.receiver,
     policy: route.escalation ?? null,
     ...(matchesNoSubscription && { matchesNoSubscription }),
+    ...(isOnPurpose && index === 0 && { matchesNoRoute: true }),
+    ...(emptySchedule !== undefined && { emptySchedule }),
   };
 }
 
@@ -169,7 +206,7 @@ export function* alertsReachingNobody(at: StateAtTime): Steps<ReachingNobody | n
   let worst: { alert: Alert; finding: Finding; name: string; rank: number } | undefined;
   for (const [key, group] of entries(state.groups)) {
     yield;
-    if (finder.deadEndOf(routeOfGroup(state, group)) === null) continue;
+    if (finder.presentDeadEndOf(routeOfGroup(state, group)) === null) continue;
     for (const fingerprint of group.alerts) {
       yield;
       const alert = get(state.alerts, fingerprint);
@@ -200,7 +237,7 @@ export function* alertsReachingNobody(at: StateAtTime): Steps<ReachingNobody | n
     ...cause,
     source: owner === undefined ? null : { kind, name: owner },
     matchers:
-      page === undefined && owner === undefined
+      page === undefined && owner === undefined && cause.emptySchedule === undefined
         ? proposedMatchers(routingOf(configOf(at.state).command.config), labels, worst.finding.node)
         : null,
   };

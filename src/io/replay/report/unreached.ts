@@ -53,8 +53,11 @@ export class UnreachedAlerts {
         ? [...each.firing, ...each.muted.map(({ fingerprint }) => fingerprint)]
         : [],
     );
-    const silenced = commands.some(({ kind }) => kind === 'silence') ? this.#open.keys() : [];
-    this.#review([...changed, ...decided, ...silenced], after, at);
+    const mayEndPeriods = commands.some(({ kind }) =>
+      ['silence', 'ack', 'override'].includes(kind),
+    );
+    const open = mayEndPeriods ? this.#open.keys() : [];
+    this.#review([...changed, ...decided, ...open], after, at);
   }
 
   #review(fingerprints: readonly string[], state: State, now: number): void {

@@ -53,7 +53,19 @@ export function NobodyBanner({ found, view }: Props) {
   );
 }
 
-function WayOut({ matchers, matchesNoSubscription, policy, source }: ReachingNobody) {
+function WayOut({
+  emptySchedule,
+  matchers,
+  matchesNoSubscription,
+  policy,
+  source,
+}: ReachingNobody) {
+  if (emptySchedule !== undefined)
+    return (
+      <a href={linkTo(['on-call', emptySchedule], { override: 'new' })}>
+        Put somebody on call with an override
+      </a>
+    );
   if (source !== null) {
     const noun = nounOf(source.kind);
     return <a href={watchedLink(source.kind, source.name)}>Choose whom the {noun} notifies</a>;

@@ -61,7 +61,16 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
             <p>
               <strong>This alert reaches nobody.</strong> {unreachedSentence(unreached)}.
             </p>
-            <SendTo labels={labels} kind="primary" />
+            {unreached.emptySchedule === undefined ? (
+              <SendTo labels={labels} kind="primary" />
+            ) : (
+              <a
+                class="button primary changes"
+                href={linkTo(['on-call', unreached.emptySchedule], { override: 'new' })}
+              >
+                Put somebody on call
+              </a>
+            )}
           </div>
         )}
         <div class="bar">

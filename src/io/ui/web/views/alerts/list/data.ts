@@ -83,7 +83,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const isShort = value !== null && value.length <= SHORT_LIST_MAX && filter.length === 0;
   const unreached = useSelectedAlerts(
     isByReach || isShort ? { reachesNobody: 'true' } : null,
-    topics,
+    [...topics, 'overrides', 'escalations', 'acks'],
     ({ reachesNobody }) => reachesNobody !== undefined,
   );
   const dropped = useSelectedAlerts(

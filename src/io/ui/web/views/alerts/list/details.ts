@@ -28,7 +28,14 @@ export function useDetails(visible: readonly (readonly Row[])[] | null): Details
   const ofVisible = useDebounced(
     fingerprint.length === 0 ? null : withQuery(PATH, { fingerprint }),
   );
-  const topics = ['notifications', 'escalations', 'acks', 'silences', 'config'] as const;
+  const topics = [
+    'notifications',
+    'escalations',
+    'acks',
+    'silences',
+    'overrides',
+    'config',
+  ] as const;
   const { refresh, value } = useData<readonly AlertDetails[]>(
     visible === null ? PATH : ofVisible,
     visible === null ? [...topics, 'alerts'] : topics,

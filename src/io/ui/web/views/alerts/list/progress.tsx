@@ -171,18 +171,32 @@ function Destination({ details, rows }: ProgressProps) {
   if (dropped !== undefined && details.every(({ reachesNobody }) => reachesNobody)) {
     return (
       <span class="soft" title={unreachedSentence(dropped)}>
-        dropped by its route
+        {dropped.matchesNoRoute ? 'not sent: no route to a channel' : 'dropped by its route'}
       </span>
     );
   }
-  const receivers = rows.flatMap((row) => (isMuted(row) ? [] : row.alert.receivers));
-  const names = [...new Set(receivers.map(({ name }) => receiverText(name)))];
+  const detailsOf = new Map(details.map((each) => [each.fingerprint, each]));
+  const names = [
+    ...new Set(rows.flatMap((row) => destinationsOf(row, detailsOf.get(row.alert.fingerprint)))),
+  ];
   const states = stateCounts(rows).filter(([, count]) => count < rows.length);
   const parts = [
     ...(names.length > 0 ? [`goes to ${namesText(names)}`] : []),
     ...states.map(([state, count]) => `${count} ${state}`),
   ];
   return <bdi class="soft">{parts.join(' · ')}</bdi>;
+}
+
+/** Names the receivers of an alert that have a channel. If a receiver has no channel, the alert's policies stand in. */
+function destinationsOf(row: Row, details: AlertDetails | undefined): readonly string[] {
+  if (details === undefined || details.reachesNobody || isMuted(row)) return [];
+  const { policies = [], receiversWithoutChannel = [], unstaffed } = details;
+  const receivers = row.alert.receivers
+    .filter(({ name }) => !receiversWithoutChannel.includes(name))
+    .map(({ name }) => receiverText(name));
+  if (receiversWithoutChannel.length === 0) return receivers;
+  const staffed = policies.filter((name) => name !== unstaffed);
+  return [...receivers, ...staffed.map((name) => `the policy ${name}`)];
 }
 
 function troublesOf({ details, rows }: ProgressProps) {
@@ -193,7 +207,9 @@ function troublesOf({ details, rows }: ProgressProps) {
   const failing = details.flatMap((each) => each.failing);
   const [failure] = failing;
   const others = new Set(failing.map(({ integration }) => integration)).size - 1;
-  const unstaffed = details.find((each) => each.unstaffed && !each.reachesNobody)?.unstaffed;
+  const unstaffed =
+    unreached.find(({ emptySchedule }) => emptySchedule)?.policy ??
+    details.find((each) => each.unstaffed && !each.reachesNobody)?.unstaffed;
   const noDataSince = details.find((each) => each.noDataSince)?.noDataSince;
   const reasons = new Set(failing.map((each) => `${each.integration} fails (${each.reason})`));
   return [
