@@ -71,6 +71,8 @@ describe('the history', () => {
     expect(text).toMatch(/\| expired: private load.* \| all alerts ended \|/);
     expect(text).toMatch(/\| resolved: private disk.* \| all alerts resolved \|/);
     expect(text).not.toMatch(/resolved: private (?:load|\{)/);
+    expect(text).toMatch(/private load.*, expired \d\d:/);
+    expect(text).toMatch(/private \{\{.*, closed \d\d:/);
   });
 
   test('replay, --against and what-ifs say that such an alert has ended', async () => {

@@ -31,6 +31,13 @@ export const notificationSchema = z.object({
   groupLabels: labels,
   firing: fingerprints,
   resolved: fingerprints,
+  endings: z
+    .object({ resolved: z.number(), closed: z.number(), expired: z.number(), ended: z.number() })
+    .partial()
+    .optional()
+    .describe(
+      'Counts the alerts in `resolved` by how they have ended. `ended` also counts the alerts whose ending the node no longer knows. Absent if all are known to have recovered.',
+    ),
   index: z.number().describe('Log index of the decision.'),
   decidedAt: optionalTime,
   tries: z.number(),

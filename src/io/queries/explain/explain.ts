@@ -238,7 +238,7 @@ function alertJson(
       });
       return [{ ...json, blocker: blockerJson(blocker, json) }];
     }),
-    notifications: notifications.map(([id, row]) => notificationJson(id, row)),
+    notifications: notifications.map(([id, row]) => notificationJson(state, id, row)),
   };
 }
 

@@ -8,6 +8,7 @@ import { entries } from '../../../projections/store/table.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
+import { endingsOf } from '../wording/endings.ts';
 
 export function isStatus(text: string): text is NotificationStatus {
   return NOTIFICATION_STATUSES.some((status) => status === text);
@@ -40,10 +41,16 @@ export function* notificationRows(
     yield;
   }
   const latest = yield* sortInSteps(wanted, ([a], [b]) => byDecision(b, a));
-  return latest.slice(0, countMax).map(([id, row]) => notificationJson(id, row));
+  const answers: NotificationAnswer[] = [];
+  for (const [id, row] of latest.slice(0, countMax)) {
+    answers.push(notificationJson(state, id, row));
+    yield;
+  }
+  return answers;
 }
 
-export function notificationJson(id: string, row: Notification): NotificationAnswer {
+export function notificationJson(state: State, id: string, row: Notification): NotificationAnswer {
+  const endings = endingsOf(state, row);
   return {
     id,
     status: row.status,
@@ -54,6 +61,7 @@ export function notificationJson(id: string, row: Notification): NotificationAns
     groupLabels: labelsObject(row.groupLabels),
     firing: row.firing,
     resolved: row.resolved,
+    ...(endings && { endings }),
     index: indexOf(id),
     decidedAt: timeOrNull(row.decidedAt),
     tries: row.tries,

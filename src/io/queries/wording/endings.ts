@@ -1,7 +1,8 @@
 /** Words the end of an alert that has not recovered, with the same three words as messages. */
 
-import type { Alert, State } from '../../../projections/state.ts';
+import type { Alert, Notification, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import type { NotificationAnswer } from '../../api/notifications.ts';
 import type { Unrecovered } from '../../api/stories.ts';
 
 const WORDS: Readonly<Record<NonNullable<Alert['unrecovered']>, Unrecovered>> = {
@@ -23,6 +24,27 @@ export function unrecoveredAmong(
   resolved: readonly string[],
 ): readonly string[] {
   return resolved.filter((each) => unrecoveredIn(state, each) !== undefined);
+}
+
+/**
+ * Counts the ended alerts of a notification by how they have ended. Returns undefined if all are known to have recovered.
+ * Only the row of an alert has the evidence, so an alert that is forgotten or has fired again counts as `ended`.
+ */
+export function endingsOf(
+  state: State,
+  { decidedAt, resolved }: Notification,
+): NotificationAnswer['endings'] {
+  const counts: NonNullable<NotificationAnswer['endings']> = {};
+  for (const fingerprint of resolved) {
+    const alert = get(state.alerts, fingerprint);
+    const isKnown = alert?.resolved && Math.min(alert.endsAt, alert.updatedAt) <= decidedAt;
+    const ending =
+      isKnown && alert.replacedBy === undefined
+        ? (unrecoveredIn(state, fingerprint) ?? 'resolved')
+        : 'ended';
+    counts[ending] = (counts[ending] ?? 0) + 1;
+  }
+  return (counts.resolved ?? 0) === resolved.length ? undefined : counts;
 }
 
 /** Rewords the reason of a notification in which at least one alert has ended without a recovery. */

@@ -314,7 +314,8 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
     .toSorted((a, b) => notifiedCount(b) - notifiedCount(a) || b.lines.length - a.lines.length)
     .slice(0, STORIES_SHOWN);
   if (stories.length === 0) return [];
-  const blocks = stories.map(({ fingerprint, lines, replacedBy, resolvedAt, whenFired }): Block => {
+  const blocks = stories.map((story): Block => {
+    const { fingerprint, lines, replacedBy, resolvedAt, unrecovered, whenFired } = story;
     const rows = lines
       .slice(0, STORY_LINES_SHOWN)
       .map((line): readonly Cell[] => [
@@ -324,7 +325,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
       ]);
     const ending =
       replacedBy === undefined
-        ? 'resolved'
+        ? (unrecovered ?? 'resolved')
         : `replaced by ${names.all(replacedBy) || 'a new query'} at`;
     const state =
       resolvedAt === null

@@ -4,6 +4,7 @@ import type { Group, Notification, NotificationStatus, State } from '../../../pr
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { firstOf, type Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
+import { endingsOf, reasonWithoutRecovery } from '../../queries/wording/endings.ts';
 import { readableReason } from '../../queries/wording/names.ts';
 import type { Counted } from './alerts.ts';
 import { html, type Markup } from '../../template/markup.ts';
@@ -75,7 +76,7 @@ export function* notificationsSection(
     title: 'Recent notifications',
     columns: ['Outcome', 'Channel', 'Why', 'About', 'Decided', 'Tries'],
     ...latest,
-    row: ([id, row]) => notificationRow(id, row, now),
+    row: ([id, row]) => notificationRow(state, id, row, now),
     empty: 'No notification was sent in the last day.',
   });
   return { markup, count: latest.count, owedCount };
@@ -95,8 +96,9 @@ const MARKS: Readonly<Record<NotificationStatus, readonly [text: string, tone: s
   replaced: ['⤳ replaced', 'calm'],
 };
 
-function notificationRow(id: string, row: Notification, now: number): Markup {
+function notificationRow(state: State, id: string, row: Notification, now: number): Markup {
   const [text, tone] = MARKS[row.status];
+  const endings = endingsOf(state, row);
   return html`<tr>
     <td data-name="Outcome">
       <span class="mark ${tone}">${text}</span>
@@ -105,11 +107,11 @@ function notificationRow(id: string, row: Notification, now: number): Markup {
     </td>
     <td data-name="Channel">${untrusted(row.integration)}</td>
     <td data-name="Why">
-      ${row.reason}
+      ${endings ? reasonWithoutRecovery(row.reason) : row.reason}
       <p class="why">decision ${id}</p>
     </td>
     <td data-name="About">
-      ${about(row)}
+      ${about({ firing: row.firing.length, ...(endings ?? { resolved: row.resolved.length }) })}
       <p class="why"><code>${untrusted(row.groupText)}</code></p>
     </td>
     <td data-name="Decided">${timeElement(row.decidedAt, now)}</td>
@@ -117,12 +119,10 @@ function notificationRow(id: string, row: Notification, now: number): Markup {
   </tr>`;
 }
 
-function about({ firing, resolved }: Notification): string {
-  const parts = [
-    ...(firing.length > 0 ? [`${firing.length} firing`] : []),
-    ...(resolved.length > 0 ? [`${resolved.length} resolved`] : []),
-  ];
-  return parts.join(', ');
+function about(counts: Readonly<Record<string, number | undefined>>): string {
+  return Object.entries(counts)
+    .flatMap(([word, count]) => (count ? `${count} ${word}` : []))
+    .join(', ');
 }
 
 function nextTry({ status, wakeAt, tries }: Notification, now: number): Markup | string {

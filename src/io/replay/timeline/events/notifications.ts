@@ -29,6 +29,9 @@ import { openEnum, timeField } from '../event-fields.ts';
 
 const fingerprints = z.array(z.string()).readonly();
 
+/** The alerts in `resolved` that have ended without a recovery; absent if there are none. */
+const UNRECOVERED_FIELD = { unrecovered: fingerprints.optional() };
+
 /** The decision to notify one integration about one group, or to withhold the notification. */
 export const decision = defineEvent(
   ['notify', 'withhold'],
@@ -248,17 +251,23 @@ export const attempt = defineEvent(
  */
 export const accepted = defineEvent(
   'accepted',
-  { ...NOTIFICATION_FIELDS, try: z.number(), detail: z.string(), tookMs: z.number() },
+  {
+    ...NOTIFICATION_FIELDS,
+    ...UNRECOVERED_FIELD,
+    try: z.number(),
+    detail: z.string(),
+    tookMs: z.number(),
+  },
   {
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
     text: ({ detail, notification, tookMs, try: tries }) =>
       `unconfirmed: ${detail} (${tookMs} ms, try ${tries} of notification ${notification})`,
     fromTransition: {
-      notification({ acceptance, id, row }, position) {
+      notification({ acceptance, id, row }, position, { before }) {
         if (acceptance === undefined) return [];
         const { detail, tookMs, try: tries } = acceptance;
-        const about = notificationFields(id, row);
+        const about = withUnrecovered(notificationFields(id, row), before);
         return [{ ...position, what: 'accepted', ...about, try: tries, detail, tookMs }];
       },
     },
@@ -276,6 +285,7 @@ export const outcome = defineEvent(
   'outcome',
   {
     ...NOTIFICATION_FIELDS,
+    ...UNRECOVERED_FIELD,
     try: z.number(),
     result: z.enum(['delivered', 'retry', 'rejected', 'unknown']),
     status: z.number(),
@@ -294,10 +304,17 @@ export const outcome = defineEvent(
       return `${answer} (${tookMs} ms, try ${tries} of notification ${notification}${next})`;
     },
     fromTransition: {
-      notification({ id, outcome: command, row }, position) {
+      notification({ id, outcome: command, row }, position, { before }) {
         if (command === undefined) return [];
         const fields = outcomeFields(command, row.status === 'owed' ? row.wakeAt : 0);
-        return [{ ...position, what: 'outcome', ...notificationFields(id, row), ...fields }];
+        return [
+          {
+            ...position,
+            what: 'outcome',
+            ...withUnrecovered(notificationFields(id, row), before),
+            ...fields,
+          },
+        ];
       },
     },
     fromCommand: {
@@ -334,6 +351,7 @@ export const replaced = defineEvent(
   'replaced',
   {
     ...NOTIFICATION_FIELDS,
+    ...UNRECOVERED_FIELD,
     cause: openEnum<GivenUpCause>(),
     /**
      * The id of the notification that a newer decision has created in its place. Null if that decision withholds, and
@@ -349,10 +367,17 @@ export const replaced = defineEvent(
       return `notification ${notification} was given up: ${GIVEN_UP[cause]}${newer}`;
     },
     fromTransition: {
-      notification: ({ givenUp, id, row }, position) =>
+      notification: ({ givenUp, id, row }, position, { before }) =>
         givenUp === undefined
           ? []
-          : [{ ...position, what: 'replaced', ...notificationFields(id, row), ...givenUp }],
+          : [
+              {
+                ...position,
+                what: 'replaced',
+                ...withUnrecovered(notificationFields(id, row), before),
+                ...givenUp,
+              },
+            ],
     },
   },
 );

@@ -32,7 +32,7 @@ export const override = defineEvent(
       if (what === 'cancel')
         return `override ${id}${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${by}`;
       const why = comment === '' ? '' : `: ${comment}`;
-      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} of ${author}${by}${why}`;
+      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} by ${author}${by}${why}`;
     },
     concerns: anySelected,
     fromTransition: {

@@ -68,7 +68,12 @@ export function DeliveryStatus({ status, uncertain }: NotificationAnswer) {
 /** Returns the reason of a notification, such as `escalation step 2 of ops, low urgency`. */
 export function reasonText(notification: NotificationAnswer): string {
   const urgency = notification.onCall?.urgency === 'low' ? ', low urgency' : '';
-  return notification.reason + onCallText(notification) + urgency;
+  return bareReasonText(notification) + onCallText(notification) + urgency;
+}
+
+/** Returns the reason alone. It says `resolved` only if all ended alerts are known to have recovered. */
+export function bareReasonText({ endings, reason }: NotificationAnswer): string {
+  return endings ? reason.replace('alerts resolved', 'alerts ended') : reason;
 }
 
 function onCallText({ onCall = {}, reason }: NotificationAnswer): string {

@@ -18,6 +18,7 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   fired: ['bad', 'firing'],
   resolved: ['good', 'check'],
   closed: ['good', 'check'],
+  expired: ['warn', 'question'],
   replaced: ['calm', 'edit'],
   delivered: ['good', 'notifications'],
   failed: ['bad', 'warning'],

@@ -54,6 +54,8 @@ export interface HistoryEvent {
   readonly closedBy?: { readonly author: string };
   readonly firing?: readonly string[];
   readonly resolved?: readonly string[];
+  /** The alerts in `resolved` that have ended without a recovery. */
+  readonly unrecovered?: readonly string[];
   readonly alerts?: readonly string[];
 }
 
@@ -134,16 +136,20 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
 function keyOf({
   failingSince,
   fingerprint,
+  firing = [],
   group,
+  resolved = [],
   result,
   subject,
   text,
+  unrecovered = [],
   what,
 }: HistoryEvent): readonly unknown[] {
   if (what === 'firing' || what === 'resolved') return [fingerprint];
   // All failed attempts of one outage share an entry, whichever alerts they were about.
   if (result === 'retry' && failingSince !== undefined) return [subject, failingSince];
-  return [what, subject, result, group ?? text];
+  // An entry shows only its newest message, so a page and its resolution must not count as repeats of each other.
+  return [what, subject, result, group ?? text, firing.length, resolved.length, unrecovered.length];
 }
 
 const WORDS: Readonly<Record<string, string>> = {
@@ -172,14 +178,25 @@ const WORDS: Readonly<Record<string, string>> = {
   stopped: 'escalation ended',
 };
 
+/** The words for the causes that end an alert without a recovery. */
+const ENDINGS: Readonly<Record<string, string>> = {
+  replaced: 'replaced',
+  closed: 'closed',
+  expired: 'expired',
+  'page expired': 'expired',
+  'series forgotten': 'expired',
+  'check changed': 'ended',
+  released: 'ended',
+};
+
 /** Returns the word that labels an event, such as `fired`. A kind that `WORDS` lacks is labelled with its own name. */
 export function wordOf(event: HistoryEvent): string {
   const { cause, change, isHeld, isRestored, otherName, problem, result, takenFrom, what } = event;
   if (what === 'ack' && isHeld) return 'held';
   if (what === 'unack' && isHeld) return 'hold ended';
   if (what === 'ack' && takenFrom !== undefined && !isRestored) return 'taken over';
-  if (what === 'resolved' && cause === 'replaced') return 'replaced';
   if (event.closedBy !== undefined) return 'closed';
+  if (what === 'resolved') return ENDINGS[cause ?? ''] ?? what;
   if (what === 'definition') return otherName === undefined ? (change ?? what) : 'renamed';
   if (what === 'obstacle') return event.isGone ? 'reachable' : 'unreachable';
   if (what === 'connection') return problem === null ? 'reconnected' : 'disconnected';

@@ -58,8 +58,7 @@ export function textOf(event: HistoryEvent): string {
   if (summary !== undefined) plain = plain.replace(`: ${JSON.stringify(summary)}`, '');
   // The entry already begins with the word.
   if (what === 'ack') plain = plain.replace(/^acknowledged /, '');
-  // Without its id, "override of ana" would say that Ana is replaced, but Ana is the author.
-  if (what === 'override') plain = plain.replace(`, override ${id} of `, ', by ');
+  if (what === 'override') plain = plain.replace(`, override ${id} by `, ', by ');
   // These events name their author, and the Cluster view has the address of the request.
   if (what === 'ack' || what === 'override' || what === 'page')
     plain = plain.replace(/, actor: address \S+?(?=: |$)/, '');
@@ -108,10 +107,14 @@ function integrationSuffix({ integration = '' }: HistoryEvent): string {
 
 /** Describes a notification by the labels of its group, because the event has only the fingerprints of its alerts. */
 function contentOf(event: HistoryEvent): string {
-  const { firing = [], group = '', resolved = [] } = event;
-  const counts = Object.entries({ firing, resolved })
-    .filter(([, { length }]) => length > 0)
-    .map(([state, { length }]) => counted(length, `${state} alert`));
+  const { firing = [], group = '', resolved = [], unrecovered = [] } = event;
+  const counts = Object.entries({
+    firing: firing.length,
+    resolved: resolved.length - unrecovered.length,
+    ended: unrecovered.length,
+  })
+    .filter(([, count]) => count > 0)
+    .map(([state, count]) => counted(count, `${state} alert`));
   const labels = groupText(group);
   return `${counts.join(' and ') || 'a notification'}${labels && ` of ${labels}`}`;
 }

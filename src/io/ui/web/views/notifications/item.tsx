@@ -24,7 +24,7 @@ interface ItemProps {
 }
 
 export function Item({ isOfPerson, isOpen, notification }: ItemProps) {
-  const { decidedAt, firing, groupLabels, id, integration, receiver, resolved } = notification;
+  const { decidedAt, groupLabels, id, integration, receiver } = notification;
   const line = useRef<HTMLButtonElement>(null);
   // Scroll to an item that starts out open, because a link may open a notification far down the list.
   useLayoutEffect(() => {
@@ -52,7 +52,7 @@ export function Item({ isOfPerson, isOpen, notification }: ItemProps) {
             <span class="soft small">{channelName(integration)}</span>
           </span>
           <span class="soft small">
-            {reasonText(notification)} · {countText(firing.length, resolved.length)}
+            {reasonText(notification)} · {countText(notification)}
           </span>
         </span>
         <Labels labels={groupLabels} />
@@ -63,12 +63,10 @@ export function Item({ isOfPerson, isOpen, notification }: ItemProps) {
   );
 }
 
-function countText(firing: number, resolved: number): string {
-  const parts = [
-    ...(firing > 0 ? [`${firing} firing`] : []),
-    ...(resolved > 0 ? [`${resolved} resolved`] : []),
-  ];
-  return parts.join(', ');
+function countText({ endings, firing, resolved }: NotificationAnswer): string {
+  return Object.entries({ firing: firing.length, ...(endings ?? { resolved: resolved.length }) })
+    .flatMap(([word, count]) => (count ? `${count} ${word}` : []))
+    .join(', ');
 }
 
 function tookText({ attempts, tries }: NotificationAnswer): string {

@@ -16,6 +16,7 @@ import { Icon, type IconName } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import type { Tone } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { bareReasonText } from '../../../components/notifications/delivery-status.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { useData, type Data } from '../../../core/data.ts';
@@ -278,7 +279,7 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   const words = isUndelivered(lastResult) ? 'reached nobody' : outcome;
   return (
     <Step icon={icon} tone={tone} at={first.decidedAt}>
-      <strong>{REASON_WORDS[first.reason] ?? capital(first.reason)}</strong>
+      <strong>{REASON_WORDS[first.reason] ?? capital(bareReasonText(first))}</strong>
       <OnCall {...run} /> {namesReceiver && first.onCall ? 'to' : 'by'}{' '}
       <bdi>{namesReceiver ? integrationName(integration) : channelName(integration)}</bdi>: {words}
       {tries > count && ` after ${tries} tries`}
