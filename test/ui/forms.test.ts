@@ -68,6 +68,15 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await save('The receiver chat is saved.');
   });
 
+  it('propose the ntfy server of the colleagues for a new person', async () => {
+    const { button, channel, field, open, page, put } = await start();
+    await put('people/ana', { ntfy_configs: [{ api_url: `${channel.url}/`, topic: 'ana' }] });
+    await open('edit=people');
+    await field('Name').fill('ben');
+    await button('ntfy').click();
+    expect(await page.getByLabel(/^Server/).inputValue()).toBe(`${channel.url}/`);
+  });
+
   it('keep the chosen channel when a draft is saved over another version', async () => {
     const { button, channel, open, page, put } = await start();
     const hooks = (...names: string[]) => ({

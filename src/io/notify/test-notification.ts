@@ -230,7 +230,7 @@ function deliveryOf(
         fingerprint: id,
         labels,
         annotations: labelsFrom([
-          ['description', 'tocsin check receiver has sent it: nothing is wrong.'],
+          ['description', 'Somebody has sent this message to test the channel. Nothing is wrong.'],
           ['summary', `Test of the receiver ${receiver}`],
         ]),
         generatorUrl: '',

@@ -397,6 +397,9 @@ receivers:
     );
     await textOf(step).not.toContain('on call now');
     await look('override');
+    // Without new-ben, cleo would be her own backup.
+    await step.getByRole('button', { name: 'Take new-ben out of the rotation' }).click();
+    await textOf(step).toContain('cleo is on call and also next in turn, so nobody else is paged.');
     await goTo('Sources');
     await textOf(step).toContain('without a sound. Only alerts with env!="staging" page.');
     await page.getByRole('checkbox', { name: /^Leave out/ }).uncheck();

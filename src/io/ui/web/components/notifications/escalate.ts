@@ -1,9 +1,11 @@
 /** Takes the next escalation step, or closes a page by hand, through the API, and shows the user the result. */
 
-import type { AckAnswer, EscalationAnswer } from '../../../../api/acks.ts';
+import type { EscalationAnswer } from '../../../../api/acks.ts';
+import type { AlertAnswer } from '../../../../api/alertmanager.ts';
+import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
-import { send } from '../../core/request.ts';
+import { read, send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
 import { alertsTitle } from './alert-title.ts';
@@ -15,17 +17,17 @@ const NAMED_MAX = 10_000;
 let isEscalating = false;
 
 /** Takes the next escalation step of alerts, in the user's name. */
-export function escalate(alerts: readonly Pick<AckAnswer, 'fingerprint' | 'labels'>[]): void {
+export function escalate(alerts: readonly string[]): void {
   withAuthor(async (author) => {
     if (isEscalating) return;
     isEscalating = true;
     try {
       const body = {
-        alerts: alerts.slice(0, NAMED_MAX).map(({ fingerprint }) => fingerprint),
+        alerts: alerts.slice(0, NAMED_MAX),
         author,
       };
       const rows = await send<EscalationAnswer[]>('POST', 'tocsin/v1/escalations/next', body);
-      showMessage(escalatedText(alertsTitle(alerts), rows ?? []));
+      showMessage(escalatedText(await subjectOf(alerts), rows ?? []));
     } catch (error) {
       showMessage(messageOf(error), { isProblem: true });
     } finally {
@@ -36,6 +38,13 @@ export function escalate(alerts: readonly Pick<AckAnswer, 'fingerprint' | 'label
 
 /** A fast server can answer between the two clicks of a double click. */
 const DOUBLE_CLICK_MS = 1_000;
+
+/** Names a single alert with its place. The step is already taken, so a failed request only leaves the name out. */
+async function subjectOf(alerts: readonly string[]): Promise<string> {
+  const path = withQuery('tocsin/v1/alerts', { fingerprint: alerts });
+  const found = alerts.length === 1 ? await read<AlertAnswer[]>(path).catch(() => []) : [];
+  return found.length === 1 ? alertsTitle(found) : counted(alerts.length, 'alert');
+}
 
 function escalatedText(subject: string, rows: readonly EscalationAnswer[]): string {
   const [only] = rows;

@@ -126,6 +126,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   const team: Team = { turns: { people, shift, start, location }, wait };
   const isSaved = JSON.stringify(team) === JSON.stringify(stored);
   const running = useRunningShifts(team.turns, names, cluster);
+  const ownBackup = ownBackupText(running ?? []);
   const save = async (): Promise<void> => {
     onSaving();
     await saveTeam(team, names, cluster).finally(cluster.refresh);
@@ -202,6 +203,15 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           />
         </div>
         {running !== null && <Outcome team={team} stored={stored} running={running} />}
+        {ownBackup !== null && (
+          <Note tone="warn">
+            <bdi>{ownBackup}</bdi> To keep a backup, change the order, or{' '}
+            <a href={linkTo(['on-call', names[1] ?? ''], { override: 'new' })}>
+              add an override in <bdi>{names[1]}</bdi>
+            </a>
+            .
+          </Note>
+        )}
         <Problem message={problem} />
         {isSaved ? (
           <Onward isDone to="alerts" />
@@ -306,6 +316,14 @@ function peopleOf(shift: ListedShift | undefined): string {
   return namesText(shift?.people ?? []);
 }
 
+/** Returns a warning if the secondary schedule has only people who are on call in the primary schedule too. */
+function ownBackupText([primary, secondary]: readonly (ListedShift | undefined)[]): string | null {
+  const backups = secondary?.people ?? [];
+  if (backups.length === 0 || !backups.every((name) => primary?.people.includes(name))) return null;
+  const is = backups.length > 1 ? 'are' : 'is';
+  return `${namesText(backups)} ${is} on call and also next in turn, so nobody else is paged.`;
+}
+
 interface OutcomeProps {
   readonly team: Team;
   readonly stored: Team | null;
@@ -334,7 +352,7 @@ function Outcome({ running, stored, team }: OutcomeProps) {
     <p class="outlook" role="status">
       A page goes to {whom(first)}
       {peopleOf(second) === peopleOf(first) ? (
-        `, and repeats every ${wait} until it is acknowledged.${running.length > 1 ? ' Nobody else is paged, because the same person is also next in turn.' : ''}`
+        `, and repeats every ${wait} until it is acknowledged.`
       ) : (
         <>
           . Without an answer in {wait}, it goes to the next in turn, {whom(second)}. It repeats

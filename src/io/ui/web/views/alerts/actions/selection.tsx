@@ -15,7 +15,7 @@ interface SelectionProps {
 }
 
 export function Selection({ rows, onClear }: SelectionProps) {
-  const held = rows.flatMap(({ ack }) => (ack?.held ? ack : []));
+  const held = rows.flatMap(({ ack }) => (ack?.held ? ack.fingerprint : []));
   return (
     <div class="selection" role="status">
       <strong>{rows.length} selected</strong>

@@ -76,7 +76,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         <div class="bar">
           <AckButtons rows={[row]} />
           {canChange && groups.some(({ policy }) => policy !== undefined) && (
-            <Button icon="up" needs="silence" onClick={() => escalate([row.alert])}>
+            <Button icon="up" needs="silence" onClick={() => escalate([fingerprint])}>
               Escalate
             </Button>
           )}

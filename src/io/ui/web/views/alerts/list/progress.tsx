@@ -107,7 +107,7 @@ function Held({ acks, total }: { readonly acks: readonly AckAnswer[]; readonly t
         <Button
           name={`Escalate ${counted(held.length, 'held alert')}`}
           needs="silence"
-          onClick={() => escalate(held)}
+          onClick={() => escalate(held.map(({ fingerprint }) => fingerprint))}
         >
           Escalate
         </Button>

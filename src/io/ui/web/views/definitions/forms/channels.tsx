@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { FormField } from '../../../../../api/forms.ts';
 import type { IntegrationAnswer } from '../../../../../api/notifications.ts';
 import { answerText } from '../../../../../lib/text/failure-text.ts';
@@ -12,7 +13,8 @@ import { CHANNELS_KEY } from '../editor/problems.ts';
 import { isMap } from '../words.ts';
 import { focusSoon, useField } from './draft-context.ts';
 import { Box, Faults, Help } from './parts.tsx';
-import { listOf, newItem, valueAt, type Path } from './values.ts';
+import { usualNtfyServer } from './team-server.ts';
+import { listOf, newItem, valueAt, withValue, type Path } from './values.ts';
 
 /** The number of types that are offered before the user asks for all of them. */
 const OFFERED_FIRST = 8;
@@ -60,9 +62,15 @@ export function Channels({ children, path, types }: ChannelsProps) {
       fault.path.length === path.length + 1 && types.some(({ key }) => key === fault.path.at(-1)),
   );
   const ofAll = useField([...path, CHANNELS_KEY]).own;
+  const people = useData<readonly DefinitionItem[]>(
+    isReadOnly ? null : 'tocsin/v1/definitions/people',
+    ['config'],
+  ).value;
   const add = ({ item, key = '' }: FormField): void => {
     const { length } = listOf(valueAt(value, [key]));
-    set(item && newItem(item), [key, length]);
+    const channel = item && newItem(item);
+    const server = key === 'ntfy_configs' ? usualNtfyServer(people ?? []) : undefined;
+    set(server === undefined ? channel : withValue(channel, ['api_url'], server), [key, length]);
     setAdding(false);
     focusSoon(() => box.current?.querySelector(`[data-channel="${key} ${length}"]`));
   };

@@ -1,0 +1,16 @@
+/** Finds the ntfy server that the team uses, so that a new channel does not send pages to ntfy.sh by accident. */
+
+import type { DefinitionItem } from '../../../../../api/definitions.ts';
+import { listOf, valueAt } from './values.ts';
+
+/** Returns the `api_url` that most ntfy channels of these people have. Returns undefined if most use the default. */
+export function usualNtfyServer(people: readonly DefinitionItem[]): string | undefined {
+  const counts = new Map<unknown, number>();
+  for (const channel of people.flatMap(({ definition }) => listOf(definition['ntfy_configs']))) {
+    const url = valueAt(channel, ['api_url']);
+    counts.set(url, (counts.get(url) ?? 0) + 1);
+  }
+  const [usual] = [...counts].toSorted(([, a], [, b]) => b - a)[0] ?? [];
+  // The server masks a URL that has a password, and a mask cannot be copied to another definition.
+  return typeof usual === 'string' && /^https?:[^<@]*$/.test(usual) ? usual : undefined;
+}
