@@ -74,7 +74,9 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await open('edit=people');
     await field('Name').fill('ben');
     await button('ntfy').click();
-    expect(await page.getByLabel(/^Server/).inputValue()).toBe(`${channel.url}/`);
+    await expect
+      .poll(() => page.getByLabel(/^Server/).inputValue(), { timeout: 20_000 })
+      .toBe(`${channel.url}/`);
   });
 
   it('keep the chosen channel when a draft is saved over another version', async () => {

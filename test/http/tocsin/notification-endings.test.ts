@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import type { NotificationAnswer } from '../../../src/io/api/notifications.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
+import { entries } from '../../../src/projections/store/table.ts';
 import { openDesk } from '../harness.ts';
 
 const FILE = `route: {receiver: team, group_by: [alertname], group_wait: 0s, group_interval: 1m}
@@ -17,6 +18,13 @@ it('tells an alert that has expired from an alert that has recovered', async () 
     desk.clock.advance(ms);
     desk.node.fold([{ kind: 'clock' }]);
     desk.node.decide();
+    for (const [notification, { status }] of entries(desk.node.view().state.notifications)) {
+      if (status !== 'owed') continue;
+      const about = { notification, try: 1 };
+      const answer = { result: 'delivered', status: 200, detail: '', tookMs: 1 } as const;
+      desk.node.fold([{ kind: 'attempt', ...about, node: 'n1' }]);
+      desk.node.fold([{ kind: 'outcome', ...about, ...answer }]);
+    }
   };
   const endings = async (): Promise<unknown> => {
     const rows = (await desk.get('/tocsin/v1/notifications')).json() as NotificationAnswer[];

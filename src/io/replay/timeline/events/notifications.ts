@@ -48,8 +48,7 @@ export const decision = defineEvent(
     tickAt: timeField,
     firing: fingerprints,
     resolved: fingerprints,
-    /** The alerts in `resolved` that have ended without a recovery; absent if there are none. */
-    unrecovered: fingerprints.optional(),
+    ...UNRECOVERED_FIELD,
     muted: z
       .array(z.object({ fingerprint: z.string(), by: z.array(z.string()).readonly() }))
       .readonly(),

@@ -39,11 +39,11 @@ const texts = new WeakMap<Entry, readonly [title: string, all: string]>();
 
 /** How exactly a typed word matches an entry. A lower number is better. */
 const MATCH = {
-  /** The typed word is a whole word of the title, or a whole label value. */
+  /** The typed word is a whole word of the title or the keywords, or a whole label value. */
   exact: 0,
   /** The typed word is a label value without its port or domain, as `web-1` is in `web-1:9100`. */
   host: 1,
-  /** The typed word is a whole word of the other text. */
+  /** The typed word is a whole word of the second line. */
   word: 2,
   /** The typed word is only a part of a word, as `web-1` is in `web-10`. */
   part: 3,
@@ -61,7 +61,8 @@ function matchOf(word: string, title: string, all: string): number {
     const [before, after] = [all[at - 1] ?? ' ', all[end] ?? ' '];
     if (WORD_CHARACTER.test(before) || WORD_CHARACTER.test(after)) continue;
     const isValue = before === '=' || word.includes('=');
-    if (isInTitle || (isValue && after.trim() === '')) return MATCH.exact;
+    const isKeyword = at > all.lastIndexOf('\n');
+    if (isInTitle || isKeyword || (isValue && after.trim() === '')) return MATCH.exact;
     best = Math.min(best, isValue ? MATCH.host : MATCH.word);
   }
   return best;

@@ -2,7 +2,6 @@
 
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { FormField } from '../../../../../api/forms.ts';
 import type { IntegrationAnswer } from '../../../../../api/notifications.ts';
 import { answerText } from '../../../../../lib/text/failure-text.ts';
@@ -62,14 +61,10 @@ export function Channels({ children, path, types }: ChannelsProps) {
       fault.path.length === path.length + 1 && types.some(({ key }) => key === fault.path.at(-1)),
   );
   const ofAll = useField([...path, CHANNELS_KEY]).own;
-  const people = useData<readonly DefinitionItem[]>(
-    isReadOnly ? null : 'tocsin/v1/definitions/people',
-    ['config'],
-  ).value;
-  const add = ({ item, key = '' }: FormField): void => {
+  const add = async ({ item, key = '' }: FormField): Promise<void> => {
+    const server = key === 'ntfy_configs' ? await usualNtfyServer() : undefined;
     const { length } = listOf(valueAt(value, [key]));
     const channel = item && newItem(item);
-    const server = key === 'ntfy_configs' ? usualNtfyServer(people ?? []) : undefined;
     set(server === undefined ? channel : withValue(channel, ['api_url'], server), [key, length]);
     setAdding(false);
     focusSoon(() => box.current?.querySelector(`[data-channel="${key} ${length}"]`));
@@ -121,7 +116,7 @@ export function Channels({ children, path, types }: ChannelsProps) {
           (channels.length === 0 || isAdding ? (
             <div class="offers" role="group" aria-label="Add a channel">
               {types.slice(0, offersAll ? undefined : OFFERED_FIRST).map((type) => (
-                <Button key={type.key} onClick={() => add(type)}>
+                <Button key={type.key} onClick={() => void add(type)}>
                   {type.title}
                 </Button>
               ))}

@@ -1,10 +1,12 @@
 /** Finds the ntfy server that the team uses, so that a new channel does not send pages to ntfy.sh by accident. */
 
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
+import { read } from '../../../core/request.ts';
 import { listOf, valueAt } from './values.ts';
 
-/** Returns the `api_url` that most ntfy channels of these people have. Returns undefined if most use the default. */
-export function usualNtfyServer(people: readonly DefinitionItem[]): string | undefined {
+/** Returns the `api_url` that most ntfy channels of people have. Returns undefined if most use the default server. */
+export async function usualNtfyServer(): Promise<string | undefined> {
+  const people = await read<DefinitionItem[]>('tocsin/v1/definitions/people').catch(() => []);
   const counts = new Map<unknown, number>();
   for (const channel of people.flatMap(({ definition }) => listOf(definition['ntfy_configs']))) {
     const url = valueAt(channel, ['api_url']);
