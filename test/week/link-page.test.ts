@@ -14,6 +14,16 @@ test('the page names the alert and its host, in the first line and in each item'
     expect(page).toContain(`HostDown on node-${n}: No answer to ping Firing for 2m`);
 });
 
+test('the first line does not count acknowledged alerts among the alerts to acknowledge', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(...hosts(1, 6)),
+    '03:01': (week) =>
+      week.posts('/tocsin/v1/acks', { filter: '{instance="node-6"}', author: 'cem' }),
+    '03:02': (week) => week.opensLink('ana'),
+  });
+  expect(ledger).toMatch(/5 alerts to acknowledge .*No answer to ping, and 4 more/);
+});
+
 test('the page says who has silenced an alert, until the silence ends', async () => {
   const { ledger } = await play({
     '03:00': (week) => week.fires(host(1)),

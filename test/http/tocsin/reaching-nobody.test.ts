@@ -246,6 +246,7 @@ describe('the alerts that reach nobody', () => {
     expect(await detailsOf(desk, '?reachesNobody=true')).toHaveLength(3);
     expect((await desk.get('/tocsin/v1/alerts/details?reachesNobody=maybe')).status).toBe(400);
     expect((await desk.get('/metrics')).text).toContain('\ntocsin_alerts_reaching_nobody 3\n');
+    expect((await desk.get('/status')).text).toContain('3 alerts reach nobody.');
   });
 
   it('get a proposed subscription that leaves the alerts of other routes alone', async () => {

@@ -123,7 +123,8 @@ export function* ackPage({
   const shown = [...open, ...held, ...silenced, ...taken].slice(0, ALERTS_SHOWN);
   const shownAlerts = shown.map((each) => existing(state.alerts, each));
   const summaries = shownAlerts.map((each) => summaryOf(state, each, shownAlerts, now));
-  const rest = alerts.length - 1;
+  // The first line continues the heading, so it counts only the kind of alerts that the heading counts.
+  const rest = ([open, held, silenced].find(({ length }) => length > 0) ?? taken).length - 1;
   const names = namesText([...others]);
   let heading =
     own === undefined ? `Already acknowledged by ${names}` : `Acknowledged by ${author}`;

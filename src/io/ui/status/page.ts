@@ -15,6 +15,7 @@ import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { PageFacts, StatusPage } from '../../ports/ui.ts';
 import { expiredAlerts } from '../../queries/alerts/expired-alerts.ts';
+import { alertsReachingNobody } from '../../queries/alerts/reach.ts';
 import { alertsSection, pendingSection } from './alerts.ts';
 import { deliveriesSection } from './deliveries.ts';
 import { groupsSection, notificationsSection } from './decisions.ts';
@@ -58,6 +59,8 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
     unknownChecks: new Set([...unmatched, ...unknown.keys()]).size,
     expired: (yield* expiredAlerts(view.state))?.count ?? 0,
     firing: alerts.count,
+    reachingNobody:
+      (yield* alertsReachingNobody({ state: view.state, now, localTimeIn }))?.count ?? 0,
     pending: pending.count,
     owed: notifications.owedCount,
     groups: view.state.groups.size,

@@ -8,6 +8,8 @@ import { untrusted } from './words.ts';
 
 export interface Counts {
   readonly firing: number;
+  /** The number of firing alerts that reach nobody, and are not dropped on purpose. */
+  readonly reachingNobody: number;
   readonly pending: number;
   /** The number of alerts that have recently ended because their sender fell silent. */
   readonly expired: number;
@@ -24,7 +26,7 @@ export interface Counts {
 export function summary(counts: Counts, facts: PageFacts): Markup {
   return html`<section class="summary" role="status" aria-label="Summary">
     <p class="verdict">${verdict(counts, facts)}</p>
-    ${downWarning(facts)}
+    ${reachWarning(counts)} ${downWarning(facts)}
     <dl>
       ${tile('Firing', counts.firing, counts.firing > 0 ? 'bad' : 'good')}
       ${tile('Pending', counts.pending, counts.pending > 0 ? 'warn' : 'calm')}
@@ -37,6 +39,12 @@ export function summary(counts: Counts, facts: PageFacts): Markup {
 /** The names of the members that are down. */
 export function downNames({ status }: PageFacts): readonly string[] {
   return status.members.filter(({ health }) => health === 'down').map(({ name }) => name);
+}
+
+function reachWarning({ reachingNobody }: Counts): Part {
+  if (reachingNobody === 0) return '';
+  const alerts = counted(reachingNobody, 'alert reaches', 'alerts reach');
+  return html`<p class="verdict">✗ ${alerts} nobody.</p>`;
 }
 
 function downWarning(facts: PageFacts): Part {
