@@ -228,7 +228,8 @@ async function textsOf(
     const notification = withShiftPostscript(delivery.notification, postscript);
     return preparedTexts({ ...delivery, notification }, context);
   }
-  if (!usesSummary(type, delivery.notification)) return preparedTexts(delivery, context);
+  if (!usesSummary(type, delivery.notification, delivery.state?.()))
+    return preparedTexts(delivery, context);
   return preparedTexts({ ...delivery, summary: await runInSlices(summaryOf(delivery)) }, context);
 }
 

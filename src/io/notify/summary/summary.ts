@@ -3,9 +3,10 @@
 import { labelValue } from '../../../commands/labels.ts';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { sendsMessages } from '../../../projections/notifications/notices.ts';
-import type { Notification } from '../../../projections/state.ts';
+import type { Notification, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
+import { hasAlertWithPolicy } from '../../lib/paged-alerts.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { Summary } from '../template-data.ts';
@@ -47,19 +48,23 @@ const OWNED_TAGS: Readonly<Partial<Record<Notification['reason'], string>>> = {
 };
 
 /**
- * Whether the default texts of an integration of this type are made of the summary. A plain receiver of a route without
- * a policy keeps Alertmanager's texts, if Alertmanager has its type. Those texts would show the hashed id of an
- * intake's alert in place of its summary, so a message with such an alert is always made of the summary.
- * So is a message with the alert of `delivery_failures`, whose cause Alertmanager's text for Slack would leave out.
+ * Whether the default texts of an integration of this type are made of the summary. A plain receiver keeps
+ * Alertmanager's texts, if Alertmanager has its type and no policy pages an alert of the message.
+ *
+ * Alertmanager's texts would show the hashed id of an intake's alert in place of its summary, so a message with such an
+ * alert is always made of the summary. So is a message with the alert of `delivery_failures`, whose cause
+ * Alertmanager's text for Slack would leave out.
  */
-export function usesSummary(type: string, { alerts, onCall = {} }: Notification): boolean {
+export function usesSummary(type: string, notification: Notification, state?: State): boolean {
+  const { alerts, onCall = {} } = notification;
   if (alerts.length === 0 || type === 'webhook') return false;
   if (alerts.some(({ labels }) => isOfIntake(labels))) return true;
   if (!sendsMessages(type)) return false;
   if (alerts.some(({ labels }) => labelValue(labels, 'alertname') === FAILURES_ALERT_NAME))
     return true;
   const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
-  return isOnCall || type === 'ntfy' || type === 'twilio';
+  if (isOnCall || type === 'ntfy' || type === 'twilio') return true;
+  return state !== undefined && hasAlertWithPolicy(state, notification);
 }
 
 /** Each text is worded only when a template reads it. */

@@ -1,0 +1,42 @@
+/** A week on call: a subscription pages, and the route of #ops has no policy. `week.ts` describes the team and the ledgers. */
+
+import { expect, test } from 'vitest';
+import { disk, play, type Week } from './week.ts';
+
+const SUBSCRIPTION = {
+  sections: 'subscriptions: [{name: on-call, matchers: [severity=critical], escalation: ops}]',
+  postsAcknowledgements: true,
+};
+const removePolicyOfRoute = (week: Week): void =>
+  week.editsFile('escalation: ops, routes', 'routes');
+
+test('#ops still reads what is wrong and where, and its link stops the escalation', async () => {
+  const { ledger, woken } = await play(
+    {
+      '02:50': removePolicyOfRoute,
+      '03:00': (week) => week.fires(disk('critical')),
+      '03:02': (week) => week.usesLinkInSlack(),
+      '03:20': (week) => week.heals(disk('critical')),
+      '03:26': null,
+    },
+    SUBSCRIPTION,
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toContain(
+    '#ops post 1  [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | <LINK|Acknowledge>',
+  );
+  expect(ledger).toContain('[ACKNOWLEDGED:1] DiskFull on db-1 (critical)');
+  expect(ledger).toContain('#ops edit 1  [RESOLVED] DiskFull on db-1 (critical)');
+});
+
+test("an alert that no policy pages keeps Alertmanager's texts, and has no link", async () => {
+  const { ledger } = await play(
+    {
+      '02:50': removePolicyOfRoute,
+      '03:00': (week) => week.fires(disk('warning')),
+      '03:01': null,
+    },
+    SUBSCRIPTION,
+  );
+  expect(ledger).toMatch(/#ops post 1 {2}\[FIRING:1\] DiskFull \(db-1 warning\)\n$/);
+});
