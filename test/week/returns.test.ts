@@ -154,8 +154,8 @@ test('an alert that keeps flapping climbs to Ben', async () => {
     04:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     04:00:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     04:00:30 #ops post 4  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
-    04:03:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 2. Acknowledge: LINK
-    04:03:30 ben SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
+    04:03:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
+    04:03:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     "
   `);
 });
@@ -244,4 +244,45 @@ test('the page of a return says how to get quiet, and Ana sleeps after she follo
     '03:10:30 ana ntfy',
     '03:10:30 ana SMS',
   ]);
+});
+
+test.each([
+  ['within group_wait', '03:00:10', '03:00:13'],
+  ['and its group is forgotten', '03:00:10', '03:04'],
+])(
+  'an alert dips before anybody has heard of it, %s: its first page does not call it a return',
+  async (_, heals, returns) => {
+    const { ledger } = await play({
+      '03:00': (week) => week.fires(host(1)),
+      [heals]: (week) => week.heals(host(1)),
+      [returns]: (week) => week.fires(host(1)),
+      '03:05': null,
+    });
+    expect(ledger).toMatch(/ana SMS +FIRING HostDown/);
+    expect(ledger).not.toMatch(/returned|flaps/);
+  },
+);
+
+test('Ana reads that an alert has returned, but Ben, who takes over the shift, does not', async () => {
+  const { ledger } = await play({
+    '08:45': (week) => week.fires(host(1)),
+    '08:47': (week) => week.heals(host(1)),
+    '08:55': (week) => week.fires(host(1)),
+    '09:01': null,
+  });
+  expect(ledger).toMatch(/ana SMS .* The alert has returned/);
+  expect(ledger).toMatch(/ben SMS +\[HAND-OVER\]/);
+  expect(ledger).not.toMatch(/ben .*returned/);
+});
+
+test('an alert dips during a snooze: the page at the end of the snooze does not call it a return', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:01': (week) => week.usesLinkFor('ana', '10m'),
+    '03:02:00': (week) => week.heals(host(1)),
+    '03:02:03': (week) => week.fires(host(1)),
+    '03:12': null,
+  });
+  expect(ledger).toMatch(/03:11:00 ana SMS .* ran out/);
+  expect(ledger).not.toMatch(/ana .*returned/);
 });

@@ -17,6 +17,7 @@ import { get } from '../../../projections/store/table.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import type { Delivery } from '../../ports/notifier.ts';
+import { returnsAmong } from './returns.ts';
 import {
   fingerprintAt,
   higherSeverities,
@@ -41,7 +42,7 @@ export interface Downgrade {
 export interface Sections {
   /** The firing alerts with which the message begins. */
   readonly leading: readonly NotifiedAlert[];
-  /** The alerts of `leading` that are news to the integration, and had resolved shortly before they fired. */
+  /** The alerts of `leading` that are news to the integration, and that its reader knows from before a short resolution. */
   readonly returned: readonly NotifiedAlert[];
   readonly downgrades: readonly Downgrade[];
   /** The other firing alerts that nobody has acknowledged. */
@@ -105,7 +106,8 @@ export function* sectionsOf(
   const unlessLeading = (list: NotifiedAlert[]): NotifiedAlert[] => (list === leading ? [] : list);
   const rest = (lists: ByNews): readonly NotifiedAlert[] =>
     unlessLeading(lists.news).concat(unlessLeading(lists.known));
-  const returned = leading === known ? [] : yield* returnsAmong(delivery, leading);
+  const state = leading === known ? undefined : delivery.state?.();
+  const returned = state ? yield* returnsAmong(state, delivery.notification, leading) : [];
   return { leading, returned, downgrades, open: rest(open), acknowledged: rest(owned), ...ended };
 }
 
@@ -124,20 +126,6 @@ function repeatedEndTest({ state }: Summarized): (alert: NotifiedAlert) => boole
     ended.add(incident);
     return isRepeated;
   };
-}
-
-function* returnsAmong(
-  { state }: Summarized,
-  alerts: readonly NotifiedAlert[],
-): Steps<readonly NotifiedAlert[]> {
-  const returned: NotifiedAlert[] = [];
-  for (const alert of alerts) {
-    yield;
-    const row = state && get(state().alerts, alert.fingerprint);
-    // The edit or preview of an earlier message must not mention a later return.
-    if (row?.hasReturned === true && row.startsAt <= alert.startsAt) returned.push(alert);
-  }
-  return returned;
 }
 
 type Ending = 'resolved' | 'expired' | 'edited' | 'forgotten' | 'closed';
