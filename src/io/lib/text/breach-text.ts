@@ -56,7 +56,7 @@ export function describeBreach(config: Config, alert: CheckAlert): DescribedBrea
     const missingMs = threshold?.missingMs ?? Number(MISSING.exec(when)?.[1] ?? 0);
     const text =
       missingMs > 0
-        ? `${resolved ? 'Had no' : 'No'} reading for ${durationText(missingMs)}`
+        ? `${resolved ? 'Had no' : 'No'} reading for at least ${durationText(missingMs)}`
         : `${resolved ? 'Fired' : 'Fires'} when ${when}`;
     return { instance, value: null, text };
   }
