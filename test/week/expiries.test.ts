@@ -138,3 +138,16 @@ test('Ana is on call and her own acknowledgement runs out: she gets the page and
     '2   [RESOLVED]',
   ]);
 });
+
+test('the page that ends the snooze of Ana calls her "You", and #ops reads her name', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:01': (week) => week.usesLinkFor('ana', '10m'),
+    '03:04': (week) => week.fires(host(2)),
+    '03:06': (week) => week.usesLinkFor('ana', '2m'),
+    '03:12': null,
+  });
+  expect(ledger).toMatch(/03:05:30 ana SMS .* You have acknowledged node-1/);
+  expect(ledger).toMatch(/03:05:30 #ops post .* ana has acknowledged node-1/);
+  expect(ledger).toMatch(/ana SMS .* You had \S+, but the acknowledgement ran out/);
+});

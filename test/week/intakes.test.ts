@@ -89,7 +89,7 @@ test('two problems of one intake share a group: a person closes one, and the oth
     03:02:00 #ops edit 1  [FIRING:2] Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Acknowledged by ana
     03:03:00 > POST /tocsin/v1/alerts/close {"filter":"{intake_id=\\"4712\\"}","author":"ben"}
     03:03:00 #ops edit 1  [FIRING:1] Backup failed (zabbix, critical, nas-1) | 1 of 2 alerts closed by ben; 1 of 2 alerts acknowledged by ana
-    03:05:30 ana ntfy 2   [UPDATE] Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | ana has acknowledged Backup failed (zabbix, critical, nas-1). | Acknowledge: LINK
+    03:05:30 ana ntfy 2   [UPDATE] Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | You have acknowledged Backup failed (zabbix, critical, nas-1). | Acknowledge: LINK
     03:18:00 #ops edit 1  [FIRING:1] Backup failed (zabbix, critical, nas-1) | 1 of 2 alerts no longer firing; 1 of 2 alerts acknowledged by ana
     03:20:00 #ops edit 1  [EXPIRED] Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain. | 1 of 2 alerts no longer firing; 1 of 2 alerts no longer reported by the sender
     03:20:30 ana ntfy 2   [EXPIRED] Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain. | Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain.

@@ -61,7 +61,7 @@ export interface Story {
 }
 
 interface ExpiredAcks {
-  /** The names of the people who had the alerts. */
+  /** The names of the people who had the alerts. The reader comes first, as `You`. */
   readonly authors: string;
   readonly alerts: Listing;
   /** Whether the alerts are exactly the alerts that the headline names. */
@@ -160,7 +160,9 @@ function* expiredAcksOf(
   const areInHeadline =
     alerts.length === headlineCount && alerts.at(-1) === firing[headlineCount - 1];
   return {
-    authors: namesText([...names]),
+    authors: namesText(
+      names.delete(notification.onCall?.person ?? '') ? ['You', ...names] : [...names],
+    ),
     alerts: yield* listingOf(alerts),
     areInHeadline,
     wereHeld,
@@ -311,10 +313,16 @@ export function ownerLines({ notification, owners, requester, topic }: Story): r
     return [`${owners} has taken over from you. Later pages still go to whoever is on call.`];
   if (reason === 'acknowledged') return [`Acknowledged by ${owners}.`];
   // These words are also true of a held alert, which its owner may not have seen yet.
-  const hasIt = `${owners} ${owners.includes(', ') ? 'have' : 'has'} it.`;
+  const hasIt = `${whoHas(owners, notification)} it.`;
   if (onCall?.heldUntil === undefined) return [hasIt];
   const until = timeText(onCall.heldUntil, decidedAt);
   return [`${hasIt} No page for it until ${until}.`];
+}
+
+/** Returns words such as `ben has` or `ana, ben have`, and `You have` if the reader is the only owner. */
+function whoHas(owners: string, { onCall }: Notification, adverb = ''): string {
+  if (owners === onCall?.person) return `You${adverb} have`;
+  return `${owners}${adverb} ${owners.includes(', ') ? 'have' : 'has'}`;
 }
 
 /** Returns the sentence that says how the severity of the first alert has risen, if it has. */
@@ -357,9 +365,10 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const about = (words: string, alerts: Listing): readonly string[] =>
     alerts.count === 0 ? [] : [`${words} ${phrases.places(alerts, max)}.`];
   const ownerWords = (authors: string): string => {
-    if (authors.includes(', ')) return hasHeld ? `${authors} have` : `Acknowledged by ${authors}:`;
-    if (authors === story.owners) return `${authors} also has`;
-    return hasHeld ? `${authors} has` : `${authors} has acknowledged`;
+    const has = whoHas(authors, story.notification);
+    if (authors.includes(', ')) return hasHeld ? has : `Acknowledged by ${authors}:`;
+    if (authors === story.owners) return whoHas(authors, story.notification, ' also');
+    return hasHeld ? has : `${has} acknowledged`;
   };
   // If the headline has owners, an earlier sentence has already said who has the incident, and until when.
   const endOfHold =
