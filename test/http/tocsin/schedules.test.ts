@@ -11,7 +11,7 @@ import { oncallCommand } from '../../../src/io/cli/client/oncall.ts';
 import { strandedOverrideWarnings } from '../../../src/io/daemon/config/stranded-overrides.ts';
 import { FUTURE_SHIFTS_MAX } from '../../../src/io/queries/on-call/calendar-shifts.ts';
 import { longIt } from '../../support/long.ts';
-import { interval, span } from '../../support/scenario-config.ts';
+import { interval, route, span } from '../../support/scenario-config.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
 
@@ -380,6 +380,28 @@ describe('tocsin oncall', () => {
       'berlin cy -d 2h',
     ])
       expect(await run(`override ${line}`)).toMatchObject({ exit: 0, stderr: '' });
+  });
+
+  it('warns of an override of a schedule that no policy in use names', async () => {
+    const escalations = ['primary', 'berlin'].map((name) => ({
+      name: `ops-${name}`,
+      steps: [{ notify: [name], waitMs: HOUR }],
+    }));
+    const { url } = await openDesk(
+      {},
+      {
+        route: { ...route(), receiver: 'ana', escalation: 'ops-berlin' },
+        receivers: PEOPLE,
+        schedules: SCHEDULES,
+        escalations,
+      },
+    );
+    const run = (name: string) =>
+      oncall('override', name, 'cy', '-d', '2h', '--url', url, '--timeout', '1m');
+    expect((await run('primary')).stderr).toMatch(
+      /^warning: no route or subscription uses a policy that names the schedule "primary"/,
+    );
+    expect(await run('berlin')).toMatchObject({ exit: 0, stderr: '' });
   });
 
   it('overrides, lists and cancels on a node, with times in the zone of the schedule', async () => {

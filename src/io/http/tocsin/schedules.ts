@@ -11,6 +11,7 @@ import {
   OVERRIDES_PER_SCHEDULE_MAX,
   peopleOfOverride,
 } from '../../../commands/on-call/overrides.ts';
+import { configOf } from '../../../projections/match/routing.ts';
 import { hasPerson } from '../../../projections/on-call/directory.ts';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import type { Roster, Shift } from '../../../projections/on-call/schedules/shifts.ts';
@@ -20,6 +21,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
+import { unusedScheduleWarnings } from '../../queries/on-call/lost-policies.ts';
 import { ownBackupWarnings } from '../../queries/on-call/own-backups.ts';
 import {
   onCallNow,
@@ -215,9 +217,11 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   // The fold drops the command if a concurrent request has reached the limit first.
   if (!hasOverride(modules, schedule, id)) return tooMany(c);
   const rosterOf = (name: string): Roster | undefined => rostersOf(modules, name)[0];
-  const warnings = await c
-    .get('work')
-    .steps(ownBackupWarnings(rosterOf, { ...posted.value, schedule }));
+  const work = c.get('work');
+  const warnings = [
+    ...(await work.steps(unusedScheduleWarnings(configOf(state).command.config, schedule))),
+    ...(await work.steps(ownBackupWarnings(rosterOf, { ...posted.value, schedule }))),
+  ];
   return c.json({ id, ...(warnings.length > 0 && { warnings }) });
 }
 

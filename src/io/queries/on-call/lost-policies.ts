@@ -1,4 +1,7 @@
-/** Warns of an edit after which future alerts may wake nobody. These warnings do not depend on what fires now. */
+/**
+ * Warns of an edit after which future alerts may wake nobody, and of an override that no alert will use. These warnings
+ * do not depend on what fires now.
+ */
 
 import type { Config } from '../../../commands/config/config.ts';
 import { allRoutes, configOf, routingOf } from '../../../projections/match/routing.ts';
@@ -40,6 +43,27 @@ export function* lostPolicyWarnings(before: State, after: State): Steps<readonly
   return warnings;
 }
 
+/**
+ * Warns if policies are in use, but none of them names the schedule. An override of that schedule then changes no page,
+ * as happens when somebody overrides the old schedule after a move to an imported policy.
+ */
+export function* unusedScheduleWarnings(
+  config: Config,
+  schedule: string,
+): Steps<readonly string[]> {
+  const used = yield* usedPolicies(config);
+  const policies = (config.escalations ?? []).filter(({ name }) => used.has(name));
+  const isNamed = policies.some(({ steps }) =>
+    steps.some(({ notify }) => notify.includes(schedule)),
+  );
+  if (policies.length === 0 || isNamed) return [];
+  return [
+    `no route or subscription uses a policy that names the schedule ${JSON.stringify(schedule)}, so this override ` +
+      'changes only who gets pages by hand (hint: to change who is paged for alerts, override a schedule of a policy in use)',
+  ];
+}
+
+/** Returns the names of the policies that a route or a subscription uses. */
 function* usedPolicies(config: Config): Steps<ReadonlySet<string>> {
   const names = new Set<string>();
   for (const { route } of allRoutes(routingOf(config))) {
