@@ -137,7 +137,7 @@ describe('the story of an alert', () => {
         "  00:01:00.000                 #15      silence 5e1f1234 of alice holds for 1m",
         "  00:01:07.000 – 00:01:57.000  #17      web not notified: muted by silence 5e1f1234 of alice  ×6",
         "  00:02:00.000                 #23      silence 5e1f1234 of alice ended: its time was over",
-        "  00:02:07.000                 #25      web notified: first notification  122.000 s after it began = 10.000 for + 2.000 group wait + 110.000 muted",
+        "  00:02:07.000                 #25      web notified: first notification  122.000 s after it began = 10.000 for + 105.000 muted + 7.000 group interval",
       ]
     `);
   });

@@ -20,7 +20,7 @@ const latencySchema = z
     groupMs: z
       .number()
       .describe(
-        'Time spent waiting for `group_wait`, or for the next tick of a group that was notified before.',
+        'Time spent waiting for `group_wait` or `group_interval`, while nothing muted the alert.',
       ),
     mutedMs: z
       .number()
@@ -87,6 +87,12 @@ const storyLineSchema = z.object({
   latency: latencySchema
     .nullable()
     .describe('Set for the first notification of a firing alert, and null otherwise.'),
+  groupIntervalMs: z
+    .number()
+    .optional()
+    .describe(
+      'The part of `latency.groupMs` that was spent waiting for `group_interval`. Absent if it is 0.',
+    ),
 });
 
 export type StoryLine = z.infer<typeof storyLineSchema>;

@@ -14,7 +14,9 @@ const latency = z
     deferredMs: z.number().default(0).describe('Time for which the alert was deferred.'),
     groupMs: z
       .number()
-      .describe('Time spent waiting for `group_wait`, or for the next tick of the group.'),
+      .describe(
+        'Time from the firing until the decision: `group_wait`, `group_interval`, and any time for which the alert was muted.',
+      ),
     leaderMs: z.number().describe('Time without a leader. It is not counted in any other key.'),
     queueMs: z.number().describe('Time between the decision and the first attempt.'),
     receiverMs: z

@@ -1,8 +1,9 @@
 /** The report's section on how long the first notification of each alert took, and where the time went. */
 
 import { addToList } from '../../../projections/store/collections.ts';
-import type { Latency, Stories } from '../../api/stories.ts';
+import type { Stories } from '../../api/stories.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
+import { latencyParts, totalMsOf, type LatencyPart } from '../story/latency-parts.ts';
 import type { Cell, Section } from './blocks.ts';
 import type { ReportedNotification } from './notifications.ts';
 import type { Report } from './report.ts';
@@ -11,31 +12,21 @@ import { shortSpanText } from './times.ts';
 
 const ROWS_MAX = 40;
 
-const STAGES: readonly (readonly [keyof Latency, string])[] = [
-  ['forMs', 'for'],
-  ['deferredMs', 'deferred'],
-  ['groupMs', 'group'],
-  ['mutedMs', 'muted'],
-  ['routingMs', 'routing'],
-  ['queueMs', 'queue'],
-  ['receiverMs', 'receiver'],
-  ['leaderMs', 'no leader'],
-];
-
 interface Row {
   readonly fingerprint: string;
   readonly receiver: string;
   readonly at: number;
-  readonly latency: Latency;
+  readonly parts: readonly LatencyPart[];
   readonly totalMs: number;
 }
 
 function rowsOf(stories: Stories['stories']): readonly Row[] {
   return stories.flatMap(({ fingerprint, lines }) =>
-    lines.flatMap(({ at, latency, receiver }) => {
+    lines.flatMap((line) => {
+      const { at, latency, receiver } = line;
       if (latency === null) return [];
-      const totalMs = STAGES.reduce((sum, [stage]) => sum + latency[stage], 0);
-      return [{ fingerprint, receiver, at: Date.parse(at), latency, totalMs }];
+      const parts = latencyParts(line);
+      return [{ fingerprint, receiver, at: Date.parse(at), parts, totalMs: totalMsOf(parts) }];
     }),
   );
 }
@@ -77,17 +68,14 @@ export function latencySection({ names, report, times }: SectionContext): readon
   const together = new Map<string, { readonly row: Row; readonly alerts: string[] }>();
   for (const row of all) {
     // Alerts of one group have the same latency, so they share a row.
-    const key = JSON.stringify([row.at, row.receiver, row.latency]);
+    const key = JSON.stringify([row.at, row.receiver, row.parts]);
     const same = together.get(key);
     if (same === undefined) together.set(key, { row, alerts: [row.fingerprint] });
     else same.alerts.push(row.fingerprint);
   }
   const shown = [...together.values()].slice(0, ROWS_MAX);
   const rows = shown.map(({ alerts, row }) => {
-    const { at, latency, receiver, totalMs } = row;
-    const parts = STAGES.flatMap(([stage, name]) =>
-      latency[stage] === 0 ? [] : [{ name, ms: latency[stage] }],
-    );
+    const { at, parts, receiver, totalMs } = row;
     const text = parts.map(({ ms, name }) => `${name} ${shortSpanText(ms)}`).join(', ');
     const shares = parts.map(({ ms, name }) => ({ name, fraction: ms / longest.totalMs }));
     const where: Cell = { text, shares: { title: text, parts: shares } };

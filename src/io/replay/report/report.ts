@@ -108,6 +108,7 @@ export async function reportOf(
     follower: { begin: () => undefined, entry: (folded) => take(folded) },
   });
   const take = (folded: Folded): void => {
+    collector.entry(folded);
     if (!isInRange(range, folded.index, folded.batch.at)) {
       const lead = folded.batch.commands.find((command) => command.kind === 'lead');
       if (entries === 0) leader = lead?.node ?? leader;

@@ -80,9 +80,9 @@ td[data-name=""]:first-child { color: var(--soft); width: 190px; }
 td[data-name="Where the time went"] { width: 42%; }
 td .soft { font-size: 12px; }
 .shares { width: 100%; display: block; margin: 6px 0 2px; }
-.stage-for { fill: var(--s1); } .stage-group { fill: var(--s2); } .stage-muted { fill: var(--s3); } .stage-routing { fill: var(--s4); }
+.stage-for { fill: var(--s1); } .stage-group-wait { fill: var(--s2); } .stage-muted { fill: var(--s3); } .stage-routing { fill: var(--s4); }
 .stage-queue { fill: var(--s5); } .stage-receiver { fill: var(--s6); } .stage-no-leader { fill: var(--s7); }
-.stage-deferred { fill: var(--s1); opacity: .5; }
+.stage-deferred { fill: var(--s1); opacity: .5; } .stage-group-interval { fill: var(--s2); opacity: .5; }
 details { border-top: 1px solid var(--faint); padding: 6px 0; }
 summary { cursor: pointer; }
 summary:focus-visible { outline: 2px solid var(--config); outline-offset: 2px; }

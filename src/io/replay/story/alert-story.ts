@@ -54,6 +54,7 @@ import { StageClock } from './stage-clock.ts';
 import { END_NOT_KNOWN, linesJson, StoryLines, type LineContent } from './story-lines.ts';
 import { unrecoveredIn } from '../../queries/wording/endings.ts';
 import { deferredText } from '../../queries/wording/waiting.ts';
+import { Waits } from './waits.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
@@ -73,6 +74,8 @@ export class AlertStory {
   readonly #progress = new Map<string, Progress>();
   /** Measures the current episode. Null while the alert is resolved, or if the start of the episode was not seen. */
   #clock: StageClock | null = null;
+  /** What the last firing has waited for. Null if the alert has not fired in the range. */
+  #waits: Waits | null = null;
   #episode = 0;
   #firings = 0;
   #firedAt: number | null = null;
@@ -186,6 +189,8 @@ export class AlertStory {
     const { annotations, at, check, generatorUrl, labels, value } = event;
     if (this.#clock === null || check === null) this.#begin('group', at);
     else this.#clock.move('group', at);
+    this.#waits = new Waits(this.fingerprint, this.#labels, at);
+    this.#waits.onJoined(state, at);
     if (state !== null) this.#trail.begin(state, this.fingerprint);
     for (const progress of this.#progress.values()) progress.knowsOfLastFiring = false;
     this.#firings++;
@@ -243,10 +248,11 @@ export class AlertStory {
     const { at, firing, integration, muted, reason, resolved, what } = event;
     const progress = this.#progressOf(integration, state);
     const by = muted.find(({ fingerprint }) => fingerprint === this.fingerprint)?.by;
+    this.#waits?.onDecision(event, by ?? [], progress.clock, state);
     // A notification about other alerts can list an alert that a higher level inhibits.
     const isListed = what === 'notify' && firing.includes(this.fingerprint);
     if (by !== undefined && !isListed) {
-      progress.clock?.move('muted', at);
+      progress.clock?.move('group', at);
       const causes = mutedPhrase(by.map((cause) => causeName(cause, state)));
       const blocker = mutedBlocker(by, state);
       addReceiverLine(this.#lines, progress, event, {
@@ -313,6 +319,7 @@ export class AlertStory {
    * receivers.
    */
   onConfig(event: EventOf<'config' | 'definition'>, state: State | null): void {
+    if (!this.#isIdle) this.#waits?.onJoined(state, event.at);
     const renamed = this.#renames.take(event.index, state, this.#progress, this.#trail);
     if (renamed !== null && !this.#isIdle) this.#lines.add(event, renamed);
     const before = this.#renames.receiversAfter(this.#receivers);
@@ -322,7 +329,7 @@ export class AlertStory {
     this.#receivers = after;
     if (this.#isIdle || before.length === 0 || before.join() === after.join()) return;
     for (const receiver of after) {
-      if (!before.includes(receiver)) this.#routedSince.set(receiver, event.at);
+      if (!before.includes(receiver)) this.#waits?.routedSince.set(receiver, event.at);
     }
     const text = `new ${event.what === 'config' ? 'configuration' : 'routes'}: goes to ${after.join(', ')} instead of ${before.join(', ')}`;
     this.#lines.add(event, { what: 'config', text });
@@ -336,8 +343,10 @@ export class AlertStory {
     if (canConcern || (line !== null && event.change !== 'deleted')) this.onConfig(event, state);
   }
 
-  /** For each receiver that a reload added after the alert fired, the time of that reload. */
-  readonly #routedSince = new Map<string, number>();
+  /** Called after each entry in which any alert has resolved, because that alert may have inhibited this alert. */
+  onAnyResolved(state: State, at: number): void {
+    this.#waits?.endInhibitions(state, at);
+  }
 
   onLeader(event: EventOf<'leader'>): void {
     const { at, leaderlessMs, node } = event;
@@ -454,7 +463,6 @@ export class AlertStory {
       progress.clock = null;
       progress.isNotified = false;
     }
-    this.#routedSince.clear();
   }
 
   #end({ at }: TimelineEvent, text: (times: number, longestMs: number) => string): void {
@@ -463,26 +471,12 @@ export class AlertStory {
     this.#clock = null;
   }
 
-  /**
-   * Returns a copy of the episode's clock for one integration. Returns null while the alert is pending or deferred,
-   * because notifications sent then are about the previous firing.
-   */
-  #clockFor(integration: string): StageClock | null {
-    if (this.#clock === null || ['for', 'deferred'].includes(this.#clock.stage)) return null;
-    const clock = this.#clock.copy();
-    const routedSince = this.#routedSince.get(receiverOf(integration));
-    if (routedSince !== undefined) clock.reroute(routedSince);
-    return clock;
-  }
-
   #progressOf(integration: string, state: State | null): Progress {
-    const known = this.#progress.get(integration);
-    if (known !== undefined) {
-      if (!known.isNotified) known.clock ??= this.#clockFor(integration);
-      return known;
-    }
-    const progress = newProgress(integrationName(integration, state), this.#clockFor(integration));
+    const progress =
+      this.#progress.get(integration) ?? newProgress(integrationName(integration, state), null);
     this.#progress.set(integration, progress);
+    if (!progress.isNotified)
+      progress.clock ??= this.#waits?.clockFor(integration, this.#clock) ?? null;
     return progress;
   }
 

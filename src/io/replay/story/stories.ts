@@ -81,7 +81,9 @@ export async function explain(
   // If the range ends at a time, the replay also folds the first entry after that time. Keep the state from before that
   // entry.
   let beyondRange = null as { readonly state: State | null } | null;
-  const entry = ({ after, batch, before, index, transitions }: Folded): void => {
+  const entry = (folded: Folded): void => {
+    const { after, batch, before, index, transitions } = folded;
+    collector.entry(folded);
     if (onFired !== undefined && after !== null && isInRange(range, index, batch.at)) {
       for (const each of transitions) {
         const alert = each.kind === 'firing' ? get(after.alerts, each.fingerprint) : undefined;
@@ -200,6 +202,12 @@ export class StoryCollector {
   /** Starts a history for each carried breach now, so that a breach without any event in the range also gets one. */
   addWaiting(state: State): void {
     for (const [key, { labels }] of this.#carried) this.#storyOf(key, labels, state);
+  }
+
+  /** Takes each entry before its events. The events leave out alerts that are not selected, such as an inhibitor. */
+  entry({ after, batch, transitions }: Folded): void {
+    if (after === null || !transitions.some(({ kind }) => kind === 'resolved')) return;
+    for (const story of this.#stories.values()) story.onAnyResolved(after, batch.at);
   }
 
   take(event: TimelineEvent, run: Replay): void {

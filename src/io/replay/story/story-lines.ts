@@ -4,10 +4,11 @@
  * When there are {@link LINES_MAX} lines, all lines that say the same are merged, which bounds the memory.
  */
 
-import type { Latency, StoryLine } from '../../api/stories.ts';
+import type { StoryLine } from '../../api/stories.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
+import type { Delay } from './stage-clock.ts';
 
 export const LINES_MAX = 2_000;
 
@@ -25,7 +26,7 @@ export interface Line {
   text: string;
   /** Lines with the same key mean the same and can be merged, even if the numbers in their texts differ. */
   readonly key: string;
-  readonly latency: Latency | null;
+  readonly latency: Delay | null;
   /** The answer that this line gives to `--why-not`. Only lines about a receiver have one. */
   blocker: Blocker | undefined;
 }
@@ -136,9 +137,17 @@ export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
     .filter(({ key }) => key !== UNSHOWN_KEY)
     .map(({ blocker: _blocker, key: _key, ...line }) => ({
       ...line,
+      ...latencyJson(line.latency),
       at: timeOf(line, line.at),
       until: timeOf(line, line.until),
     }));
+}
+
+/** Puts `groupIntervalMs` beside the latency, so that the values of the latency add up to the whole delay. */
+function latencyJson(delay: Delay | null): Pick<StoryLine, 'latency' | 'groupIntervalMs'> {
+  if (delay === null) return { latency: null };
+  const { groupIntervalMs, ...latency } = delay;
+  return groupIntervalMs === 0 ? { latency } : { latency, groupIntervalMs };
 }
 
 /**

@@ -3,7 +3,7 @@
  * where the time went.
  */
 
-import type { Latency, Stories, Story, StoryLine } from '../../api/stories.ts';
+import type { Stories, Story, StoryLine } from '../../api/stories.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { printable } from '../../lib/text/characters.ts';
@@ -12,6 +12,7 @@ import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';
+import { latencyParts, totalMsOf } from './latency-parts.ts';
 import { END_NOT_KNOWN, mergeLines } from './story-lines.ts';
 import { breachText } from '../../queries/wording/waiting.ts';
 
@@ -166,7 +167,7 @@ function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): str
   const when = times === 1 ? clock(at) : `${clock(at)} – ${clock(until)}`;
   const who = receiver === '' ? '' : `${receiver} `;
   const often = needsCount(line) ? `  ×${times}` : '';
-  const took = latency === null ? '' : `  ${latencyText(latency)}`;
+  const took = latency === null ? '' : `  ${latencyText(line)}`;
   return `  ${when.padEnd(isOneDay ? 27 : 49)}  #${String(index).padEnd(7)} ${who}${text}${often}${took}`;
 }
 
@@ -174,22 +175,10 @@ function dayOf(at: string, { zone }: TextOptions): string {
   return timeTextIn(Date.parse(at), zone).slice(0, 10);
 }
 
-const STAGES: readonly (readonly [keyof Latency, string])[] = [
-  ['forMs', 'for'],
-  ['deferredMs', 'deferred'],
-  ['groupMs', 'group wait'],
-  ['mutedMs', 'muted'],
-  ['routingMs', 'routing'],
-  ['leaderMs', 'no leader'],
-  ['queueMs', 'queue'],
-  ['receiverMs', 'receiver'],
-];
-
 /** Formats a latency: `12.016 s after it began = 10.000 for + 2.001 group wait + 0.015 receiver`. */
-export function latencyText(latency: Latency): string {
+function latencyText(line: StoryLine): string {
   const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
-  const parts = STAGES.filter(([stage]) => latency[stage] > 0);
-  const sum = parts.reduce((total, [stage]) => total + latency[stage], 0);
-  const why = parts.map(([stage, name]) => `${seconds(latency[stage])} ${name}`).join(' + ');
-  return `${seconds(sum)} s after it began${parts.length === 0 ? '' : ` = ${why}`}`;
+  const parts = latencyParts(line);
+  const why = parts.map(({ ms, name }) => `${seconds(ms)} ${name}`).join(' + ');
+  return `${seconds(totalMsOf(parts))} s after it began${parts.length === 0 ? '' : ` = ${why}`}`;
 }
