@@ -181,8 +181,8 @@ test('an attempt that a leader left behind is unknown, and its notification is s
   leader.start(10_000);
   leader.advanceTo(12_000);
   expect(linesOf(log.entries).slice(before)).toEqual([
-    '9000 team/webhook[0] owed 1 unknown: node n1 stopped during the attempt, so the result is unknown',
-    '9000 team/webhook[1] owed 1 unknown: node n1 stopped during the attempt, so the result is unknown',
+    '9000 team/webhook[0] owed 1 unknown: the leadership of node n1 ended before it recorded the result of the attempt',
+    '9000 team/webhook[1] owed 1 unknown: the leadership of node n1 ended before it recorded the result of the attempt',
     '9001 team/webhook[0] trying 2 try 2 by n1',
     '9001 team/webhook[1] trying 2 try 2 by n1',
     '10002 team/webhook[0] delivered 2 delivered 200',

@@ -132,9 +132,12 @@ export const UNREADABLE_DETAIL = 'answered what is no HTTP';
  */
 export const OWN_FAULT_STATUS = 2;
 
-/** Returns the `detail` of the outcome that a new leader records for an attempt that `node` had begun. */
+/**
+ * Returns the `detail` of the outcome that a new leader records for an attempt that `node` had begun. The log does not
+ * show whether `node` has stopped, or has only lost the leadership.
+ */
 export function interruptedDetail(node: string): string {
-  return `node ${node} stopped during the attempt, so the result is unknown`;
+  return `the leadership of node ${node} ended before it recorded the result of the attempt`;
 }
 
 /** Whether the `status` of an outcome is a code that the receiver sent. Tocsin's own codes mean nothing to a reader. */
