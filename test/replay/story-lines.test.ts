@@ -1,7 +1,7 @@
 /** Which lines of a history say the same, and are merged. */
 
 import { expect, it } from 'vitest';
-import { mergeLines } from '../../src/io/replay/story/story-lines.ts';
+import { mergeLines } from '../../src/io/replay/story/merged-lines.ts';
 
 const line = (text: string) =>
   ({ what: 'config', receiver: '', text, times: 1, at: 0, until: 0, untilIndex: 0 }) as const;

@@ -13,7 +13,8 @@ import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';
 import { latencyParts, totalMsOf } from './latency-parts.ts';
-import { END_NOT_KNOWN, mergeLines } from './story-lines.ts';
+import { mergeLines } from './merged-lines.ts';
+import { END_NOT_KNOWN } from './story-lines.ts';
 import { breachText } from '../../queries/wording/waiting.ts';
 
 /** The most lines shown of one history, so that it fits on a screen together with its heading. */
