@@ -21,7 +21,8 @@ export interface Beginning {
   readonly config: Config | undefined;
 }
 
-export function firingLine(event: EventOf<'firing'>, state: State | null): LineContent {
+/** `isAgain` says that the history already has a firing of the alert. */
+export function firingLine(event: EventOf<'firing'>, state: State | null, isAgain: boolean): LineContent {
   const { at, check, hasRisen, intake, pushedBy, replaces, startsAt } = event;
   if (event.isPage) return { what: 'firing', text: 'fires as a page by hand', key: 'fires' };
   if (replaces !== undefined) {
@@ -29,12 +30,13 @@ export function firingLine(event: EventOf<'firing'>, state: State | null): LineC
     const text = `fires after ${cause}, in place of ${alertsText(replaces, state)}`;
     return { what: 'firing', text, key: EDIT_KEY };
   }
+  const fires = isAgain ? 'fires again' : 'fires';
   if (intake !== undefined) {
-    const text = `fires, opened through the intake ${intake.name} with the id ${JSON.stringify(intake.id)}`;
+    const text = `${fires}, opened through the intake ${intake.name} with the id ${JSON.stringify(intake.id)}`;
     return { what: 'firing', text, key: 'fires' };
   }
   const began = startsAt !== 0 && startsAt < at ? `; it began at ${timeText(startsAt)}` : '';
-  const text = check === null ? `fires, pushed by ${pushedBy ?? 'somebody'}${began}` : 'fires';
+  const text = check === null ? `${fires}, pushed by ${pushedBy ?? 'somebody'}${began}` : fires;
   return { what: 'firing', text, key: 'fires' };
 }
 

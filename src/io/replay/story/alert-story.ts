@@ -204,7 +204,7 @@ export class AlertStory {
     this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
     this.#receivers = this.#receiversIn(state);
     this.#ending = {};
-    this.#lines.add(event, firingLine(event, state));
+    this.#lines.add(event, firingLine(event, state, this.#firings > 1));
   }
 
   onResolved(event: EventOf<'resolved'>, state: State | null): void {
@@ -240,7 +240,7 @@ export class AlertStory {
   }
 
   onEscalation(event: OnCallEvent): void {
-    for (const line of this.#trail.take(event)) this.#lines.add(event, line);
+    this.#lines.add(event, this.#trail.take(event));
   }
 
   onDecision(event: Decision, state: State | null): void {

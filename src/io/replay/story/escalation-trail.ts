@@ -121,16 +121,13 @@ export class EscalationTrail {
     });
   }
 
-  /**
-   * Records an event and returns its line. Returns no line for an acknowledgement that ended only because the alert
-   * resolved.
-   */
-  take(event: OnCallEvent): readonly LineContent[] {
-    if (event.what === 'unack' && event.cause === 'resolved') return [];
+  /** Records an event and returns its line. */
+  take(event: OnCallEvent): LineContent {
     if (event.what === 'ack' || event.what === 'unack') {
       if (event.what === 'ack') this.#ack = event;
-      else if (event.cause !== 'suspended') this.#ack = undefined;
-      return [{ what: 'acknowledged', text: onCallText(event) }];
+      // After a resolution, the acknowledgement still explains why later steps reached nobody.
+      else if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
+      return { what: 'acknowledged', text: onCallText(event) };
     }
     if (event.what === 'step') {
       this.#last = event;
@@ -140,7 +137,7 @@ export class EscalationTrail {
     } else if ('cause' in event && ['inhibited', 'muted', 'reload'].includes(event.cause)) {
       this.#last = null;
     }
-    return [{ what: 'escalation', text: onCallText(event) }];
+    return { what: 'escalation', text: onCallText(event) };
   }
 
   /**

@@ -13,14 +13,15 @@ export type Mergeable = Pick<StoryLine, 'what' | 'receiver' | 'text' | 'times'> 
 /** Matches a number in which two lines that say the same may differ. The number of a step, or in a name, is not one. */
 const AMOUNT = /(?<!step |round |\d|\b[a-z][\w.-]*)\d+(?:\.\d+)?/gi;
 
-/** Merges all lines that say the same into one line, at the position of the first. */
-export function mergeLines<L extends Mergeable>(lines: readonly L[]): readonly L[] {
-  const byKey = new Map<string, L>();
+/** Merges all lines that say the same into one line, at the position of the first. Lines in `apart` stay as they are. */
+export function mergeLines<L extends Mergeable>(lines: readonly L[], apart?: ReadonlySet<L>): readonly L[] {
+  const byKey = new Map<string | L, L>();
   for (const line of lines) {
-    const said = line.what === 'flapped' ? undefined : line.key;
+    // A `flapped` line begins with "fired" or "breached".
+    const said = line.what === 'flapped' ? line.text.split(' ')[0] : line.key;
     // The length of an outage is the point of its line, so it is not ignored like other numbers.
     const pattern = line.what === 'no leader' ? line.text : line.text.replace(AMOUNT, '0');
-    const key = `${line.what} ${line.receiver} ${said ?? pattern}`;
+    const key = apart?.has(line) ? line : `${line.what} ${line.receiver} ${said ?? pattern}`;
     const same = byKey.get(key);
     const { until, untilIndex } = line;
     const about =
@@ -54,7 +55,7 @@ function withoutTries(text: string): string {
 /** Returns the text of two merged `flapped` lines: the sum of their counts, and the longer of their durations. */
 function mergeFlapped(a: Mergeable, b: Mergeable): Pick<Mergeable, 'text' | 'key'> {
   const { key, text } = longestIn(b) > longestIn(a) ? b : a;
-  const both = { text: text.replace(/\d+ times/, `${a.times + b.times} times`) };
+  const both = { text: text.replace(/\d+ times?/, `${a.times + b.times} times`) };
   return key === undefined ? both : { ...both, key };
 }
 

@@ -99,7 +99,7 @@ export function addReceiverLine(
     open.what === content.what &&
     open.key === key &&
     isPlain &&
-    lines.has(open)
+    lines.canRepeat(open)
   ) {
     lines.repeat(open, position);
     return open;

@@ -1,16 +1,21 @@
 /**
  * Collects the lines of one history. A repeated event becomes one line, with its first and last time.
  *
- * When there are {@link LINES_MAX} lines, all lines that say the same are merged, which bounds the memory.
+ * When there are {@link LINES_MAX} lines, lines that say the same are merged, which bounds the memory.
  */
 
 import type { StoryLine } from '../../api/stories.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
 import { mergeLines } from './merged-lines.ts';
+import { foldLines, TURNS } from './shorten.ts';
 import type { Delay } from './stage-clock.ts';
 
 export const LINES_MAX = 2_000;
+/** If a history is still too long after folding, older lines are merged even across turns. This many lines are spared. */
+const NEWEST_LINES = 500;
+/** The kinds of lines that describe a lasting condition, which can go on while the alert resolves and fires again. */
+const LASTING: ReadonlySet<Line['what']> = new Set(['held back', 'not reached', 'no answer']);
 
 /** The key of a line that answers `--why-not`, but that the history does not show. */
 export const UNSHOWN_KEY = 'unshown';
@@ -42,7 +47,9 @@ export type LineContent = Pick<Line, 'what' | 'text'> &
 export class StoryLines {
   #lines: Line[] = [];
   /** The positions of the previous episode's lines, if nobody was notified or held back in that episode. */
-  #quiet: { readonly start: number; readonly end: number } | null = null;
+  #quiet: { readonly start: number; readonly end: number; readonly hasFired: boolean } | null = null;
+  /** The log index of the last turn of the history, such as a firing or an acknowledgement. */
+  #turnIndex = 0;
 
   /** The lines that were replaced by copies when lines were merged. */
   readonly #replaced = new WeakSet<Line>();
@@ -58,19 +65,28 @@ export class StoryLines {
   add({ at, index }: Position, content: LineContent): Line {
     if (this.#lines.length >= LINES_MAX) {
       for (const line of this.#lines) this.#replaced.add(line);
-      this.#lines = mergeLines(this.#lines).map((line) => ({ ...line }));
+      let lines = foldLines(this.#lines);
+      if (lines.length > LINES_MAX / 2)
+        lines = [...mergeLines(lines.slice(0, -NEWEST_LINES)), ...lines.slice(-NEWEST_LINES)];
+      this.#lines = lines.map((line) => ({ ...line }));
       this.#quiet = null;
     }
     const { blocker, receiver = '', key = content.text, latency = null } = content;
     const about = { what: content.what, text: content.text, receiver, key, latency, blocker };
     const line = { ...about, at, index, until: at, untilIndex: index, times: 1 };
     this.#lines.push(line);
+    if (TURNS.has(line.what)) this.#turnIndex = index;
     return line;
   }
 
   /** Returns whether the line is still part of the history, so that repetitions can be counted in it. */
   has(line: Line): boolean {
     return !this.#replaced.has(line);
+  }
+
+  /** Whether a repetition can be counted in the line. A page after a second firing, for example, needs its own line. */
+  canRepeat(line: Line): boolean {
+    return this.has(line) && (LASTING.has(line.what) || line.index >= this.#turnIndex);
   }
 
   /** Adds a line, unless the same line was added since the alert last fired or resolved. That line then counts it. */
@@ -91,7 +107,7 @@ export class StoryLines {
 
   /**
    * Ends the episode whose first line is at position `start`. If nobody was notified or held back in this episode or in
-   * the previous episode, both are merged into one `flapped` line.
+   * the previous episode, both are merged into one `flapped` line, unless only one of them fired.
    */
   endEpisode(start: number, text: (times: number, longestMs: number) => string): void {
     const own = this.#lines.slice(start);
@@ -103,8 +119,9 @@ export class StoryLines {
       return;
     }
     const quiet = this.#quiet;
-    this.#quiet = { start, end: this.#lines.length };
-    if (quiet?.end !== start) return;
+    const hasFired = last.what === 'resolved';
+    this.#quiet = { start, end: this.#lines.length, hasFired };
+    if (quiet?.end !== start || quiet.hasFired !== hasFired) return;
     const before = this.#lines[quiet.start];
     if (before === undefined) return;
     const times = (before.what === 'flapped' ? before.times : 1) + 1;
@@ -123,7 +140,7 @@ export class StoryLines {
     const { until, untilIndex } = last;
     const line = { ...said, key: String(longestMs), at, index, until, untilIndex, times };
     this.#lines.splice(quiet.start, Infinity, line);
-    this.#quiet = { start: quiet.start, end: quiet.start + 1 };
+    this.#quiet = { start: quiet.start, end: quiet.start + 1, hasFired };
   }
 }
 

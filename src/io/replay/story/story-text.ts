@@ -7,17 +7,16 @@ import type { Stories, Story, StoryLine } from '../../api/stories.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { printable } from '../../lib/text/characters.ts';
-import { counted } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';
 import { latencyParts, totalMsOf } from './latency-parts.ts';
-import { mergeLines } from './merged-lines.ts';
+import { shorten } from './shorten.ts';
 import { END_NOT_KNOWN } from './story-lines.ts';
 import { breachText } from '../../queries/wording/waiting.ts';
 
-/** The most lines shown of one history, so that it fits on a screen together with its heading. */
+/** A history with more lines is shortened, so that it fits on a screen together with its heading. */
 const LINES_SHOWN = 20;
 
 export interface TextOptions {
@@ -31,7 +30,7 @@ export interface TextOptions {
 export function storyText(story: Story, options: TextOptions): readonly string[] {
   const { annotations, lines, whyNot } = story;
   const summary = annotations['summary'] ?? annotations['description'] ?? '';
-  const shown = options.isFull ? lines : shorten(lines);
+  const shown = options.isFull ? lines : shorten(lines, LINES_SHOWN);
   const isOneDay = new Set(lines.map(({ at }) => dayOf(at, options))).size < 2;
   const rows = shown.map((line) =>
     typeof line === 'string' ? line : lineText(line, isOneDay, options),
@@ -140,20 +139,6 @@ function nameOf({ labels }: Story): string {
   return alertName(labelsFrom(Object.entries(labels)));
 }
 
-/** Merges lines that say the same. If there are still too many lines, drops those in the middle. */
-function shorten(lines: readonly StoryLine[]): readonly (StoryLine | string)[] {
-  if (lines.length <= LINES_SHOWN) return lines;
-  const short = mergeLines(lines);
-  if (short.length <= LINES_SHOWN) return short;
-  const half = Math.floor(LINES_SHOWN / 2);
-  const rest = short.length - 2 * half;
-  return [
-    ...short.slice(0, half),
-    `  … ${counted(rest, 'more line')}: --full`,
-    ...short.slice(-half),
-  ];
-}
-
 /** Returns whether a line stands for several events, and its text does not already say how many. */
 export function needsCount({ text, times }: StoryLine): boolean {
   return times > 1 && !new RegExp(`\\b${times} (?:times|tries)\\b`).test(text);
@@ -168,7 +153,8 @@ function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): str
   const when = times === 1 ? clock(at) : `${clock(at)} – ${clock(until)}`;
   const who = receiver === '' ? '' : `${receiver} `;
   const often = needsCount(line) ? `  ×${times}` : '';
-  const took = latency === null ? '' : `  ${latencyText(line)}`;
+  // A merged line has only the latency of its first notification.
+  const took = latency === null || times > 1 ? '' : `  ${latencyText(line)}`;
   return `  ${when.padEnd(isOneDay ? 27 : 49)}  #${String(index).padEnd(7)} ${who}${text}${often}${took}`;
 }
 
