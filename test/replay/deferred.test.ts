@@ -219,7 +219,9 @@ describe('the time that an alert is deferred', () => {
     expect((await explained('s.3', '--from', '2026-01-05T00:00:05Z')).text).toContain(SPLIT);
     expect((await explained('s.3', '--from', '2026-01-05T00:01:30Z')).text).toContain(SPLIT);
     for (const from of [undefined, '01:30']) {
-      expect(await reported(storm(), 'md', from)).toMatch(/for 10\S*s, deferred 1m50s, group 2/);
+      expect(await reported(storm(), 'md', from)).toMatch(
+        /for 10\S*s, deferred 1m50s, group wait 2/,
+      );
     }
   });
 

@@ -22,7 +22,11 @@ export interface Beginning {
 }
 
 /** `isAgain` says that the history already has a firing of the alert. */
-export function firingLine(event: EventOf<'firing'>, state: State | null, isAgain: boolean): LineContent {
+export function firingLine(
+  event: EventOf<'firing'>,
+  state: State | null,
+  isAgain: boolean,
+): LineContent {
   const { at, check, hasRisen, intake, pushedBy, replaces, startsAt } = event;
   if (event.isPage) return { what: 'firing', text: 'fires as a page by hand', key: 'fires' };
   if (replaces !== undefined) {

@@ -14,7 +14,10 @@ export type Mergeable = Pick<StoryLine, 'what' | 'receiver' | 'text' | 'times'> 
 const AMOUNT = /(?<!step |round |\d|\b[a-z][\w.-]*)\d+(?:\.\d+)?/gi;
 
 /** Merges all lines that say the same into one line, at the position of the first. Lines in `apart` stay as they are. */
-export function mergeLines<L extends Mergeable>(lines: readonly L[], apart?: ReadonlySet<L>): readonly L[] {
+export function mergeLines<L extends Mergeable>(
+  lines: readonly L[],
+  apart?: ReadonlySet<L>,
+): readonly L[] {
   const byKey = new Map<string | L, L>();
   for (const line of lines) {
     // A `flapped` line begins with "fired" or "breached".

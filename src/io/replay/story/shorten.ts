@@ -127,7 +127,10 @@ export function shorten<L extends Mergeable>(
       continue;
     }
     // A remark takes as much room as a single line.
-    shown.push(...(omitted.length > 1 ? [`  … ${omitted.length} more lines: --full`] : omitted), line);
+    shown.push(
+      ...(omitted.length > 1 ? [`  … ${omitted.length} more lines: --full`] : omitted),
+      line,
+    );
     omitted = [];
   }
   return shown;

@@ -47,7 +47,8 @@ export type LineContent = Pick<Line, 'what' | 'text'> &
 export class StoryLines {
   #lines: Line[] = [];
   /** The positions of the previous episode's lines, if nobody was notified or held back in that episode. */
-  #quiet: { readonly start: number; readonly end: number; readonly hasFired: boolean } | null = null;
+  #quiet: { readonly start: number; readonly end: number; readonly hasFired: boolean } | null =
+    null;
   /** The log index of the last turn of the history, such as a firing or an acknowledgement. */
   #turnIndex = 0;
 
