@@ -1,11 +1,11 @@
 /** Describes the events of the History view for a person, without the ids and counters that only tools need. */
 
 import { failureReason } from '../../../../lib/text/failure-text.ts';
-import { counted } from '../../core/counted.ts';
 import { channelName } from '../../core/integrations.ts';
 import { numberText } from '../../core/numbers.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
 import { effectText } from '../definitions/intakes/words.ts';
+import { acceptedText, contentOf, groupText, integrationSuffix } from './messages.ts';
 import { summaryAsName, type HistoryEvent } from './repeats.ts';
 
 /** Returns the name that an entry begins with: an alert, a receiver, a definition, or whoever acted. */
@@ -37,8 +37,7 @@ export function textOf(event: HistoryEvent): string {
   }
   if (what === 'intakeRefusal') return `sent a request that Tocsin refused: ${event.reason}`;
   if (event.closedBy !== undefined) return `by ${event.closedBy.author}`;
-  if (what === 'accepted')
-    return `has accepted ${contentOf(event)}, and has not confirmed delivery${integrationSuffix(event)}`;
+  if (what === 'accepted') return acceptedText(event);
   if (what === 'replaced') {
     const why =
       cause === 'newer decision' ? 'the notification is no longer due' : text.split(': ')[1];
@@ -97,30 +96,4 @@ export function endedFailures(events: readonly HistoryEvent[]): ReadonlySet<Hist
 
 function reasonOf({ detail = '', result = '', status = 0 }: HistoryEvent): string {
   return failureReason(`${result}${status === 0 ? '' : ` ${status}`}${detail && `: ${detail}`}`);
-}
-
-/** Names the integration within its receiver, such as ` · webhook`. */
-function integrationSuffix({ integration = '' }: HistoryEvent): string {
-  const own = channelName(integration);
-  return own && ` · ${own}`;
-}
-
-/** Describes a notification by the labels of its group, because the event has only the fingerprints of its alerts. */
-function contentOf(event: HistoryEvent): string {
-  const { firing = [], group = '', resolved = [], unrecovered = [] } = event;
-  const counts = Object.entries({
-    firing: firing.length,
-    resolved: resolved.length - unrecovered.length,
-    ended: unrecovered.length,
-  })
-    .filter(([, count]) => count > 0)
-    .map(([state, count]) => counted(count, `${state} alert`));
-  const labels = groupText(group);
-  return `${counts.join(' and ') || 'a notification'}${labels && ` of ${labels}`}`;
-}
-
-/** Returns the labels in a group key, which begins with the route. The label `alertname` is shown by its value alone. */
-function groupText(key: string): string {
-  const at = key.indexOf('}:{');
-  return at < 0 ? '' : key.slice(at + 3, -1).replace(/^alertname="([^"\\]*)"/, '$1');
 }
