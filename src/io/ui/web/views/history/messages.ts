@@ -6,7 +6,7 @@ import type { HistoryEvent } from './repeats.ts';
 
 /** Returns the text that follows the receiver's name, if a service such as Twilio has accepted the notification. */
 export function acceptedText(event: HistoryEvent): string {
-  return `has accepted ${contentOf(event)}, and has not confirmed delivery${integrationSuffix(event)}`;
+  return `was sent ${contentOf(event)}; the service accepted the message, and had not yet confirmed its delivery${integrationSuffix(event)}`;
 }
 
 /** Names the integration within its receiver, such as ` · webhook`. */
