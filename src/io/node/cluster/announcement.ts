@@ -64,6 +64,8 @@ export class Announcement {
   /** Proposes any changes to this node's record, once there is a leader. */
   tick(): void {
     if (this.#isAnnouncing || this.#restTicks-- > 0 || !this.#modules.ready()) return;
+    // The leader's first entry is still on its way. A record that was proposed now would leave the file out for good.
+    if (this.#isRestored()) return;
     const commands = this.#commands();
     this.#restTicks = commands.length === 0 ? REVIEW_TICKS - 1 : 0;
     if (this.#isFileAnnounced()) this.#options.configuration.onAnnounced?.(this.#modules.state());
