@@ -10,12 +10,12 @@ const SUBSCRIPTION = {
 const removePolicyOfRoute = (week: Week): void =>
   week.editsFile('escalation: ops, routes', 'routes');
 
-test('#ops still reads what is wrong and where, and its link stops the escalation', async () => {
+test('#ops still reads what is wrong and where, but gets no link that could stop the escalation', async () => {
   const { ledger, woken } = await play(
     {
       '02:50': removePolicyOfRoute,
       '03:00': (week) => week.fires(disk('critical')),
-      '03:02': (week) => week.usesLinkInSlack(),
+      '03:02': (week) => week.repliesBySms('ana'),
       '03:20': (week) => week.heals(disk('critical')),
       '03:26': null,
     },
@@ -23,13 +23,14 @@ test('#ops still reads what is wrong and where, and its link stops the escalatio
   );
   expect(woken).toEqual(['03:00 ana']);
   expect(ledger).toContain(
-    '#ops post 1  [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | <LINK|Acknowledge>',
+    '#ops post 1  [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full',
   );
+  expect(ledger).not.toContain('<LINK|');
   expect(ledger).toContain('[ACKNOWLEDGED:1] DiskFull on db-1 (critical)');
   expect(ledger).toContain('#ops edit 1  [RESOLVED] DiskFull on db-1 (critical)');
 });
 
-test("an alert that no policy pages keeps Alertmanager's texts, and has no link", async () => {
+test("an alert that no policy pages keeps Alertmanager's texts", async () => {
   const { ledger } = await play(
     {
       '02:50': removePolicyOfRoute,

@@ -212,15 +212,7 @@ export class Week {
     this.#note(`${person} uses the link, and gets the status ${status}`);
   }
 
-  /** Submits the same form behind the link of the newest message in #ops. */
-  async usesLinkInSlack(): Promise<void> {
-    const [link = ''] =
-      /\/ack\/\w+/.exec(JSON.stringify(this.#team.slack.messages.at(-1)?.body)) ?? [];
-    const { status } = await this.#desk.request(link, { method: 'POST' });
-    this.#note(`somebody uses the link in #ops, and gets the status ${status}`);
-  }
-
-  /** Submits the form behind the link of the person's newest SMS, with a duration. */
+  /** Submits the same form with a duration. */
   async usesLinkFor(person: string, duration: string): Promise<void> {
     const body = new URLSearchParams({ duration }).toString();
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };

@@ -10,9 +10,6 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { isNotice } from '../../commands/notifications/decisions.ts';
 import { linkKeyOf } from '../../projections/on-call/acks.ts';
-import { sendsMessages } from '../../projections/notifications/notices.ts';
-import { recipientOf } from '../../projections/on-call/directory.ts';
-import { hasAlertWithPolicy } from './paged-alerts.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { notificationId } from '../../projections/transaction.ts';
 
@@ -52,7 +49,7 @@ export function ackUrlOf(
   id: string,
   notification: Notification,
 ): string | undefined {
-  const token = hasLink(state, notification) ? tokenOf(state, id, notification) : undefined;
+  const token = hasLink(notification) ? tokenOf(state, id, notification) : undefined;
   return token === undefined ? undefined : urlOf(externalUrl, token);
 }
 
@@ -99,12 +96,8 @@ export function keyUrlOf(externalUrl: string, token: string): string {
 }
 
 /** Returns a placeholder link for a preview. A real link would let a user who may only read acknowledge alerts. */
-export function previewAckUrl(
-  state: State,
-  externalUrl: string,
-  notification: Notification,
-): string | undefined {
-  return hasLink(state, notification) ? urlOf(externalUrl, 'TOKEN') : undefined;
+export function previewAckUrl(externalUrl: string, notification: Notification): string | undefined {
+  return hasLink(notification) ? urlOf(externalUrl, 'TOKEN') : undefined;
 }
 
 /**
@@ -144,16 +137,9 @@ export function readToken(key: string, token: string): AckLink | null {
   };
 }
 
-function hasLink(state: State, notification: Notification): boolean {
-  const { firing, integration, onCall, reason } = notification;
-  if (isNotice(reason) || firing.length === 0) return false;
-  if (onCall !== undefined) return onCall.digest === undefined;
-  // The route has no policy, but a subscription or another route may page the alerts. A message that people read then
-  // has the link too. What a program receives stays as Alertmanager sends it.
-  const type =
-    state.config && recipientOf(state.config.command.config, integration)?.integration.type;
-  const isReadByPeople = typeof type === 'string' && type !== 'webhook' && sendsMessages(type);
-  return isReadByPeople && hasAlertWithPolicy(state, notification);
+function hasLink({ firing, onCall, reason }: Notification): boolean {
+  if (isNotice(reason)) return false;
+  return onCall !== undefined && onCall.digest === undefined && firing.length > 0;
 }
 
 function urlOf(externalUrl: string, token: string): string {

@@ -66,7 +66,7 @@ export async function previewMessage(
     receipt: receiptFor(state, row),
     settings: integration.settings,
     externalUrl: command?.externalUrl ?? externalUrl,
-    ackUrl: previewAckUrl(state, command?.externalUrl ?? externalUrl, row),
+    ackUrl: previewAckUrl(command?.externalUrl ?? externalUrl, row),
     sender: command && senderName(command.config, clusterId),
     templates: command?.templates,
     config: command?.config,

@@ -169,7 +169,7 @@ export function onCallData(
   { onCall }: Notification,
   ackURL: string | undefined,
 ): OnCallData | undefined {
-  if (onCall === undefined) return ackURL === undefined ? undefined : { ackURL };
+  if (onCall === undefined) return undefined;
   const { escalation, round, step, schedule, person, acknowledged = [], fallbackFor } = onCall;
   return {
     escalation,

@@ -458,9 +458,7 @@ describe('a link', () => {
   it('is in no preview, and in no answer of a receiver that quotes it', async () => {
     const desk = await escalating();
     const [[, row] = []] = entries(desk.node.view().state.notifications);
-    expect(row && previewAckUrl(desk.node.view().state, 'http://am/', row)).toBe(
-      'http://am/ack/TOKEN',
-    );
+    expect(row && previewAckUrl('http://am/', row)).toBe('http://am/ack/TOKEN');
     const link = linkOf(desk);
     const quoted = `bad: ${encodeURIComponent(link)} in ${link.slice(0, -9)}…`;
     expect(withoutToken(quoted, link)).toBe('bad: %2Fack%2F<secret> in /ack/<secret>…');

@@ -6,7 +6,7 @@ import { sendsMessages } from '../../../projections/notifications/notices.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
-import { hasAlertWithPolicy } from '../../lib/paged-alerts.ts';
+import { hasAlertWithPolicy } from './paged-alerts.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { Summary } from '../template-data.ts';
