@@ -263,7 +263,7 @@ export async function messagesOf(recording: Recording): Promise<readonly WhatIfM
     if (folded === null) continue;
     const { batch, index, transitions } = folded;
     episodes.take(batch.at, transitions);
-    messages.take({ at: batch.at, index, transitions, isModelled: false });
+    messages.take({ after: fold.state, at: batch.at, index, transitions, isModelled: false });
   }
   return messages.all;
 }
