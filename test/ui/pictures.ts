@@ -14,18 +14,25 @@ interface Picture {
   readonly prepare: (page: Page) => Promise<void>;
 }
 
+/** The banners and the status of each row arrive after the rows. */
+async function waitForStatuses(page: Page): Promise<void> {
+  for (const text of ['then jonas', 'alerts reach nobody', 'has failed for', 'reaches nobody'])
+    await page.getByText(text).first().waitFor();
+  await page.waitForTimeout(3_000);
+}
+
 const OF_CROWD: readonly Picture[] = [
   {
     file: 'alerts.png',
     address: '#/alerts',
     screen: { width: 1280, colorScheme: 'dark' },
-    prepare: (page) => page.getByText('then jonas').first().waitFor(),
+    prepare: waitForStatuses,
   },
   {
     file: 'phone.png',
     address: '#/alerts',
     screen: { width: 360, colorScheme: 'light' },
-    prepare: (page) => page.getByText('then jonas').first().waitFor(),
+    prepare: waitForStatuses,
   },
   {
     file: 'subscription.png',
