@@ -397,7 +397,8 @@ receivers:
     );
     await textOf(step).not.toContain('on call now');
     await look('override');
-    // Without new-ben, cleo would be her own backup.
+    // If cleo replaces new-ben in the rotation, she is her own backup.
+    await button('Add cleo').click();
     await step.getByRole('button', { name: 'Take new-ben out of the rotation' }).click();
     await textOf(step).toContain('cleo is on call and also next in turn, so nobody else is paged.');
     await goTo('Sources');
