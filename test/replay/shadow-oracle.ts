@@ -260,7 +260,7 @@ export async function messagesOf(recording: Recording): Promise<readonly WhatIfM
   const messages = new Messages(episodes, () => 0);
   for await (const item of recording.read({})) {
     const folded = item.kind === 'entry' ? fold.entry(item.entry) : null;
-    if (folded === null) continue;
+    if (folded === null || fold.state === null) continue;
     const { batch, index, transitions } = folded;
     episodes.take(batch.at, transitions);
     messages.take({ after: fold.state, at: batch.at, index, transitions, isModelled: false });
