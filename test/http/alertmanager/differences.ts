@@ -1,5 +1,5 @@
 /**
- * Answers that differ from those of Alertmanager 0.25 on purpose. docs/guides/from-alertmanager.md lists the
+ * Answers that differ on purpose from the answers of Alertmanager 0.25. docs/guides/from-alertmanager.md lists the
  * same differences with their reasons; the comparison fails on any other.
  */
 

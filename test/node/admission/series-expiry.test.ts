@@ -67,7 +67,7 @@ class Member {
   }
 }
 
-it('a series without a reading for 26 hours is forgotten, one that is read is kept', async () => {
+it('a series without a reading for 26 hours is forgotten, and a series with readings is kept', async () => {
   const member = new Member();
   await member.hours(2, 'pods.a', 'pods.b');
   await member.hours(25, 'pods.b');

@@ -5,7 +5,7 @@ import { alertName } from './alert-names.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
-/** Of each list, the place has the first label that the alert has: a workload, a host, and a part of the host. */
+/** The labels that name a workload, a host, and a part of a host. A title shows the first label of each list that the alert has. */
 const PLACE_LABELS = [
   ['deployment', 'statefulset', 'daemonset', 'job_name', 'persistentvolumeclaim', 'pod'],
   ['host', 'hostname', 'node', 'instance', 'series'],
