@@ -33,9 +33,7 @@ import {
   asReadBy,
   commandFor,
   configHash,
-  hasGroupInFirstWait,
   isOutdated,
-  isUnchanged,
   readConfiguration,
   type ConfigurationOptions,
   type ReadConfiguration,
@@ -287,14 +285,13 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /**
-   * Reads the file again and proposes it to the cluster, which restarts the timers of alert groups. So an unchanged file
-   * is not proposed while a group waits for its first notification.
+   * Reads the file again and proposes it to the cluster. The timers of alert groups restart even if nothing changed.
    */
   async reload(
     node: Pick<NodeHandle, 'linearizableRead' | 'propose' | 'ready' | 'view'>,
     actor: Actor,
   ): Promise<Reloaded> {
-    const { clock, logger } = this.#modules;
+    const { logger } = this.#modules;
     const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
       ok: false,
       message,
@@ -321,16 +318,12 @@ export class ConfigFile implements NodeConfiguration {
       return this.#refuse(tooNew);
     }
     this.#keep(config.command, config.details);
-    const command = asReadBy(config.command, state);
-    // An edited file is proposed without a further wait, so that reloads keep their order.
-    const isSkipped =
-      isUnchanged(command, state) && (await runInTurns(clock, hasGroupInFirstWait(state)));
-    const result = isSkipped ? null : await node.propose([{ ...command, actor }]);
-    if (result?.ok === false) {
+    const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
+    if (!result.ok) {
       const refusal = this.#refuse(result.message, result.code === 'indeterminate');
       return TEMPORARY.includes(result.code) ? { ...refusal, isTemporary: true } : refusal;
     }
-    const outcome = result === null ? undefined : this.#outcomes.get(result.index);
+    const outcome = this.#outcomes.get(result.index);
     const reloaded = outcome?.reloaded ?? { ok: true };
     if (!reloaded.ok) return this.#refuse(reloaded.message);
     this.#accept();

@@ -12,8 +12,6 @@ import { fileCommandOf } from '../../../projections/definitions/lists.ts';
 import { withoutRule } from '../../../projections/readable-commands.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
-import { entries } from '../../../projections/store/table.ts';
 import type { MaskedSecret } from '../../config/definitions/masks.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import type { Environment } from '../../config/secrets-of-environment.ts';
@@ -105,21 +103,6 @@ export function isOutdated(file: ApplyConfig, state: State, announced: string | 
   const { origin, externalUrl } = file;
   const applied = fileCommandOf(state.config);
   return [applied, { ...applied, origin, externalUrl }].every((each) => hashOf(each) !== announced);
-}
-
-/** Whether the cluster has already applied `command`. Another member may have read the file under another path. */
-export function isUnchanged(command: ApplyConfig, state: State): boolean {
-  if (state.config?.command.source !== command.source) return false;
-  return isApplied({ ...command, origin: state.config.command.origin }, state);
-}
-
-/** Whether a group is in its `group_wait`, which any `config` command would restart. */
-export function* hasGroupInFirstWait(state: State): Steps<boolean> {
-  for (const [, { createdAt, flushed, nextFlush }] of entries(state.groups)) {
-    if (!flushed && nextFlush > createdAt) return true;
-    yield;
-  }
-  return false;
 }
 
 /** Whether `command` is byte for byte the configuration that the cluster has applied. */
