@@ -18,9 +18,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { programToMeasure } from './cluster/program.ts';
 
-const MAIN = await programToMeasure(
-  process.argv.find((arg) => arg.startsWith('--release='))?.slice('--release='.length),
-);
+const MAIN = await programToMeasure();
 const MEASURE_MS = 8_000;
 /** Bytes of one reading in the log: an id and a value. */
 const READING_BYTES = 12;

@@ -31,7 +31,6 @@ const { values: flags } = parseArgs({
   options: {
     groups: { type: 'string', default: '10000' },
     wait: { type: 'string', default: '25' },
-    release: { type: 'string' },
     chat: { type: 'boolean', default: false },
   },
   strict: false,
@@ -176,9 +175,7 @@ async function measure(cluster: Cluster, notes: string): Promise<void> {
     process.exitCode = 1;
 }
 
-const main = await programToMeasure(
-  flags.release === undefined ? undefined : String(flags.release),
-);
+const main = await programToMeasure();
 await inScratch(async (folder) => {
   const notes = path.join(folder, 'stalls');
   await mkdir(notes);

@@ -25,10 +25,10 @@ const CASES = [
 
 const TEXT = { type: 'string' } as const;
 const { values } = parseArgs({
-  options: { series: TEXT, only: TEXT, release: TEXT },
+  options: { series: TEXT, only: TEXT },
   strict: false,
 });
-const main = await programToMeasure(values.release === undefined ? undefined : `${values.release}`);
+const main = await programToMeasure();
 console.log('CHECK   SERIES    READINGS/CORE-S  RSS MB  BYTES/SERIES  RELAY LINES/CORE-S');
 for (const { name, keys, ...given } of CASES) {
   if ((values.only ?? name) !== name) continue;

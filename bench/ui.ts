@@ -37,9 +37,7 @@ const SETTLE_MS = 5_000;
 /** Alerts that one update changes. */
 const UPDATED = 100;
 
-const main = await programToMeasure(
-  process.argv.find((arg) => arg.startsWith('--release='))?.slice('--release='.length),
-);
+const main = await programToMeasure();
 const figures: Record<string, number> = {};
 let [updates, failed] = [0, 0];
 

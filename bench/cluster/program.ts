@@ -1,11 +1,14 @@
 /** Finds the build that a benchmark measures: this checkout, or the release that `--release=COMMIT` names. */
 
 import path from 'node:path';
+import { parseArgs } from 'node:util';
 import { buildFromGit, RELEASES } from '../../test/released/from-git.ts';
 import { inScratch } from './process.ts';
 
 /** Returns the main file of the build. Exits if the release is unknown. */
-export async function programToMeasure(release: string | undefined): Promise<string> {
+export async function programToMeasure(): Promise<string> {
+  const { values } = parseArgs({ options: { release: { type: 'string' } }, strict: false });
+  const release = values.release?.toString();
   if (release === undefined) return path.resolve('dist/io/bundle/main.js');
   const main =
     release in RELEASES
