@@ -25,6 +25,8 @@ export function statisticOf(
   const { ms, name } = window;
   const edge = end - ms;
   if (name === 'median') return percentileOfWindow(samples, window, end, owed);
+  // Comparing the name for each point would take most of this function's time.
+  const isExtreme = name === 'min' || name === 'max';
   let total = 0;
   let weight = 0;
   for (const { amount, first, last, weight: all } of summariesIn(samples, window)) {
@@ -32,21 +34,18 @@ export function statisticOf(
     // If the window begins inside a summary, assume that the summary's points are evenly spaced.
     const inside =
       first >= edge ? all : 1 + Math.floor(((last - edge) * (all - 1)) / (last - first));
-    const isWhole = inside === all || name === 'min' || name === 'max';
+    const isWhole = inside === all || isExtreme;
     total = accumulate(name, total, weight, isWhole ? amount : (amount * inside) / all);
     weight += inside;
   }
   for (let at = pointsAt(samples); at < samples.length && (samples[at] as number) < end; at += 2) {
-    if ((samples[at] as number) >= edge)
-      total = accumulate(name, total, weight++, samples[at + 1] as number);
+    if ((samples[at] as number) < edge) continue;
+    const value = samples[at + 1] as number;
+    total = isExtreme ? accumulate(name, total, weight, value) : total + value;
+    weight += 1;
   }
   for (const [count, value] of owed) {
-    total = accumulate(
-      name,
-      total,
-      weight,
-      name === 'min' || name === 'max' ? value : count * value,
-    );
+    total = accumulate(name, total, weight, isExtreme ? value : count * value);
     weight += count;
   }
   return weight === 0 ? NaN : resultOf(name, total, weight);
