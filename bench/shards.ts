@@ -15,12 +15,22 @@ import { Cluster, type Member } from './cluster/members.ts';
 import { cpuSeconds, freePort, inScratch, kill, launch, until } from './cluster/process.ts';
 import { programToMeasure } from './cluster/program.ts';
 
-const ROUNDS = 5;
+interface Case {
+  readonly name: string;
+  readonly series: number;
+  readonly keys: string;
+  readonly firstRounds: number;
+}
+
+const MEASURED_ROUNDS = 10;
+/** The time between two points of a series, as collectd sends them. */
+const INTERVAL_S = 10;
 /** Lines that are sent before the members must have applied them; fewer than the relay's queue holds. */
 const WINDOW = 100_000;
-const CASES = [
-  { name: 'plain', series: 1_000_000, keys: '' },
-  { name: 'window', series: 300_000, keys: ", value: 'avg(series, 5m)'" },
+/** The first rounds are not measured. They register the names, and fill the windows. */
+const CASES: readonly Case[] = [
+  { name: 'plain', series: 1_000_000, keys: '', firstRounds: 1 },
+  { name: 'window', series: 100_000, keys: ", value: 'avg(series, 5m)'", firstRounds: 32 },
 ];
 
 const TEXT = { type: 'string' } as const;
@@ -30,10 +40,11 @@ const { values } = parseArgs({
 });
 const main = await programToMeasure();
 console.log('CHECK   SERIES    READINGS/CORE-S  RSS MB  BYTES/SERIES  RELAY LINES/CORE-S');
-for (const { name, keys, ...given } of CASES) {
+for (const given of CASES) {
+  const { name } = given;
   if ((values.only ?? name) !== name) continue;
   const series = Number(values['series'] ?? given.series);
-  const result = await inScratch((folder) => measure(folder, keys, series));
+  const result = await inScratch((folder) => measure(folder, { ...given, series }));
   const widths = [16, 7, 13, 0];
   const cells = Object.values(result).map((each, i) =>
     `${Math.round(each)}`.padEnd(widths[i] ?? 0),
@@ -44,8 +55,7 @@ for (const { name, keys, ...given } of CASES) {
 
 async function measure(
   folder: string,
-  keys: string,
-  series: number,
+  { firstRounds, keys, series }: Case,
 ): Promise<Record<string, number>> {
   const cluster = await Cluster.start(
     folder,
@@ -71,18 +81,23 @@ match * send to shards stop;\n`,
     let socket = undefined as unknown as Socket;
     await until(() => once((socket = connect(port, '127.0.0.1')), 'connect').then(Boolean));
     const empty = cluster.members.map(residentBytes);
-    await sendRound(socket, cluster, series, 0);
+    const rounds = firstRounds + MEASURED_ROUNDS;
+    // The rounds follow each other without a pause, so their timestamps begin in the past.
+    const firstTime = Math.floor(Date.now() / 1000) - rounds * INTERVAL_S;
+    const send = (round: number): Promise<void> =>
+      sendRound(socket, cluster, series, round, firstTime + round * INTERVAL_S);
+    for (let round = 0; round < firstRounds; round++) await send(round);
     const processes = [relay, ...cluster.members.map(({ child }) => child)];
     const before = processes.map(cpuSeconds);
-    for (let round = 1; round <= ROUNDS; round++) await sendRound(socket, cluster, series, round);
+    for (let round = firstRounds; round < rounds; round++) await send(round);
     const [ofRelay = NaN, ...ofMembers] = processes.map((p, i) => cpuSeconds(p) - (before[i] ?? 0));
     const full = cluster.members.map(residentBytes);
     socket.destroy();
     return {
-      readingsPerCoreSecond: (ROUNDS * series) / Math.max(...ofMembers),
+      readingsPerCoreSecond: (MEASURED_ROUNDS * series) / Math.max(...ofMembers),
       residentMb: Math.max(...full) / 1e6,
       bytesPerSeries: Math.max(...full.map((bytes, i) => bytes - (empty[i] ?? 0))) / series,
-      relayLinesPerCoreSecond: (ROUNDS * series) / ofRelay,
+      relayLinesPerCoreSecond: (MEASURED_ROUNDS * series) / ofRelay,
     };
   } finally {
     await Promise.all([kill(relay), cluster.stop()]);
@@ -95,14 +110,14 @@ async function sendRound(
   cluster: Cluster,
   series: number,
   round: number,
+  time: number,
 ): Promise<void> {
-  const now = Math.floor(Date.now() / 1000);
   for (let from = 0; from < series; from += WINDOW) {
     const to = Math.min(series, from + WINDOW);
     let lines = '';
     for (let i = from; i < to; i++) {
       const value = (i + round) % 200 === 0 ? 99 : 20 + ((i + round) % 50);
-      lines += `servers.web-${i >>> 6}.cpu.core${i & 63} ${value} ${now}\n`;
+      lines += `servers.web-${i >>> 6}.cpu.core${i & 63} ${value} ${time}\n`;
     }
     socket.write(lines);
     await until(async () => {
