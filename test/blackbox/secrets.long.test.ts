@@ -50,6 +50,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     receivers: [{ name: 'nobody' }, ...itemsOf('receivers')],
     monitors: itemsOf('monitors'),
     heartbeats: itemsOf('heartbeats'),
+    intakes: itemsOf('intakes'),
     hosted_graphite: Object.assign({}, ...graphite) as object,
   };
   const files = {
@@ -81,7 +82,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   }
   const defined = planted.filter(
     ({ path: keys, section }) =>
-      /^(receivers|monitors|heartbeats)$/.test(section) &&
+      /^(receivers|monitors|heartbeats|intakes)$/.test(section) &&
       keys[1] !== 'prometheus' &&
       (keys[2] !== 'http_config' || /^(webhook_configs|http)$/.test(keys[1] ?? '')),
   );
@@ -103,6 +104,10 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   });
   await change('PUT', `${TOCSIN_API}/definitions/escalations/Load`, {
     steps: [{ notify: ['Load'] }],
+  });
+  await change('PUT', `${TOCSIN_API}/definitions/subscriptions/Load`, {
+    matchers: ['team="nobody"'],
+    escalation: 'Load',
   });
   const channel = { type: 'webhook', description: 'hosted', destination: mock + PLANTED };
   await change('POST', '/v2/notifications/', channel);

@@ -42,7 +42,7 @@ function isAddress({ path }: SchemaKey): boolean {
 }
 
 function isLink(key: string): boolean {
-  return /^(actions|pushover_configs)\./.test(key);
+  return /^(actions|mapping|pushover_configs)\./.test(key);
 }
 
 export type Tree = Record<string, unknown>;
@@ -88,7 +88,6 @@ function companions(mock: string): Readonly<Record<string, readonly Tree[]>> {
     prometheus: [{ url: mock, rule_files: ['rules.yml'] }],
     tcp: [{ address: new URL(mock).host, tls: true }, { address: new URL(mock).host }],
     heartbeats: [{ interval: '1h', grace: '1h' }],
-    intakes: [{}],
     basic_auth: [{ username: text }],
     oauth2: [{ client_id: text, token_url: mock }],
   };
