@@ -15,10 +15,16 @@ const configuration = (sink: string): string => `
 people:
   - {name: ana, webhook_configs: [{url: '${sink}/ana'}]}
   - {name: cleo, webhook_configs: [{url: '${sink}/broken'}]}
+schedules:
+  - {name: later, rotations: [{people: [ana], start: '2099-01-05T09:00', shift: 1w}]}
 escalations:
+  - {name: payments-urgent, steps: [{notify: [later], wait: 1h}]}
   - {name: wake-up, ack_hold: 1h, steps: [{notify: [ana], wait: 1h}]}
   - {name: daytime, urgency: low, steps: [{notify: [cleo], wait: 1h}]}
-receivers: [{name: team}, {name: 'null'}]
+receivers:
+  - {name: team}
+  - {name: 'null'}
+  - {name: payments-chat, webhook_configs: [{url: '${sink}/broken'}]}
 route:
   receiver: team
   escalation: wake-up
@@ -27,6 +33,7 @@ route:
   group_interval: 1s
   routes:
     - {matchers: ['alertname="Noise"'], receiver: 'null', escalation: ''}
+    - {matchers: ['alertname="CardsRefused"'], receiver: payments-chat, escalation: payments-urgent}
     - {matchers: ['severity="warning"'], escalation: daytime}`;
 
 describe.skipIf(CHROMIUM === '')('a storm of held alerts in a browser', () => {
@@ -144,5 +151,15 @@ describe.skipIf(CHROMIUM === '')('a storm of held alerts in a browser', () => {
     await textOf(row('HostDown')).toMatch(/ana has 1.*paging ana/);
     expect(await count('tocsin/v1/acks')).toBe(1);
     expect(complaints).toEqual([]);
+  });
+
+  it('cuts off neither problem of a row that has two', async () => {
+    await fire('CardsRefused', 'critical', 'pay-1');
+    for (const screen of [WIDE, PHONE]) {
+      await open('#/alerts?q=CardsRefused', 'cleo', screen);
+      const problems = row('CardsRefused').locator('.progress p').last();
+      await textOf(problems).toMatch(/channel fails, nobody on call/);
+      expect(await isCut(problems)).toBe(false);
+    }
   });
 });

@@ -51,11 +51,38 @@ export function Progress({ details, rows }: ProgressProps) {
         ))}
       </>
     );
+  const freeLines = lines.length > 0 ? 1 : 2;
   return (
     <>
       {lines.length > 0 && <p>{lines}</p>}
-      <p>{troubles}</p>
+      <p>
+        {troubles.length > freeLines ? (
+          <BriefTroubles troubles={troubles} />
+        ) : (
+          troubles.map(({ full }) => full)
+        )}
+      </p>
     </>
+  );
+}
+
+/** One thing that is wrong with an alert or a group. */
+interface Trouble {
+  /** The problem with its names and reasons. It can take a whole line. */
+  readonly full: preact.ComponentChild;
+  /** The problem in two or three words. */
+  readonly brief: string;
+  /** The tooltip that explains `brief`. */
+  readonly title: string;
+}
+
+/** Names several problems on one line. Three problems may not fit, so the line then begins with their number. */
+function BriefTroubles({ troubles }: { readonly troubles: readonly Trouble[] }) {
+  return (
+    <span class="ink-bad" title={troubles.map(({ title }) => title).join('\n')}>
+      <Icon name="warning" /> {troubles.length > 2 && `${troubles.length} problems: `}
+      {troubles.map(({ brief }) => brief).join(', ')}
+    </span>
   );
 }
 
@@ -199,7 +226,7 @@ function destinationsOf(row: Row, details: AlertDetails | undefined): readonly s
   return [...receivers, ...staffed.map((name) => `the policy ${name}`)];
 }
 
-function troublesOf({ details, rows }: ProgressProps) {
+function troublesOf({ details, rows }: ProgressProps): readonly Trouble[] {
   const unreached = details.flatMap(({ reachesNobody: each }) =>
     each?.isOnPurpose === false ? each : [],
   );
@@ -212,36 +239,55 @@ function troublesOf({ details, rows }: ProgressProps) {
     details.find((each) => each.unstaffed && !each.reachesNobody)?.unstaffed;
   const noDataSince = details.find((each) => each.noDataSince)?.noDataSince;
   const reasons = new Set(failing.map((each) => `${each.integration} fails (${each.reason})`));
-  return [
-    unreached[0] && (
-      <span key="nobody" title={unreachedSentence(unreached[0])}>
+  const troubles: Trouble[] = [];
+  if (unreached[0]) {
+    const brief = isPart ? 'some reach nobody' : 'reaches nobody';
+    const title = unreachedSentence(unreached[0]);
+    const full = (
+      <span key="nobody" title={title}>
         <Mark tone="bad" icon="warning">
-          {isPart ? 'some reach nobody' : 'reaches nobody'}
+          {brief}
         </Mark>{' '}
       </span>
-    ),
-    failure && (
-      <span key="failing" class="ink-bad" title={[...reasons].join('\n')}>
+    );
+    troubles.push({ full, brief, title });
+  }
+  if (failure) {
+    const title = [...reasons].join('\n');
+    const full = (
+      <span key="failing" class="ink-bad" title={title}>
         <Icon name="warning" /> <bdi>{failure.receiver}</bdi>'s {channelName(failure.integration)}{' '}
         {others > 0 ? `and ${others} more fail` : `fails (${failure.reason})`}{' '}
       </span>
-    ),
-    unstaffed && (
+    );
+    troubles.push({ full, brief: others > 0 ? 'channels fail' : 'channel fails', title });
+  }
+  if (unstaffed) {
+    const full = (
       <span key="unstaffed" class="ink-bad">
         <Icon name="warning" /> nobody is on call in <bdi>{unstaffed}</bdi>{' '}
       </span>
-    ),
-    noDataSince && (
+    );
+    troubles.push({ full, brief: 'nobody on call', title: `Nobody is on call in ${unstaffed}.` });
+  }
+  if (noDataSince) {
+    const full = (
       <span key="data">
         <Icon name="question" /> last data <Time at={noDataSince} />
       </span>
-    ),
-    details.some(({ isStale }) => isStale) && (
+    );
+    const title = `Last data: ${momentText(Date.parse(noDataSince))}`;
+    troubles.push({ full, brief: 'no data', title });
+  }
+  if (details.some(({ isStale }) => isStale)) {
+    const full = (
       <span key="stale" title="Nothing confirms that the problem goes on.">
         <Icon name="question" /> stale: its rule has no result
       </span>
-    ),
-  ].filter(Boolean);
+    );
+    troubles.push({ full, brief: 'stale', title: 'The rule of the alert has no result.' });
+  }
+  return troubles;
 }
 
 function namesText(names: readonly string[]): string {
