@@ -180,3 +180,27 @@ test('the setup does not take over a policy that was made for other alerts', () 
   const own = ownDefinitions({ schedules: [], policies: [policy('db', 'cleo')], subscriptions });
   expect(own.policy).toBeUndefined();
 });
+
+test.each([
+  ['db', { ack_hold: '1h' }],
+  ['on-call', {}],
+])(
+  "the setup does not pick another team's policy %s, although it pages a schedule",
+  (name, keys) => {
+    const own = ownDefinitions({
+      schedules: [item('db-shifts')],
+      policies: [policy(name, 'db-shifts', keys)],
+      subscriptions: [subscription('db', name, 'team="db"', 'severity="critical"')],
+    });
+    expect(own.policy).toBeUndefined();
+  },
+);
+
+test("the setup prefers the policy that it has just made to another team's policy", () => {
+  const own = ownDefinitions({
+    schedules: [item('db-shifts'), item('primary')],
+    policies: [policy('on-call', 'db-shifts'), policy('on-call-2', 'primary', { ack_hold: '1h' })],
+    subscriptions: [],
+  });
+  expect(own).toMatchObject({ policy: { name: 'on-call-2' }, isSetupPolicy: true });
+});

@@ -423,6 +423,33 @@ receivers:
     await textOf(step).toContain('Pages for ana go to webhook.');
   });
 
+  longIt("never changes another team's policy or schedule", async () => {
+    const { api, defined, ntfy, open } = await start();
+    const define = (item: string, body: object) =>
+      api(`tocsin/v1/definitions/${item}`, 'PUT', body);
+    await define('people/cleo', { webhook_configs: [{ url: ntfy.url }] });
+    const rotations = [{ people: ['cleo'], start: '2020-01-06T09:00', shift: '1w' }];
+    await define('schedules/db-shifts', { rotations });
+    const steps = [{ notify: ['db-shifts'], wait: '5m' }];
+    await define('escalations/db', { steps });
+    const { button, step } = await open('#/setup/team');
+    await textOf(step).toMatch(/The policy db pages db-shifts.*The setup did not make this policy/);
+
+    // Once the policy is plainly for other alerts, the setup offers a rotation of its own.
+    await define('subscriptions/db', { matchers: ['team="db"'], escalation: 'db' });
+    await textOf(step).toContain('Saving creates the policy on-call and the schedule primary.');
+    await button('Save the rotation').click();
+    await textOf(step).toContain('They will page the policy on-call.');
+    expect(await defined('escalations')).toMatchObject([
+      { name: 'db', definition: { steps } },
+      { name: 'on-call' },
+    ]);
+    expect(await defined('schedules')).toMatchObject([
+      { name: 'db-shifts', definition: { rotations } },
+      { name: 'primary' },
+    ]);
+  });
+
   longIt('leaves alone a rotation that its fields cannot express', async () => {
     const { api, ntfy, open } = await start();
     const define = (item: string, body: object) =>

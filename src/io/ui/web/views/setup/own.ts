@@ -22,6 +22,8 @@ interface Definitions<T extends Item> {
 export interface Own<T> {
   /** The policy that the setup is about. Undefined if the setup has yet to make it. */
   readonly policy: T | undefined;
+  /** Whether the setup made `policy`, or the user turned on paging for it. The setup changes no other policy. */
+  readonly isSetupPolicy: boolean;
   /** The subscription that sends the chosen alerts to `policy`. */
   readonly subscription: T | undefined;
   /** The subscription that sends warnings to the same people without a sound. */
@@ -83,6 +85,16 @@ function isOfChoice(subscription: Item): boolean {
   return [CRITICAL, NEARLY_ALL].some((base) => exclusionsOf(subscription, base) !== null);
 }
 
+/** Whether a subscription asks for a label other than the severity, such as `team="db"`. */
+function isForSomeAlerts(subscription: Item): boolean {
+  return matchersOf(subscription).some((each) => /^(?!severity=)[^=!]+=/.test(each));
+}
+
+/** Whether a policy has the name and the hold that the setup gives to a new policy. */
+function isAsCreated({ definition, name }: Item): boolean {
+  return name.replace(/-\d+$/, '') === POLICY_NAME && definition['ack_hold'] === '1h';
+}
+
 export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
   const byPolicy = new Map<unknown, T[]>();
   for (const each of all.subscriptions) {
@@ -92,9 +104,13 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
   const leadingTo = (policy: T | undefined): readonly T[] =>
     (policy && byPolicy.get(policy.name)) ?? [];
   const schedules = new Set(all.schedules.map(({ name }) => name));
+  const isOfSetup = (each: T): boolean => isAsCreated(each) || leadingTo(each).some(isOfChoice);
   const policy = best(all.policies, (each) => {
-    if (each.definition['urgency'] === 'low') return -1;
+    const isOfOtherTeam =
+      !isOfSetup(each) && leadingTo(each).length > 0 && leadingTo(each).every(isForSomeAlerts);
+    if (each.definition['urgency'] === 'low' || isOfOtherTeam) return -1;
     const points =
+      10 * Number(isOfSetup(each)) +
       4 * Number(schedules.has(stepsOf(each)[0]?.notify?.[0] ?? '')) +
       4 * Number(leadingTo(each).some(isOfChoice)) +
       3 * Number(each.name === POLICY_NAME) +
@@ -117,5 +133,11 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
       ? Number(quietOf(each) !== undefined)
       : -1,
   );
-  return { policy, subscription, quietPolicy, quietSubscription: quietOf(quietPolicy) };
+  return {
+    policy,
+    isSetupPolicy: policy !== undefined && isOfSetup(policy),
+    subscription,
+    quietPolicy,
+    quietSubscription: quietOf(quietPolicy),
+  };
 }

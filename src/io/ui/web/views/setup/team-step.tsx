@@ -18,7 +18,7 @@ import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, Onward, SelectField, stepLink, TextField, useAction } from './parts.tsx';
 import { PersonForm, PersonPhone } from './person.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
-import { saveTeam, scheduleNames, storedTeam, type Team } from './team.ts';
+import { saveTeam, savingText, scheduleNames, storedTeam, type Team } from './team.ts';
 import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [
@@ -40,7 +40,7 @@ export function TeamStep({ cluster }: { readonly cluster: Cluster }) {
   const [beforeSaving, setBeforeSaving] = useState<Cluster | null>(null);
   const shown = beforeSaving ?? cluster;
   const stored = storedTeam(shown, Date.now());
-  if (stored === null && shown.policy !== undefined)
+  if (shown.policy !== undefined && (stored === null || !shown.isSetupPolicy))
     return <OtherPolicy cluster={cluster} policy={shown.policy} />;
   return (
     <TeamForm
@@ -52,7 +52,7 @@ export function TeamStep({ cluster }: { readonly cluster: Cluster }) {
   );
 }
 
-/** Shows a policy that was made or changed elsewhere, and that the fields of this step cannot express. */
+/** Shows a policy that the setup did not make, or that the fields of this step cannot express. */
 function OtherPolicy({
   cluster,
   policy,
@@ -75,7 +75,10 @@ function OtherPolicy({
           'The configuration file owns this policy, so change it there.'
         ) : (
           <>
-            The policy or its schedules have settings that this step cannot show, so{' '}
+            {cluster.isSetupPolicy
+              ? 'The policy or its schedules have settings that this step cannot show'
+              : 'The setup did not make this policy and leaves it alone'}
+            , so{' '}
             <a href={formLink('escalations', 'team', { name: policy.name })}>
               change the policy in its own form
             </a>
@@ -211,6 +214,11 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
             </a>
             .
           </Note>
+        )}
+        {!isSaved && (
+          <p class="soft">
+            <bdi>{savingText(team, names, cluster)}</bdi>
+          </p>
         )}
         <Problem message={problem} />
         {isSaved ? (

@@ -50,12 +50,25 @@ export function scheduleNames({
   );
 }
 
+function policyName({ policies, policy }: Cluster): string {
+  return policy?.name ?? unusedName(POLICY_NAME, policies);
+}
+
+/** Names the definitions that {@link saveTeam} writes, so that nobody changes a rotation of others unawares. */
+export function savingText({ turns }: Team, names: readonly string[], cluster: Cluster): string {
+  const schedules =
+    turns.people.length > 1 ? `schedules ${names.join(' and ')}` : `schedule ${names[0]}`;
+  const verb = cluster.policy === undefined ? 'creates' : 'changes';
+  return `Saving ${verb} the policy ${policyName(cluster)} and the ${schedules}.`;
+}
+
 /** Saves the schedules and the policy. A team of one has no secondary schedule: its policy pages the person again. */
 export async function saveTeam(
   { turns, wait }: Team,
   names: readonly string[],
-  { policies, policy, schedules }: Cluster,
+  cluster: Cluster,
 ): Promise<void> {
+  const { policy, schedules } = cluster;
   const used = names.slice(0, Math.min(2, turns.people.length));
   for (const [i, name] of used.entries()) {
     const over = named(schedules, name) ?? null;
@@ -63,8 +76,7 @@ export async function saveTeam(
     await writeItem('schedules', name, { ...over?.definition, ...schedule }, over);
   }
   const definition = { ...(policy?.definition ?? { ack_hold: '1h' }), ...policyOf(used, wait) };
-  const policyName = policy?.name ?? unusedName(POLICY_NAME, policies);
-  await writeItem('escalations', policyName, definition, policy ?? null);
+  await writeItem('escalations', policyName(cluster), definition, policy ?? null);
   const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
   // The server refuses to delete a schedule that another policy pages. The schedule then stays.
   if (spare !== undefined) await writeItem('schedules', spare.name, null, spare).catch(() => null);
