@@ -25,7 +25,7 @@ import {
   show,
   WIDE,
 } from './browser.ts';
-import { expectMessage } from './expectations.ts';
+import { expectMessage, textOf } from './expectations.ts';
 
 const CONFIG = 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n';
 
@@ -96,11 +96,18 @@ it.skipIf(CHROMIUM === '')(
       const answer = (text: string) =>
         page.getByRole('dialog').getByRole('button', { name: text }).click();
       await row(leader).getByText('does not answer').waitFor();
+      const colourOf = (text: string | RegExp): Promise<string> =>
+        row(leader)
+          .getByText(text)
+          .evaluate((it) => it.ownerDocument.defaultView?.getComputedStyle(it).color ?? '');
+      expect(await colourOf('does not answer')).toBe(await colourOf(/^\s*down/));
       // Neither can it lead, nor would the cluster survive the removal of another one.
       await expect.poll(() => row(leader).getByRole('button').allInnerTexts()).toEqual(['Remove']);
       await expect.poll(() => page.getByRole('button', { name: 'Remove' }).count()).toBe(1);
       await row(leader).getByRole('button', { name: 'Remove' }).click();
-      await page.getByText('2 members stay, so that no further one may fail.').waitFor();
+      await page
+        .getByText('2 members will remain. If one of them fails, nobody is notified.')
+        .waitFor();
       await answer('Cancel');
       expect(await members(again)).toHaveLength(3);
       await row(leader).getByRole('button', { name: 'Remove' }).click();
@@ -109,10 +116,17 @@ it.skipIf(CHROMIUM === '')(
       const rest = Object.keys(named).filter((name) => name !== leader);
       const other = rest.find((name) => name !== read) ?? '';
       const next = (await leaderOf([again, named[other] as Daemon])) === again ? other : read;
+      const former = next === read ? other : read;
+      const elections = page.locator('.elections li');
+      await page.getByRole('button', { name: '1 hour' }).click();
+      await textOf(elections.first()).toContain(`${former} has led for`);
       await row(next).getByRole('button', { name: 'Make leader' }).click();
       await answer(`Make ${next} leader`);
       await row(next).getByText('leader', { exact: true }).waitFor();
       await expectMessage(page, `${next} leads now.`);
+
+      // The list of elections was read before, and stops counting the time of the former leader.
+      await textOf(elections.first()).toContain(`${former} became the leader`);
     } finally {
       await browser.close();
     }

@@ -46,7 +46,7 @@ export function Cluster({ path, query }: Route) {
       <Upgrade upgrade={value.upgrade} />
       <Members status={value} onChanged={refresh} />
       <Facts {...value} />
-      <Elections />
+      <Elections leader={value.leader} term={value.term} />
       <Configurations chosen={path[0] === 'config' ? (path[1] ?? null) : null} query={query} />
       <Audit />
     </div>

@@ -3,6 +3,7 @@
  */
 
 import { useState } from 'preact/hooks';
+import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -21,18 +22,21 @@ interface Leadership {
   readonly node: string;
   readonly term: number;
   readonly from: number;
-  readonly to: number;
+  /** When the leadership ended, or the present time if it goes on. Null if it has ended at an unknown time. */
+  readonly to: number | null;
   readonly leaderlessMs: number;
 }
 
-export function Elections() {
+type Present = Pick<NodeStatusAnswer, 'leader' | 'term'>;
+
+export function Elections({ leader, term }: Present) {
   const [range, setRange] = useState<string | null>(null);
   const [found, setFound] = useState<TimelineAnswer | string | null>(null);
   const ask = async (from: string): Promise<void> => {
     setRange(from);
     setFound(null);
     try {
-      setFound(await readTimeline({ what: 'leader', from, limit: ELECTIONS_MAX }));
+      setFound(await readTimeline({ what: 'leader', newest: 'true', from, limit: ELECTIONS_MAX }));
     } catch (error) {
       setFound(messageOf(error));
     }
@@ -51,24 +55,40 @@ export function Elections() {
       <div aria-live="polite">
         {range !== null && found === null && <p class="soft">Reading the log…</p>}
         {typeof found === 'string' && <Problem message={found} />}
-        {found !== null && typeof found === 'object' && <Leaderships {...found} />}
+        {found !== null && typeof found === 'object' && (
+          <>
+            <Leaderships {...found} ledTerm={leader === null ? null : term} />
+            {found.unknown.map((text) => (
+              <p key={text} class="soft small">
+                {text}
+              </p>
+            ))}
+          </>
+        )}
       </div>
     </section>
   );
 }
 
-function Leaderships({ events, more }: TimelineAnswer) {
-  const leaderships = events.map((event, position): Leadership => {
-    const next = events[position + 1]?.at;
+interface LeadershipsProps extends TimelineAnswer {
+  /** The term of the present leader, or null if this member knows no leader. */
+  readonly ledTerm: number | null;
+}
+
+function Leaderships({ events, ledTerm, more }: LeadershipsProps) {
+  const leaderships = events.toReversed().map((event, position, all): Leadership => {
+    const next = all[position + 1];
+    // The time without a leader before the next election belongs to no leadership.
+    const end = next?.at ? Date.parse(next.at) - Number(next['leaderlessMs']) : null;
     return {
       node: String(event['node']),
       term: Number(event['term']),
       from: Date.parse(event.at ?? ''),
-      to: next === undefined || next === null ? now.value : Date.parse(next),
+      to: event['term'] === ledTerm ? now.value : end,
       leaderlessMs: Number(event['leaderlessMs']),
     };
   });
-  if (leaderships.length === 0) return <p>None: the same member led all the time.</p>;
+  if (leaderships.length === 0) return <p>The log shows no election in this time.</p>;
   const nodes = [...new Set(leaderships.map(({ node }) => node))].sort();
   return (
     <>
@@ -77,7 +97,7 @@ function Leaderships({ events, more }: TimelineAnswer) {
           <span
             key={term}
             class={`reign-${nodes.indexOf(node) % 4}`}
-            style={{ flexGrow: Math.max(1, to - from) }}
+            style={{ flexGrow: Math.max(1, (to ?? now.value) - from) }}
           >
             {node}
           </span>
@@ -88,16 +108,19 @@ function Leaderships({ events, more }: TimelineAnswer) {
           <li key={term}>
             <Time at={from} as="exact" />
             <span>
-              <strong>{node}</strong> led for {spanText(to - from)}{' '}
+              <strong>{node}</strong>{' '}
+              {to === null
+                ? 'became the leader'
+                : `${term === ledTerm ? 'has led' : 'led'} for ${spanText(to - from)}`}{' '}
               <span class="soft small">
                 term {term}
-                {leaderlessMs > 0 && `, after ${spanText(leaderlessMs)} without a leader`}
+                {leaderlessMs >= 1_000 && `, after ${spanText(leaderlessMs)} without a leader`}
               </span>
             </span>
           </li>
         ))}
       </ol>
-      {more && <p class="soft small">There were more: choose a shorter time.</p>}
+      {more && <p class="soft small">Only the newest {ELECTIONS_MAX} elections are shown.</p>}
     </>
   );
 }

@@ -99,7 +99,7 @@ export function Members({ onChanged, status }: MembersProps) {
       {action !== null && (
         <Ask
           action={action}
-          voters={members.filter(({ role }) => role !== 'learner').length}
+          members={members}
           onClose={() => setAction(null)}
           onConfirm={() => void run(action)}
         />
@@ -113,18 +113,22 @@ export function Members({ onChanged, status }: MembersProps) {
  * up.
  */
 function isRemovable(member: Member, members: readonly Member[]): boolean {
-  const rest = members.filter((each) => each !== member && each.role !== 'learner');
+  const rest = votersWithout(member, members);
   return rest.filter(({ health }) => health !== 'down').length > rest.length / 2;
+}
+
+function votersWithout(member: Member, members: readonly Member[]): readonly Member[] {
+  return members.filter(({ nodeId, role }) => nodeId !== member.nodeId && role !== 'learner');
 }
 
 interface AskProps {
   readonly action: Action;
-  readonly voters: number;
+  readonly members: readonly Member[];
   readonly onConfirm: () => void;
   readonly onClose: () => void;
 }
 
-function Ask({ action, voters, ...actions }: AskProps) {
+function Ask({ action, members, ...actions }: AskProps) {
   const { kind, member } = action;
   if (kind === 'lead') {
     return (
@@ -137,19 +141,39 @@ function Ask({ action, voters, ...actions }: AskProps) {
       </Confirm>
     );
   }
-  const left = member.role === 'learner' ? voters : voters - 1;
+  const { health, name } = member;
   return (
-    <Confirm title={`Remove ${member.name} for good?`} does={`Remove ${member.name}`} {...actions}>
-      <p>
-        Its data can never join this cluster again. {left}{' '}
-        {left === 1 ? 'member stays' : 'members stay'}
-        {left < 3 && ', so that no further one may fail'}.
-      </p>
-      {member.health === 'up' && (
-        <p class="soft">It answers: to upgrade it, stop and start it instead.</p>
-      )}
+    <Confirm title={`Remove ${name} from the cluster?`} does={`Remove ${name}`} {...actions}>
+      <div class="removal">
+        <p>{remainderText(votersWithout(member, members))}</p>
+        <p>
+          You cannot undo this. To bring {name} back, start it with an empty data directory and{' '}
+          <code>--join</code>.
+        </p>
+        <p class="soft">
+          {health === 'up'
+            ? `${name} is running. To restart or upgrade it, you need not remove it.`
+            : `If ${name} will run again, do not remove it: it catches up by itself.`}
+        </p>
+        <p class="soft">
+          With a list of peers, a listed node joins again. In that case, stop {name} and take it off
+          the list.
+        </p>
+      </div>
     </Confirm>
   );
+}
+
+/** Says how many voters remain after a removal, and how many of them may then fail. */
+function remainderText(rest: readonly Member[]): string {
+  if (rest.length === 1) return 'Only 1 member will remain. If it fails, nobody is notified.';
+  const down = rest.filter(({ health }) => health === 'down').length;
+  const spare = rest.length - down - (Math.floor(rest.length / 2) + 1);
+  const remain = `${rest.length} members will remain${down > 0 ? `, with ${down} of them down` : ''}.`;
+  const which = down > 0 ? 'more' : 'of them';
+  return spare > 0
+    ? `${remain} The cluster keeps working if ${spare} ${which} ${spare === 1 ? 'fails' : 'fail'}.`
+    : `${remain} If one ${which} fails, nobody is notified.`;
 }
 
 function Role({ health, role, silentMs }: Member) {
