@@ -8,13 +8,16 @@ export interface SimulatedHeap {
   readonly percentAt: (nowMs: number) => number;
 }
 
+/** How full the heap is while it has capacity. */
+export const ROOMY_PERCENT = 5;
+
 /**
  * A heap that alternates between having capacity for a few alerts of checks and for none. It is never so full that
  * input is refused.
  */
 const TIGHT: SimulatedHeap = {
   bytes: 60_000,
-  percentAt: (nowMs) => (nowMs % 20_000 < 12_000 ? 79 : 5),
+  percentAt: (nowMs) => (nowMs % 20_000 < 12_000 ? 79 : ROOMY_PERCENT),
 };
 
 /**

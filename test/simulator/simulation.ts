@@ -35,7 +35,7 @@ import { Editors } from './editors.ts';
 import { forgetSeriesNowAndThen } from './forgetters.ts';
 import { EscalationLaws } from './escalation-laws.ts';
 import { Gray } from './gray.ts';
-import { heapFor } from './heap.ts';
+import { heapFor, ROOMY_PERCENT } from './heap.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { AlertLaws } from './life-cycle/alert-laws.ts';
 import { IntakeSenders } from './life-cycle/intake-senders.ts';
@@ -303,6 +303,9 @@ class Simulation implements Witness {
     if (lost.length > 0) throw new LawBroken('nothing acknowledged is lost', lost.join(' '));
     expectSwitched(this.#cluster);
     this.#pollers.expectAllListed();
+    // The tight heap admits one alert in 20 seconds, and the tools may have left any number of deferred alerts.
+    if (this.#options.hasIntakes === true)
+      for (const host of this.#cluster.living()) host.heapPercent = ROOMY_PERCENT;
     const actors = [this.#rules, this.#editors, this.#senders, this.#relabellers, this.#intakes];
     const others = (): LawBroken | null =>
       actors.reduce<LawBroken | null>((broken, each) => broken ?? each.unsettled(), null);
