@@ -328,6 +328,8 @@ export class EscalationLaws {
       if (since >= (running?.deliveredFrom ?? Infinity) + afterMs)
         running?.delivered.set(settings, { index: decidedAt, row });
     }
+    // The carrier has refused a page that it had accepted, so that page may be sent again.
+    if (row.status === 'rejected' && last?.index === decidedAt) running?.delivered.delete(settings);
     const isExcused = givenUp?.cause === 'escalation paused' || givenUp?.cause === 'off call';
     const isDropped =
       row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
