@@ -192,7 +192,8 @@ it('a reload that means the same changes no notification, also under flapping, o
   const EVENTS = {
     fire: (site: Site) => site.push(A),
     resolve: (site: Site) => site.resolve(A),
-    acknowledge: (site: Site) => site.acknowledge(A),
+    // An acknowledgement keeps the name of its author, so its notices do not follow a renamed person.
+    acknowledge: (site: Site) => site.acknowledge(A, 'a script'),
     override: (site: Site, names: Record<string, string>) =>
       site.override(names['primary'] ?? 'primary', names['cem'] ?? 'cem', 240_000),
     failover: (site: Site) => site.dies().wait('3s').leads('node-2').restarts(),

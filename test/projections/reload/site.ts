@@ -110,8 +110,8 @@ export class Site extends Desk {
     return this.push(labels, { from: '0:00', until: this.clock() });
   }
 
-  acknowledge(labels: Record<string, string>): this {
-    const about = { author: 'ana', comment: '', durationMs: null, before: this.log.length + 1 };
+  acknowledge(labels: Record<string, string>, author = 'ana'): this {
+    const about = { author, comment: '', durationMs: null, before: this.log.length + 1 };
     return this.append({ kind: 'ack', alerts: [keyOf(labels)], ...about });
   }
 
