@@ -132,6 +132,8 @@ function expectOthersUntouched(entry: Entry, { changes }: Define): void {
     changes.some(
       ({ name }) => name === labelValue(get(state.alerts, alert)?.labels ?? [], 'alertname'),
     );
+  const exists = (integration: string, state: State): boolean =>
+    recipientOf(configOf(state).command.config, integration) !== undefined;
   for (const [key, group] of entries(idle.groups)) {
     const now = get(entry.after.groups, key);
     // An escalation that waits for a resolved alert to return moves with the routes of that alert.
@@ -145,6 +147,12 @@ function expectOthersUntouched(entry: Entry, { changes }: Define): void {
         kind === 'receivers' && name === group.receiver && definition === null,
     );
     if (isReceiverDeleted) continue;
+    // A group also forgets an integration that an edit has removed from its receiver.
+    const named = [
+      ...Object.keys({ ...group.told, ...group.owed }),
+      ...(group.last?.verdicts ?? []).map(({ integration }) => integration),
+    ];
+    if (named.some((each) => exists(each, idle) && !exists(each, entry.after))) continue;
     // A deferred alert may take the capacity that the change has freed.
     if (concerns || (now?.alerts.length ?? 0) > group.alerts.length) continue;
     expect(now).toEqual(group);
