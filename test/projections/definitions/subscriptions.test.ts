@@ -202,6 +202,8 @@ it('no history of subscriptions changes what the receivers of the tree get', () 
           if (each[0] === 'wait') site.wait(each[1]);
           if (each[0] === 'reload') site.reload(file);
           if (each[0] === 'restart') site.restarts();
+          // Within one millisecond, the number of entries decides whether a tick or a step sends a page.
+          site.wait('1s');
         }
         return site
           .wait('15m')
