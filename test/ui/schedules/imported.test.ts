@@ -199,7 +199,11 @@ describe.skipIf(CHROMIUM === '')('imported definitions, in a browser', { timeout
 
   longIt('leaves such a schedule to its own form in the guided setup', async () => {
     await put('schedules/gaps', { rotations: [turns(['mia', []])] });
-    await put('escalations/on-call', { steps: [{ notify: ['gaps'], wait: '15m' }] });
+    // The name and the hold mark a policy that the setup has made.
+    await put('escalations/on-call', {
+      steps: [{ notify: ['gaps'], wait: '15m' }],
+      ack_hold: '1h',
+    });
     await open('setup/team');
     await textOf(page.locator('main')).toMatch(
       /pages gaps \(now mia\).*its schedules have settings/,
