@@ -61,6 +61,14 @@ function sortedList(list: readonly string[], keepsEmpty: boolean): Labels {
   return names.sort(byCodePoint).flatMap((name) => [name, byName.get(name) as string]);
 }
 
+/** Returns the label set with one label added or replaced. An empty value removes the label. */
+export function withLabel(labels: Labels, name: string, value: string): Labels {
+  let i = 0;
+  while (i < labels.length && byCodePoint(labels[i] as string, name) < 0) i += 2;
+  const replaced = labels[i] === name ? 2 : 0;
+  return value === '' ? labels.toSpliced(i, replaced) : labels.toSpliced(i, replaced, name, value);
+}
+
 /** Returns the value of a label, or the empty string if the label is absent. */
 export function labelValue(labels: Labels, name: string): string {
   for (let i = 0; i < labels.length; i += 2) {

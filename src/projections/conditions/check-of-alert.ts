@@ -6,10 +6,9 @@
 import type { Check, Config } from '../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import {
-  labelPairs,
-  labelsFrom,
   labelValue,
   sameLabels,
+  withLabel,
   type Labels,
 } from '../../commands/labels.ts';
 import { namedPattern } from './input-patterns.ts';
@@ -66,15 +65,20 @@ function checksByName(config: Config): ReadonlyMap<string, Namesakes> {
 export function namesakesOf(config: Config | undefined, alert: Labels): readonly CheckOfAlert[] {
   if (config === undefined) return [];
   const namesakes = checksByName(config).get(labelValue(alert, 'alertname')) ?? [];
-  return namesakes.flatMap(([check, captures]) => {
-    const pairs = captures.map((name) => [name, labelValue(alert, name)] as const);
-    const values = pairs.map(([, value]) => value);
-    if (values.includes('')) return [];
-    return levelsOf(check).map(({ severity }, level) => {
-      const own = severity === null ? pairs : [...pairs, ['severity', severity] as const];
-      return { check, level, values, labels: labelsFrom([...labelPairs(check.labels), ...own]) };
-    });
-  });
+  const found: CheckOfAlert[] = [];
+  for (const [check, captures] of namesakes) {
+    const values = captures.map((name) => labelValue(alert, name));
+    if (values.includes('')) continue;
+    const shared = captures.reduce(
+      (labels, name, i) => withLabel(labels, name, values[i] as string),
+      check.labels,
+    );
+    for (const [level, { severity }] of levelsOf(check).entries()) {
+      const labels = severity === null ? shared : withLabel(shared, 'severity', severity);
+      found.push({ check, level, values, labels });
+    }
+  }
+  return found;
 }
 
 /** Returns undefined if no check of the configuration raises this alert. */

@@ -7,7 +7,7 @@
  */
 
 import type { Check, Condition } from '../../commands/config/config.ts';
-import { labelPairs, labelsFrom, labelsText, type Labels } from '../../commands/labels.ts';
+import { labelsText, withLabel, type Labels } from '../../commands/labels.ts';
 import { globOfCheck, patternKey } from './exclusions.ts';
 import { GlobList } from './glob-list.ts';
 import type { Glob } from './glob.ts';
@@ -233,7 +233,7 @@ export function inBreach(condition: Condition, value: number, wasInBreach: boole
 
 /** Returns the labels of the alert that a check raises on a series. */
 export function alertLabels(check: Check, series: string): Labels {
-  return labelsFrom([...labelPairs(check.labels), ['series', series]]);
+  return withLabel(check.labels, 'series', series);
 }
 
 /**

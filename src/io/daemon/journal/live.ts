@@ -21,8 +21,11 @@ const STORM_PAUSES = { pauseMs: 100, forMs: 5_000 } as const;
 const URGENT_PART = 1 / 4;
 /** Each new file writes all rows, so the pause doubles while problems follow each other. */
 const PAUSE_MS = { first: 1_000, max: 300_000 } as const;
-/** The estimated memory that the queue retains. A change retains the pages of the state that its entry has replaced. */
-const RETAINED_BYTES = { entry: 64, change: 32_768, row: 256 } as const;
+/**
+ * The estimated memory that the queue retains. A change retains the pages of the state that its entry has replaced. A
+ * reading replaces a row if it feeds an expression check, and otherwise only a few numbers.
+ */
+const RETAINED_BYTES = { entry: 64, change: 32_768, row: 256, numbers: 32 } as const;
 
 type Position = Omit<View, 'state'>;
 
@@ -243,5 +246,8 @@ function* dequeued(run: Run, newestFirst: PendingEntry[]): Generator<PendingEntr
 
 function retainedBytesOf({ change, readings }: PendingEntry): number {
   if (change === null) return RETAINED_BYTES.entry;
-  return RETAINED_BYTES.change + RETAINED_BYTES.row * (change.transitions.length + readings);
+  const { after, before, transitions } = change;
+  const isPlain = before.tracks === after.tracks && before.instances === after.instances;
+  const readingBytes = isPlain ? RETAINED_BYTES.numbers : RETAINED_BYTES.row;
+  return RETAINED_BYTES.change + RETAINED_BYTES.row * transitions.length + readingBytes * readings;
 }

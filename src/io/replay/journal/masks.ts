@@ -154,8 +154,9 @@ function* rekeyedObstacles(
   for (const [i, integration] of integrationsIn(config).entries()) {
     yield;
     const twin = maskedIntegrations[i];
+    const newKeys = twin && obstacleKeysOf(twin);
     for (const [obstacle, key] of obstacleKeysOf(integration)) {
-      const newKey = twin && obstacleKeysOf(twin).get(obstacle);
+      const newKey = newKeys?.get(obstacle);
       if (newKey === undefined) continue;
       originals.set(newKey, originals.has(newKey) && originals.get(newKey) !== key ? null : key);
     }

@@ -32,7 +32,7 @@ import {
   type Section,
   type WholeTable,
 } from './sections.ts';
-import { WaitingRows } from './waiting.ts';
+import { WaitingRows, type LastEvents } from './waiting.ts';
 
 /** A folded entry with commands that waits to be recorded. */
 export interface PendingEntry {
@@ -126,14 +126,18 @@ export class Recorder {
     const { after, before } = change;
     const view = viewOf(change);
     const events = yield* this.#timeline.eventsInSteps({ index, at }, change);
+    const lastEvents: LastEvents = new Map();
     for (const event of events) {
       const annex = yield* annexOf(event, before, view);
       yield itemOf(annex?.page ? 'pages' : this.#sectionOf(event, change), event, at, annex);
-      if (!('labels' in event) || event.what === 'resolved') continue;
+      if (!('labels' in event)) continue;
       const key = 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels);
-      yield { section: 'labels', body: [key, event.labels] };
+      lastEvents.set(key, event);
+      // An alert that ends is in the index already, from its beginning or from the rows with which the file opened.
+      if (event.what !== 'resolved' && event.what !== 'recovered')
+        yield { section: 'labels', body: [key, event.labels] };
     }
-    for (const body of this.#waiting.follow(before, view, events))
+    for (const body of this.#waiting.follow(before, view, lastEvents))
       yield body && { section: 'rows.waiting', body };
     const recorded = this.#tables;
     this.#tables = yield* this.#tablesOf(after);

@@ -11,6 +11,9 @@ import type { RowBody } from './rows.ts';
 /** Changed rows, with undefined wherever other work may run. */
 type Changes = Generator<RowBody<WaitingAlert> | undefined>;
 
+/** The last event of each alert in one entry, by fingerprint. */
+export type LastEvents = Map<string, Pick<TimelineEvent, 'what'> & { readonly labels: Labels }>;
+
 export class WaitingRows {
   /** The waiting alerts by fingerprint. */
   readonly rows = new Map<string, WaitingAlert>();
@@ -27,18 +30,16 @@ export class WaitingRows {
   }
 
   /** Follows an entry that has turned `before` into the state of `view`. */
-  *follow(before: State, view: StateView, events: readonly TimelineEvent[]): Changes {
+  *follow(before: State, view: StateView, lastEvents: LastEvents): Changes {
     const { state } = view;
     // An edit can relabel a waiting alert without an event.
     if (this.rows.size > 0 && before.config !== state.config) return yield* this.scan(state);
     const lookUp = (labels: Labels, key: string): RowBody<WaitingAlert> | undefined =>
       this.#set(key, waitingAlertOf(view, labels));
-    for (const event of events) {
-      if (!('labels' in event)) continue;
-      if (event.what === 'breach' || event.what === 'deferred' || this.rows.size > 0) {
-        const key = 'fingerprint' in event ? event.fingerprint : fingerprint(event.labels);
-        yield lookUp(event.labels, key);
-      }
+    for (const [key, { labels, what }] of lastEvents) {
+      if (what === 'recovered') yield this.#set(key, undefined);
+      else if (what === 'breach' || what === 'deferred' || this.rows.has(key))
+        yield lookUp(labels, key);
     }
     const areAllAffected =
       before.facts.gaps !== state.facts.gaps || before.facts.forgotten !== state.facts.forgotten;
