@@ -117,3 +117,12 @@ it.each([
 ])('opens an alert for %j, and marks that its sender cannot close it', (body) => {
   expect(read(body).event).toMatchObject({ action: 'trigger', id: 'new-0', hasNewId: true });
 });
+
+it("ignores the unexpanded macros of a service in a notification about a host from Checkmk's Nagios core", () => {
+  const host = { WHAT: 'HOST', HOSTNAME: 'db-1', HOSTSTATE: 'DOWN', NOTIFICATIONTYPE: 'PROBLEM' };
+  const macros = { SERVICEDESC: '$SERVICEDESC$', SERVICESTATE: '$SERVICESTATE$' };
+  expect(read({ ...host, ...macros }).event).toMatchObject({
+    id: 'db-1',
+    annotations: { summary: 'db-1 is DOWN' },
+  });
+});

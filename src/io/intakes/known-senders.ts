@@ -31,7 +31,9 @@ function checkmkContext(prefix: string): KnownSender {
   // `$of` is HOST or SERVICE.
   const field = (name: string): string => `(index . (printf "${prefix}${name}" $of))`;
   const start = `{{ $of := or .${prefix}WHAT (and .${prefix}SERVICESTATE "SERVICE") "HOST" }}{{ $state := ${field('%sSTATE')} }}`;
-  const [host, service] = [`{{ .${prefix}HOSTNAME }}`, `.${prefix}SERVICEDESC`];
+  const host = `{{ .${prefix}HOSTNAME }}`;
+  // In a notification about a host, the Nagios core fills the fields of the service with the names of their macros.
+  const service = `and (ne (print .${prefix}WHAT) "HOST") .${prefix}SERVICEDESC`;
   return {
     has: `${prefix}NOTIFICATIONTYPE ${prefix}HOSTNAME ${prefix}HOSTSTATE|${prefix}SERVICESTATE`,
     id: `${host}{{ with ${service} }}/{{ . }}{{ end }}`,
