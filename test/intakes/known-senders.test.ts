@@ -126,3 +126,34 @@ it("ignores the unexpanded macros of a service in a notification about a host fr
     annotations: { summary: 'db-1 is DOWN' },
   });
 });
+
+it.each([
+  [
+    [{ metricName: 'Percentage CPU', metricValue: 97.5, threshold: '90' }],
+    ': Percentage CPU is 97.5 (threshold 90)',
+  ],
+  [
+    [
+      { metricName: 'Requests', metricValue: 0, threshold: '1' },
+      { searchQuery: 'Errors', metricValue: 12, threshold: '5' },
+    ],
+    ': Requests is 0 (threshold 1), the result is 12 (threshold 5)',
+  ],
+  [undefined, ''],
+])("names Azure Monitor's metrics and their values in both schemas (%#)", (allOf, readings) => {
+  const condition = { allOf };
+  const essentials = {
+    alertId: '1',
+    alertRule: 'Load',
+    monitorCondition: 'Fired',
+    configurationItems: ['db-1'],
+  };
+  const context = { id: '1', name: 'Load', resourceName: 'db-1', condition };
+  for (const data of [
+    { essentials, alertContext: { condition } },
+    { status: 'Activated', context },
+  ]) {
+    const { event, failures } = read({ schemaId: 'any', data });
+    expect([event?.annotations['summary'], failures]).toEqual([`Load on db-1${readings}`, []]);
+  }
+});

@@ -173,7 +173,16 @@ export const KNOWN_SENDERS = {
           id: '/subscriptions/1/metricAlerts/full',
           name: p.name,
           resourceName: 'db-1',
-          condition: { allOf: [{ dimensions: [{ name: 'Volume', value: p.name }] }] },
+          condition: {
+            allOf: [
+              {
+                metricName: 'Used',
+                metricValue: 97,
+                threshold: '90',
+                dimensions: [{ name: 'Volume', value: p.name }],
+              },
+            ],
+          },
         },
       },
     }),

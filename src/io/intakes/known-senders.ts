@@ -46,6 +46,11 @@ function checkmkContext(prefix: string): KnownSender {
   };
 }
 
+/** Returns a template that prints the metrics of a condition of Azure Monitor, as in `: Requests is 0 (threshold 1)`. */
+function azureReadings(condition: string): string {
+  return `{{ range $at, $_ := ${condition}.allOf }}{{ if $at }},{{ else }}:{{ end }} {{ or .metricName .metricMeasureColumn "the result" }} is {{ .metricValue }} (threshold {{ .threshold }}){{ end }}`;
+}
+
 const STATE_WORD = '(?:up|down|ok|alerting|firing|problem|resolved|recovered)';
 /** Matches the word of state at either end of a title, as in `Shop is down` and `[OK] Shop`. */
 const STATE_IN_TITLE = `\`(?i)^\\[?${STATE_WORD}(?:\\]|:|$) *| (?:is )?${STATE_WORD}$\``;
@@ -65,8 +70,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   'Azure Monitor': {
     has: 'data.essentials.monitorCondition',
     id: '{{ .data.essentials.alertId }}',
-    summary:
-      '{{ with .data.essentials }}{{ .alertRule }}{{ with or (index .configurationItems 0) (index .alertTargetIDs 0) }} on {{ reReplaceAll ".*/" "" . }}{{ end }}{{ end }}',
+    summary: `{{ with .data.essentials }}{{ .alertRule }}{{ with or (index .configurationItems 0) (index .alertTargetIDs 0) }} on {{ reReplaceAll ".*/" "" . }}{{ end }}{{ end }}${azureReadings('.data.alertContext.condition')}`,
     description: '{{ .data.essentials.description }}',
     severity: '{{ .data.essentials.severity }}',
     url: '{{ .data.essentials.investigationLink }}',
@@ -75,7 +79,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   'Azure Monitor, without the common alert schema': {
     has: 'schemaId data.status data.context.id data.context.condition',
     id: '{{ with .data.context }}{{ .id }} {{ .resourceId }}{{ range .condition.allOf }}{{ range .dimensions }} {{ .value }}{{ end }}{{ end }}{{ end }}',
-    summary: '{{ .data.context.name }}{{ with .data.context.resourceName }} on {{ . }}{{ end }}',
+    summary: `{{ .data.context.name }}{{ with .data.context.resourceName }} on {{ . }}{{ end }}${azureReadings('.data.context.condition')}`,
     description: '{{ .data.context.description }}',
     url: '{{ .data.context.portalLink }}',
     changed: '{{ .data.context.timestamp }}',
