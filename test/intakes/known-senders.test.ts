@@ -157,3 +157,27 @@ it.each([
     expect([event?.annotations['summary'], failures]).toEqual([`Load on db-1${readings}`, []]);
   }
 });
+
+it("closes the alert of Sentry's issue alert when the issue is resolved", () => {
+  const { event } = read(KNOWN_SENDERS["Sentry's issue alert"].body(DISK));
+  const resolved = KNOWN_SENDERS["Sentry's issue"].body({ ...DISK, isOver: true });
+  expect(read(resolved).event).toMatchObject({ action: 'close', id: event?.id });
+});
+
+it.each([
+  [AT / 1_000 + 0.25, 'issue/4', AT],
+  [AT / 1_000, 'issue/4', AT],
+  [undefined, 'e1', 0],
+])('gives an event that Sentry has received at %s the id %s', (received, id, senderAt) => {
+  const data = { event: { event_id: 'e1', issue_id: '4', title: 'TypeError', received } };
+  expect(read({ action: 'triggered', data })).toMatchObject({
+    event: { id, senderAt },
+    failures: [],
+  });
+});
+
+it.each(['created', 'deleted'])("opens no alert when Sentry's integration is %s", (action) => {
+  const installation = { uuid: 'i1' };
+  const data = { installation: { ...installation, app: { slug: 'tocsin' }, status: 'installed' } };
+  expect(read({ action, data, installation })).toMatchObject({ events: [], refusal: null });
+});

@@ -237,14 +237,18 @@ export const KNOWN_SENDERS = {
   },
   "Sentry's issue alert": {
     ...timed,
-    neverCloses: true,
-    body: (p) => ({
-      action: 'triggered',
-      data: {
-        triggered_rule: 'Errors',
-        event: { event_id: `e${p.number}`, issue_id: '1', title: p.name },
-      },
-    }),
+    body: (p) => {
+      const id = String(p.name.length);
+      // The recovery is a webhook of the resource `issue`.
+      if (p.isOver) return { action: 'resolved', data: { issue: { id, title: p.name } } };
+      const event = {
+        event_id: `e${p.number}`,
+        issue_id: id,
+        title: p.name,
+        received: p.startedAt / 1_000,
+      };
+      return { action: 'triggered', data: { triggered_rule: 'Errors', event } };
+    },
   },
   "Sentry's issue": {
     ...timed,

@@ -125,13 +125,15 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
     url: '{{ .data.web_url }}',
     closed: '{{ eq .action "resolved" }}',
   },
+  // The id is the id of the next row, so resolving the issue closes the alert. `changed` makes a later event page again.
   'an issue alert of Sentry': {
     has: 'action data.event data.triggered_rule|data.event.event_id',
-    id: '{{ .data.event.event_id }}',
+    id: '{{ with .data.event }}{{ if and .issue_id .received }}issue/{{ .issue_id }}{{ else }}{{ .event_id }}{{ end }}{{ end }}',
     summary: '{{ or .data.event.title .data.event.message .data.triggered_rule }}',
     description: '{{ .data.event.culprit }}{{ with .data.triggered_rule }}\nRule: {{ . }}{{ end }}',
     severity: '{{ .data.event.level }}',
     url: '{{ .data.event.web_url }}',
+    changed: '{{ reReplaceAll `\\..*` "" (toJson .data.event.received) }}',
   },
   'an issue of Sentry': {
     has: 'action data.issue.id data.issue.title',
@@ -143,6 +145,10 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
     changed: '{{ if eq .action "unresolved" }}{{ .data.issue.lastSeen }}{{ end }}',
     closed: '{{ eq .action "resolved" "archived" "ignored" }}',
     ignored: '{{ eq .action "assigned" }}',
+  },
+  'an installation of Sentry': {
+    has: 'action data.installation.uuid data.installation.app',
+    ignored: 'true',
   },
   "Sentry's legacy webhook": {
     has: 'project_name|project_slug event.event_id',
