@@ -345,6 +345,46 @@ describe('a member', () => {
   });
 });
 
+describe("UptimeRobot's variables in the query", () => {
+  const url = (alertType: number): string =>
+    `${WEBHOOK}?monitorID=4&monitorFriendlyName=The%20shop&alertType=${alertType}&alertDetails=Timeout`;
+
+  it.each([
+    ['GET', null],
+    ['POST', null],
+    ['POST', '{"text": "The shop has changed"}'],
+  ])('open and close an alert with %s and the body %s', async (method, body) => {
+    const desk = await open({}, { web: WEB });
+    expect((await desk.request(url(1), { method, body })).status).toBe(200);
+    expect(openAlerts(desk)).toMatchObject([
+      { id: '4', annotations: { summary: 'The shop is down: Timeout' } },
+    ]);
+    await desk.request(url(2), { method, body });
+    expect(openIds(desk)).toEqual([]);
+  });
+
+  it('do not replace the fields of the body', async () => {
+    const desk = await open();
+    await desk.post(url(1), { monitorID: '5' });
+    expect(openIds(desk)).toEqual(['5']);
+  });
+
+  it('are the only query that opens an alert, and need the key', async () => {
+    const desk = await open();
+    const answers = [
+      await desk.request(`${WEBHOOK}?title=Down`),
+      await desk.request(url(1), { method: 'HEAD' }),
+      await desk.request(url(1).replace(KEY, 'another')),
+      await desk.post(`${WEBHOOK}?title=Down`, ''),
+      await desk.post(url(1), '[]'),
+    ];
+    expect([answers.map(({ status }) => status), openIds(desk)]).toEqual([
+      [405, 405, 401, 400, 400],
+      [],
+    ]);
+  });
+});
+
 describe('a refusal', () => {
   it.each([
     ['{"a": 1 # hunter2', 'remove the comment'],

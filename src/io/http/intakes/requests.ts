@@ -10,10 +10,11 @@ import { outputsOf } from '../../../commands/input/heartbeats.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
 import { intakesOf } from '../../../projections/intakes/definitions.ts';
 import { hasRule } from '../../../projections/rules.ts';
-import { fieldsOf, wordOf } from '../../intakes/draft.ts';
+import { fieldsOf, wordOf, type Fields } from '../../intakes/draft.ts';
 import { heartbeatNameOf } from '../../intakes/opsgenie.ts';
 import { formatOf, translate, type IntakeRoute, type Received } from '../../intakes/translate.ts';
 import { CLUSTER_HEADER } from '../../lib/cluster-header.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import { failureOfProposal, type Failure } from '../body/answers.ts';
 import type { IntakeResult } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';
@@ -98,8 +99,14 @@ export class IntakeRequests {
       return this.#ping(request, path.route === 'opsgenie' ? path.heartbeat : intake.name);
     const about = path.route === 'opsgenie' ? path.about : undefined;
     const opsgenie = about && (await withRestoredAlias(node, c.get('work'), intake.name, about));
-    const expected = { takesList: route === 'webhook', mayBeEmpty: opsgenie !== undefined };
-    const body = await (sent.parse ?? (await receiveBody(c, node, expected)))();
+    const query = alertInQuery(c, route);
+    const expected = {
+      takesList: route === 'webhook',
+      mayBeEmpty: (opsgenie ?? query) !== undefined,
+    };
+    let body = await (sent.parse ?? (await receiveBody(c, node, expected)))();
+    if (query && body.ok && isObject(body.value))
+      body = { ok: true, value: { ...query, ...body.value } };
     // The body of an action has nothing that a template could read, so it does not replace the body of an alert.
     if (opsgenie === undefined)
       this.#parts.lastBodies.keep(intake, key, body, { at: clientTime(node), route });
@@ -212,6 +219,11 @@ export class IntakeRequests {
     this.#modules.counters.intakeRequest(null, resultOf(failure));
     return failureAnswer(c, route, failure);
   }
+}
+
+/** Returns the query of a webhook if UptimeRobot has put its variables there. Other queries may hold secrets, and are not read. */
+export function alertInQuery(c: Context<HttpEnv>, route: IntakeRoute): Fields | undefined {
+  return route === 'webhook' && c.req.query('alertType') ? c.req.query() : undefined;
 }
 
 /** Returns the id as the sender wrote it, for a response of PagerDuty or Opsgenie. */

@@ -11,7 +11,7 @@ import type { HttpEnv } from '../env.ts';
 import { INTAKE_ROUTES } from '../route-table.ts';
 import { failureAnswer } from './answers.ts';
 import { decoded, INTAKE_ROOTS, ownPathOf, readIntakePath } from './paths.ts';
-import type { IntakeRequests } from './requests.ts';
+import { alertInQuery, type IntakeRequests } from './requests.ts';
 
 /** Returns the text of a 404 for each route. The texts do not repeat the path, which may contain a key. */
 function usagesUnder(prefix: string): Readonly<Record<IntakeRoute, string>> {
@@ -36,8 +36,10 @@ export function mountIntakes(app: Hono<HttpEnv>, prefix: string, requests: Intak
     const { asks, route } = path;
     c.header('Cache-Control', 'no-store');
     if (asks === 'unknown') return failureAnswer(c, route, { status: 404, message: usages[route] });
+    const isWrite =
+      WRITES.includes(method) || (method === 'GET' && alertInQuery(c, route) !== undefined);
     // A browser sends a preflight by itself, so a preflight is no ping.
-    if ((asks === 'event' && !WRITES.includes(method)) || isPreflight(c)) {
+    if ((asks === 'event' && !isWrite) || isPreflight(c)) {
       c.header('Allow', WRITES.join(', '));
       const message = `method ${method} is not allowed: this URL takes alerts as JSON with POST`;
       return failureAnswer(c, route, { status: 405, message });
