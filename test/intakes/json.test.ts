@@ -1,7 +1,7 @@
 /** The JSON parser of intakes agrees with `JSON.parse`, except that it keeps long integers exact, and reads unescaped strings. */
 
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { jsonText, parseJson } from '../../src/io/intakes/json.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
 import '../support/seed.ts';
@@ -51,6 +51,15 @@ describe('parseJson', () => {
       },
     );
     fc.assert(property, { numRuns: thorough(20_000, 500) });
+  });
+
+  it('reads the escapes beside a raw line break, without a call of JSON.parse for each', () => {
+    const escapes = String.raw`\"\'\\n\/\b\f\n\r\t\u00fC\ud83d\ude00 `;
+    const jsonParse = vi.spyOn(JSON, 'parse');
+    onTestFinished(() => jsonParse.mockRestore());
+    const parsed = parse(`"\n${escapes.repeat(100)}"`);
+    expect(parsed).toEqual({ ok: true, value: `\n${'"\'\\n/\b\f\n\r\tü😀 '.repeat(100)}` });
+    expect(jsonParse.mock.calls.length).toBeLessThan(3);
   });
 
   it('yields while it parses a large body, and reads any depth', () => {

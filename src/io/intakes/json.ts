@@ -190,6 +190,9 @@ function isEscape(bytes: Buffer, at: number): boolean {
   return true;
 }
 
+/** The control characters, by the letter of their escape. */
+const CONTROL_CHARACTERS = new Map(Object.entries({ b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' }));
+
 /** A string that JSON does not allow is cut after this many bytes, because it is read in one step. No alert keeps more. */
 const LOOSE_BYTES_MAX = 256 * 1024;
 
@@ -202,9 +205,11 @@ function looseString(content: Buffer, hasStray: boolean): string {
   const text = content.toString('utf8', 0, LOOSE_BYTES_MAX);
   const escapes = /\\(?:["'\\/bfnrt]|u[\dA-Fa-f]{4})/g;
   if (hasStray && text.replace(escapes, '').includes('\\')) return text.replaceAll('\\"', '"');
-  return text.replace(escapes, (escape) =>
-    escape === "\\'" ? "'" : (JSON.parse(`"${escape}"`) as string),
-  );
+  return text.replace(escapes, (escape) => {
+    const letter = escape.charAt(1);
+    if (letter === 'u') return String.fromCharCode(parseInt(escape.slice(2), 16));
+    return CONTROL_CHARACTERS.get(letter) ?? letter;
+  });
 }
 
 /** Reads the tokens of JSON. It only finds where a scalar ends; `JSON.parse` validates and converts the scalar. */
