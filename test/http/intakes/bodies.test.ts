@@ -1,10 +1,18 @@
 /** An intake reads a body with one clear meaning, however the sender has encoded or wrapped it. */
 
 import { deflateSync, gzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KEY } from '../../intakes/fixtures.ts';
 import type { Desk } from '../harness.ts';
-import { ENQUEUE, lastRefusal, open, openAlerts, openIds, WEBHOOK } from './desk.ts';
+import {
+  ENQUEUE,
+  lastRefusal,
+  open,
+  openAlerts,
+  openIds,
+  pagerDutyEvent,
+  WEBHOOK,
+} from './desk.ts';
 
 const FORM = 'application/x-www-form-urlencoded';
 const TITLE = 'Störung: a&b + 90%';
@@ -118,6 +126,16 @@ describe('a body', () => {
     const desk = await open();
     expect((await post(desk, body, type)).status).toBe(400);
     expect([openIds(desk), lastRefusal(desk)]).toEqual([[], expect.stringContaining('JSON')]);
+  });
+
+  it('of PagerDuty is parsed only once if its key is known', async () => {
+    const desk = await open();
+    const body = JSON.stringify(pagerDutyEvent('trigger', 'a'));
+    const parse = vi.spyOn(JSON, 'parse');
+    onTestFinished(() => parse.mockRestore());
+    await post(desk, body, 'application/json', ENQUEUE);
+    expect(parse.mock.calls.filter(([text]) => text === body)).toHaveLength(1);
+    expect(openIds(desk)).toEqual(['a']);
   });
 
   it('gets 413 if it has too many fields, or can never fit into memory', async () => {

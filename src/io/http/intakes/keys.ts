@@ -51,6 +51,11 @@ export function unknownKey(route: IntakeRoute, problem = 'no intake has this key
   return { status: 401, message: `${problem}: send the key of an intake ${KEY_PLACES[route]}` };
 }
 
+/** Returns the intake with this key in the member's own state, which may be behind the leader's state. */
+export function knownIntake(node: NodeHandle, key: string): Intake | undefined {
+  return key === '' ? undefined : intakeWithKey(node.view().state, keyHashOf(key));
+}
+
 /**
  * Returns the intake with this key, or why there is none. A member that does not know the key first catches up with the
  * leader, because senders do not repeat a request after a 401.
@@ -61,10 +66,9 @@ export async function findIntake(
   key: string,
 ): Promise<Intake | Failure> {
   if (key === '') return unknownKey(route, 'the key is missing');
-  const keyHash = keyHashOf(key);
-  const known = intakeWithKey(node.view().state, keyHash);
+  const known = knownIntake(node, key);
   if (known !== undefined) return known;
   const behind = await node.linearizableRead();
-  const current = intakeWithKey(node.view().state, keyHash);
+  const current = knownIntake(node, key);
   return current ?? (behind === null ? unknownKey(route) : failureOfProposal(behind));
 }

@@ -24,7 +24,7 @@ import { withRestoredAlias } from './aliases.ts';
 import { acceptedAnswer, failureAnswer, pingAnswer, requestStatusAnswer } from './answers.ts';
 import { receiveBody, type ParseBody } from './bodies.ts';
 import { commitEvents } from './commit.ts';
-import { findIntake, opsgenieKeyOf, pagerDutyKeyOf, unknownKey } from './keys.ts';
+import { findIntake, knownIntake, opsgenieKeyOf, pagerDutyKeyOf, unknownKey } from './keys.ts';
 import type { LastBodies } from './last-bodies.ts';
 import type { IntakePath } from './paths.ts';
 import { failuresText, Refusals } from './refusals.ts';
@@ -42,6 +42,14 @@ interface Request {
   readonly route: IntakeRoute;
   readonly key: string;
   readonly intake: Intake;
+}
+
+interface SentKey {
+  readonly key: string;
+  /** The intake with this key, if it has been found already. */
+  readonly intake?: Intake;
+  /** Returns the parsed body. It is set if the body had to be received to find the key. */
+  readonly parse?: ParseBody;
 }
 
 /** How often the events of one request are proposed, if the intake keeps changing meanwhile. */
@@ -88,7 +96,7 @@ export class IntakeRequests {
     const sent = await this.#keyOf(c, path);
     if ('status' in sent) return this.#refuseUnknown(c, route, sent);
     const { key } = sent;
-    const intake = await findIntake(node, route, key);
+    const intake = sent.intake ?? (await findIntake(node, route, key));
     if ('status' in intake) return this.#refuseUnknown(c, route, intake, key);
     const request = { c, route, key, intake };
     if (path.asks === 'status') return requestStatusAnswer(c, path.requestId, clientTime(node));
@@ -115,13 +123,13 @@ export class IntakeRequests {
   }
 
   /**
-   * Returns the key of a request. If the key is in the body, `parse` parses that body again. The values are not kept,
-   * because many requests of strangers may wait for the lookup of their keys.
+   * Returns the key of a request. The values of a parsed body are kept only if its key is known. Otherwise the body is
+   * parsed again later, because many requests of strangers may wait for the lookup of their keys.
    */
   async #keyOf(
     c: Context<HttpEnv>,
     path: Exclude<IntakePath, { readonly asks: 'unknown' }>,
-  ): Promise<{ readonly key: string; readonly parse?: ParseBody } | Failure> {
+  ): Promise<SentKey | Failure> {
     if (path.route === 'webhook') return { key: path.key };
     if (path.route === 'opsgenie') return { key: opsgenieKeyOf(c) };
     const { node } = this.#modules;
@@ -135,7 +143,9 @@ export class IntakeRequests {
     if (!body.ok) return key === '' ? body : { key, parse: () => Promise.resolve(body) };
     if (key === '' && fieldsOf(body.value) !== body.value)
       return { status: 400, message: 'the body is not a JSON object: send one event' };
-    return { key, parse };
+    const intake = knownIntake(node, key);
+    if (intake === undefined) return { key, parse };
+    return { key, intake, parse: () => Promise.resolve(body) };
   }
 
   async #accept(first: Request, received: Received): Promise<Response> {
