@@ -88,6 +88,28 @@ test('a key that an annotation quotes is masked there too', async () => {
   expect((await desk.request('/tocsin/v1/heartbeats/job', init)).text).toContain('/ping/<secret>');
 });
 
+test('an annotation that is added later is masked only if the PUT has the real key', async () => {
+  const desk = await openDesk();
+  const put = async (key: string, annotations = {}): Promise<string> => {
+    const body = JSON.stringify({ interval: '1h', grace: '1m', key, annotations });
+    return (await desk.request('/tocsin/v1/heartbeats/job', { method: 'PUT', body })).text;
+  };
+  await put(KEY);
+  const annotations = { fix: `curl /ping/${KEY}` };
+  expect(await put('<secret>', annotations)).toContain(`/ping/${KEY}`);
+  expect(await put(KEY, annotations)).toContain('/ping/<secret>');
+});
+
+test('the hashed key of an intake is hidden in an alert whose body quotes the key', async () => {
+  const desk = await openDesk();
+  const init = { method: 'PUT', body: JSON.stringify({ key: KEY }) };
+  await desk.request('/tocsin/v1/definitions/intakes/job', init);
+  await desk.post(`/in/webhook/${KEY}`, { title: 'Down', message: `sent with ${KEY}` });
+  const { text } = await desk.get('/api/v2/alerts');
+  expect(text).toContain('sent with <key>');
+  expect(text).not.toContain(KEY);
+});
+
 test('a file does not accept the stored form of a key', () => {
   const text = `${FILE}intakes: [{name: job, key: ${storedKeyOf(KEY)}}]`;
   expect(readConfig(text, { file: 'tocsin.yml' }).ok).toBe(false);
