@@ -11,6 +11,8 @@
  * matches are blanked.
  */
 
+import { lowerAscii } from '../../projections/store/lower-ascii.ts';
+
 /** Returns the text with each character of a secret replaced by a star, so that the length does not change. */
 export function blankOut(text: string, secrets: readonly string[]): string {
   return blankSecrets(text, secrets, false);
@@ -132,7 +134,7 @@ function formsOf(secrets: readonly string[]): readonly Form[] {
       ...[0, 1, 2].flatMap((before) => inBase64(bytes, before)),
     ];
     for (const form of all) {
-      const text = asciiLowerCase(form.text.replace(/\s/gu, ''));
+      const text = lowerAscii(form.text.replace(/\s/gu, ''));
       if (text.length >= SECRET_LENGTH_MIN && !forms.has(text)) forms.set(text, { ...form, text });
     }
   }
@@ -178,7 +180,7 @@ function mark(traced: Traced, form: Form, isCut: boolean, isBlank: Uint8Array): 
 function withoutBreaks({ text, from, to }: Traced): Traced {
   const kept = [...text.matchAll(/\S/g)].map(({ index }) => index);
   return {
-    text: asciiLowerCase(text.replace(/\s/g, '')),
+    text: lowerAscii(text.replace(/\s/g, '')),
     from: kept.map((i) => from[i] as number),
     to: kept.map((i) => to[i] as number),
   };
@@ -248,9 +250,4 @@ function entityOf(name: string): string | undefined {
     ? Number.parseInt(name.slice(2), 16)
     : Number.parseInt(name.slice(1), 10);
   return code <= 0x10_ffff ? String.fromCodePoint(code) : undefined;
-}
-
-/** Converts only ASCII letters to lower case, so that the length of the text cannot change. */
-function asciiLowerCase(text: string): string {
-  return text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
 }

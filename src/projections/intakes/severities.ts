@@ -11,6 +11,7 @@ import {
 import { configOf, routesOf, routingOf, type RouteNode } from '../match/routing.ts';
 import { policyOf } from '../on-call/directory.ts';
 import { hasRule } from '../rules.ts';
+import { lowerAscii } from '../store/lower-ascii.ts';
 import type { Transaction } from '../transaction.ts';
 
 /**
@@ -76,11 +77,6 @@ export function hasRisen(tx: Transaction, before: Labels, after: Labels): boolea
   // An unknown word counts as worse than all but the highest severities.
   if (to > 0 ? to < rankOfSeverity('error') : from >= rankOfSeverity('critical')) return false;
   return routes.some((each) => !oldRoutes.includes(each)) || isNewSeverity(tx, before, word);
-}
-
-/** Changes only the letters A to Z, because the case of other letters depends on the version of Unicode. */
-function lowerAscii(word: string): string {
-  return word.replace(/[A-Z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 32));
 }
 
 function spellingOf(word: string): string {

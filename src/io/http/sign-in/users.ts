@@ -1,6 +1,7 @@
 /** Describes a user who has signed in with a provider or through a proxy, and looks up the user's scopes and person. */
 
 import type { State } from '../../../projections/state.ts';
+import { lowerAscii } from '../../../projections/store/lower-ascii.ts';
 import { SCOPES, type Grant, type Scope } from '../../ports/sign-in.ts';
 
 export interface User {
@@ -41,9 +42,4 @@ export function domainOf(address: string): string {
 
 export function isEmailAddress(text: string): boolean {
   return /^[^\s@,]+@[^\s@,]+$/.test(text);
-}
-
-/** Lowers only ASCII letters. `toLowerCase` also turns the Kelvin sign into `k`, which would equate two addresses. */
-function lowerAscii(text: string): string {
-  return text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }

@@ -6,7 +6,8 @@
  * is replaced by `ZgotmplZ`, a string that users can search for.
  */
 
-import { bytesOf, lowerAscii } from '../bytes.ts';
+import { lowerAscii } from '../../../projections/store/lower-ascii.ts';
+import { bytesOf } from '../bytes.ts';
 import { jsonText } from '../functions/json.ts';
 import { sprint } from '../functions/printf.ts';
 import { HTML, URL } from '../types.ts';
