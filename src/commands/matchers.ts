@@ -20,3 +20,11 @@ export const matchersSchema = list(matcherSchema, LIMITS.matchersPerList);
 export function matcherText(matcher: Matcher): string {
   return `${matcher.name}${matcher.op}${JSON.stringify(matcher.value)}`;
 }
+
+/**
+ * Quotes the name or the value of a label. Unlike `JSON.stringify`, it uses only the three escapes that both of
+ * Alertmanager's parsers of matchers and Prometheus's text format read in the same way.
+ */
+export function quotedLabelText(content: string): string {
+  return `"${content.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+}

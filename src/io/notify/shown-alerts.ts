@@ -4,6 +4,7 @@
  */
 
 import { labelPairs, type Labels } from '../../commands/labels.ts';
+import { quotedLabelText } from '../../commands/matchers.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
 import type { Delivery } from '../ports/notifier.ts';
@@ -38,7 +39,7 @@ function filterOf(groupLabels: Labels): string {
   for (const [name, value] of labelPairs(groupLabels)) {
     // A message can show another `series` than its alerts have: see `hosted-graphite.ts`.
     if (name === 'series' || !/^\w+$/.test(name) || value.length > FILTER_MAX) continue;
-    const matcher = `${name}="${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+    const matcher = `${name}=${quotedLabelText(value)}`;
     const added = escapeQuery(`${matcher},`).length;
     if (length + added > FILTER_MAX) continue;
     length += added;

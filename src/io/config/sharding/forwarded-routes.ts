@@ -6,7 +6,7 @@
  * new key is notified again.
  */
 
-import type { Matcher } from '../../../commands/matchers.ts';
+import { quotedLabelText, type Matcher } from '../../../commands/matchers.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts';
 import type { PlacedCheck } from './placement.ts';
@@ -84,8 +84,6 @@ function labelNamesOf(check: Fields): readonly string[] {
 
 /** Formats a matcher with only the escapes that the classic parser and the UTF-8 parser read alike. */
 function written({ name, op, value }: Matcher): Scalar {
-  const quoted = (text: string): string =>
-    `"${text.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`;
-  const label = /^[A-Za-z_]\w*$/.test(name) ? name : quoted(name);
-  return new Scalar(`${label}${op}${quoted(value)}`, false);
+  const label = /^[A-Za-z_]\w*$/.test(name) ? name : quotedLabelText(name);
+  return new Scalar(`${label}${op}${quotedLabelText(value)}`, false);
 }

@@ -6,7 +6,7 @@
  */
 
 import { definitionKey, type DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
+import { quotedLabelText, type Matcher } from '../../../commands/matchers.ts';
 import { hasItem } from '../../../projections/definitions/lists.ts';
 import { keysOfUse, titleOf } from '../../../projections/definitions/references.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
@@ -146,7 +146,5 @@ function followedMatchers(
 
 /** Unlike `matcherText`, this uses only the escapes on which both of Alertmanager's parsers agree. */
 function writtenMatcher({ name, op, value }: Matcher): string {
-  const quoted = (text: string): string =>
-    `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
-  return `${/^[a-z_:][\w:]*$/i.test(name) ? name : quoted(name)}${op}${quoted(value)}`;
+  return `${/^[a-z_:][\w:]*$/i.test(name) ? name : quotedLabelText(name)}${op}${quotedLabelText(value)}`;
 }

@@ -4,6 +4,7 @@
  */
 
 import { OWN_ROUTES_MAX } from '../../../commands/config/definitions.ts';
+import { quotedLabelText } from '../../../commands/matchers.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { JsonObject } from '../../lib/text/json-values.ts';
 import { inUnits, fits, truncate } from '../../lib/text/truncate.ts';
@@ -173,10 +174,5 @@ function writeRoute(
 }
 
 function matcherOf({ label, operator, value }: Condition): string {
-  return `${/^[a-zA-Z_]\w*$/.test(label) ? label : quoted(label)}${operator}${quoted(value)}`;
-}
-
-/** Quotes a text with the only three escapes that both parsers of matchers read in the same way. */
-function quoted(text: string): string {
-  return `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+  return `${/^[a-zA-Z_]\w*$/.test(label) ? label : quotedLabelText(label)}${operator}${quotedLabelText(value)}`;
 }

@@ -6,6 +6,7 @@
  */
 
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
+import { quotedLabelText } from '../../../commands/matchers.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { RuleAlert } from '../../../projections/tables/prometheus.ts';
@@ -58,6 +59,6 @@ function classicName(name: string): string {
 
 function pairsText(labels: Labels): string {
   return Array.from(labelPairs(labels), ([name, value]) => {
-    return `${name}="${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+    return `${name}=${quotedLabelText(value)}`;
   }).join(',');
 }
