@@ -17,6 +17,7 @@ import { alertLink } from '../lib/alert-link.ts';
 import { isOfIntake } from '../lib/text/alert-places.ts';
 import { describeBreach } from '../lib/text/breach-text.ts';
 import type { DescribedAlert } from '../lib/text/problem-text.ts';
+import { quoteMeta } from '../lib/text/quote-meta.ts';
 import { alertTexts, type Spend } from '../template/alert-texts.ts';
 import {
   alertOfFields,
@@ -135,6 +136,7 @@ export function* templateDataInSteps(
   alerts: readonly NotifiedAlert[] = notification.alerts,
 ): Steps<GroupData> {
   return {
+    // Alertmanager escapes the name too.
     Receiver: quoteMeta(notification.receiver),
     Status: alerts.every(({ resolved }) => resolved) ? 'resolved' : 'firing',
     NotificationReason: notification.reason,
@@ -328,9 +330,4 @@ function* inCommon(
     yield;
   }
   return labelsObject(names.flatMap((name) => [name, first[name] as string]));
-}
-
-/** Escapes a receiver's name like Go's `regexp.QuoteMeta`, as Alertmanager does. */
-function quoteMeta(receiver: string): string {
-  return receiver.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&');
 }

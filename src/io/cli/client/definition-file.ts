@@ -12,6 +12,7 @@ import { parseYaml, type Fault } from '../../config/files/yaml.ts';
 import { didYouMean } from '../../config/nearest.ts';
 import { byPosition, pathText, problemText, type Problem } from '../../config/problems.ts';
 import { SECTIONS } from '../../config/sections.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
 import { readInput } from '../shared/json-file.ts';
 
@@ -117,7 +118,7 @@ export function definitionsIn(source: string, file: string): DefinitionFile {
  */
 function pathNamedIn(message: string, item: Value): Path {
   const positionOf = (path: Path): number => {
-    const text = pathText(path).replace(/[.[\]\\^$*+?(){}|]/g, '\\$&');
+    const text = quoteMeta(pathText(path));
     return message.search(new RegExp(`(?<=^|: |\\]\\.)${text}(?=: |\\.\\w|\\[)`));
   };
   const below = (value: Value, path: Path): Path => {

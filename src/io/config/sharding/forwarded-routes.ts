@@ -8,6 +8,7 @@
 
 import { quotedLabelText, type Matcher } from '../../../commands/matchers.ts';
 import { addToList } from '../../../projections/store/collections.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts';
 import type { PlacedCheck } from './placement.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
@@ -46,7 +47,7 @@ function selectorOf(check: Fields, namesakes: readonly Fields[]): readonly Match
   const present = instanceLabelsOf(check).filter((name) =>
     similar.some((other) => !labelNamesOf(other).includes(name)),
   );
-  const levels = levelsOf(check).map((level) => level.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&'));
+  const levels = levelsOf(check).map(quoteMeta);
   return [
     ...fixed.map(([name, value]): Matcher => ({ name, op: '=', value })),
     ...[...absent].map((name): Matcher => ({ name, op: '=', value: '' })),

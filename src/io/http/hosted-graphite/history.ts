@@ -6,6 +6,7 @@
 
 import type { Context } from 'hono';
 import { ID_ANNOTATION } from '../../../projections/conditions/composites.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import { DAY_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { jsonText, problem } from '../body/answers.ts';
 import { askTimeline } from '../timeline-lines.ts';
@@ -70,7 +71,7 @@ export async function alertHistory(
 function filterOf(alerts: readonly Alert[]): { readonly alert?: string } {
   if (alerts.some(({ request }) => request.earlierNames === null)) return {};
   const names = alerts.flatMap(({ name, request }) => [name, ...(request.earlierNames ?? [])]);
-  const pattern = names.map((name) => name.replaceAll(/[\\.+*?()|[\]{}^$]/g, '\\$&')).join('|');
+  const pattern = names.map(quoteMeta).join('|');
   return pattern.length > FILTER_LENGTH_MAX
     ? {}
     : { alert: `alertname=~${JSON.stringify(pattern)}` };

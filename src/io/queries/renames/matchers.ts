@@ -23,6 +23,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import type { Findings } from './findings.ts';
 
 /** A source of alerts. `valueOf` returns the value of a label in all its alerts, or undefined if the value varies. */
@@ -240,6 +241,6 @@ function refusalText(title: string, matcher: Matcher, to: string, namesake?: Sou
 
 /** Returns the text of a matcher that treats the value `to` as `matcher` treats its own value. */
 function forBothNames({ name, op, value }: Matcher, to: string): string {
-  const both = [value, to].map((each) => each.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
+  const both = [value, to].map(quoteMeta).join('|');
   return matcherText({ name, op: op === '=' ? '=~' : '!~', value: both });
 }

@@ -17,6 +17,7 @@ import {
 } from '../../../../projections/conditions/input-patterns.ts';
 import { globMatches, parseGlob } from '../../../../projections/match/glob.ts';
 import { matches } from '../../../../projections/match/matching.ts';
+import { quoteMeta } from '../../../lib/text/quote-meta.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';
 
@@ -74,7 +75,7 @@ export class Patterns {
     const matched = [...(this.#values.get(name) ?? []), ''].filter((each) =>
       matches(positive, each),
     );
-    const texts = new Set(matched.map((each) => escaped(this.#names.value(name, each))));
+    const texts = new Set(matched.map((each) => quoteMeta(this.#names.value(name, each))));
     const pattern = matched.length === 0 ? this.#names.of('pattern', value) : [...texts].join('|');
     if (pattern.length > LIMITS.regexLength) {
       throw new NotExported(
@@ -135,8 +136,4 @@ export class Patterns {
 /** Splits a path at the dots that are outside braces and brackets. */
 function partsOf(path: string): readonly string[] {
   return path.match(/(?:\{[^}]*\}|\[[^\]]*\]|[^.])+/g) ?? [path];
-}
-
-function escaped(text: string): string {
-  return text.replace(/[.*+?()|[\]{}^$\\]/g, '\\$&');
 }
