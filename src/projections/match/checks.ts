@@ -231,6 +231,11 @@ export function inBreach(condition: Condition, value: number, wasInBreach: boole
   }
 }
 
+/** Whether a value lies between a threshold and its `recover`. Such a value continues a breach, but does not begin one. */
+export function isShortOfRecover(condition: Condition, value: number): boolean {
+  return inBreach(condition, value, true) && !inBreach(condition, value, false);
+}
+
 /** Returns the labels of the alert that a check raises on a series. */
 export function alertLabels(check: Check, series: string): Labels {
   return withLabel(check.labels, 'series', series);

@@ -7,7 +7,7 @@
  */
 
 import type { Condition } from '../../commands/config/config.ts';
-import { inBreach, type CompiledCheck } from '../match/checks.ts';
+import { isShortOfRecover, type CompiledCheck } from '../match/checks.ts';
 import { hasRule } from '../rules.ts';
 import { shardOf } from '../match/ownership.ts';
 import type { Transaction } from '../transaction.ts';
@@ -43,7 +43,7 @@ export function decideBy(
   const before = tx.rowAt('undecided', id);
   if (before === undefined) return;
   const after = watching.flatMap(({ check: { condition }, id: checkId }) => {
-    const isBetween = inBreach(condition, value, true) && !inBreach(condition, value, false);
+    const isBetween = isShortOfRecover(condition, value);
     return isBetween && before.includes(checkId) ? checkId : [];
   });
   if (after.length === 0) tx.removeRow('undecided', id);

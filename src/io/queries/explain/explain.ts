@@ -8,6 +8,7 @@
 
 import { integrationKey } from '../../../commands/config/config.ts';
 import { causesByField, causeText } from '../../../commands/notifications/causes.ts';
+import { isShortOfRecover } from '../../../projections/match/checks.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
@@ -24,6 +25,7 @@ import { recordedKeys } from '../../../projections/on-call/announced.ts';
 import { receiverOfKey } from '../../../projections/on-call/directory.ts';
 import { isAlertStale } from '../../../projections/prometheus/stale.ts';
 import { hasReached, isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
+import { limitsOf } from '../checks/formula-text.ts';
 import { notifiedAndTried } from '../on-call/acks.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
@@ -36,7 +38,6 @@ import { blockerText, stageOf, type Blocker, type Failures } from '../why-not/bl
 import { groupBlocker } from '../why-not/first-blocker.ts';
 import { replacementOf } from '../why-not/replacement.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
-import type { Limits } from '../../api/evaluations.ts';
 import type {
   ExplainedAlert,
   ExplainedGroup,
@@ -47,7 +48,7 @@ import type { AlertSelector } from './alert-selector.ts';
 import { Evaluator } from '../checks/evaluations.ts';
 import { recoverText } from '../checks/note-texts.ts';
 import { explainedChecks } from './explained-checks.ts';
-import { originOf, plainLimits } from './origins.ts';
+import { originOf, plainCondition } from './origins.ts';
 import { heldText } from '../shards/senders.ts';
 import { firstPending, labelsOfPending } from '../alerts/pending-rows.ts';
 import { retainedHistory } from './retained-history.ts';
@@ -108,14 +109,14 @@ export function* explain(
     const evaluation = isEvaluated
       ? yield* evaluator.ofAlert(labelsOfPending(each), seriesId)
       : null;
-    const limits = plainLimits(state, each.check, labelsOfPending(each));
+    const condition = plainCondition(state, each.check, labelsOfPending(each));
     const isSustained =
-      limits !== null && each.state === 'pending' && isShortOfRecover(each.value, limits);
+      condition !== null && each.state === 'pending' && isShortOfRecover(condition, each.value);
     waiting.push({
       ...each,
       ...(isSustained && { text: `${each.text}: ${recoverText(numberText(each.value), true)}` }),
       ...(evaluation === null ? {} : { evaluation }),
-      ...(limits === null ? {} : { limits }),
+      ...(condition === null ? {} : { limits: limitsOf(condition) }),
     });
     yield;
   }
@@ -134,12 +135,6 @@ export function* explain(
       dataDirectory,
     }),
   };
-}
-
-/** Whether a value lies between a threshold and its `recover`. */
-function isShortOfRecover(value: number, { high, low, recoverHigh, recoverLow }: Limits): boolean {
-  const isWithin = value >= (low ?? -Infinity) && value <= (high ?? Infinity);
-  return isWithin && (value < (recoverLow ?? -Infinity) || value > (recoverHigh ?? Infinity));
 }
 
 type AlertEntry = readonly [fingerprint: string, alert: Alert];

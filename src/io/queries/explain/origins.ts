@@ -1,5 +1,6 @@
 /** Describes the source of an alert that was not pushed: a check, a heartbeat, an intake, a rule or a silent sender. */
 
+import type { Condition } from '../../../commands/config/config.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { checksByName } from '../../../projections/census/checks.ts';
 import { alertLabels } from '../../../projections/match/checks.ts';
@@ -8,7 +9,7 @@ import { awaitsEvaluation, ruleStatus } from '../../../projections/prometheus/vi
 import { valueOf } from '../../../projections/series/values.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
-import type { EvaluationAnswer, Limits } from '../../api/evaluations.ts';
+import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import type { ExplainedAlert } from '../../api/notifications.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { timeText } from '../../lib/time/time-text.ts';
@@ -56,18 +57,19 @@ export function originOf(
     };
   }
   if (kind === 'rule') return { ...known, text: labelSetText(state, fingerprint) };
-  return { ...known, limits: plainLimits(state, check, labels) };
+  const condition = plainCondition(state, check, labels);
+  return { ...known, limits: condition && limitsOf(condition) };
 }
 
 /**
- * Returns the thresholds of the plain check called `name` whose alert has these labels, or null if there is no such
+ * Returns the condition of the plain check called `name` whose alert has these labels, or null if there is no such
  * check.
  */
-export function plainLimits(state: State, name: string, labels: Labels): Limits | null {
+export function plainCondition(state: State, name: string, labels: Labels): Condition | null {
   const series = labelValue(labels, 'series');
   for (const each of checksByName(state).get(name) ?? []) {
     if ('glob' in each && sameLabels(alertLabels(each.check, series), labels)) {
-      return limitsOf(each.check.condition);
+      return each.check.condition;
     }
   }
   return null;

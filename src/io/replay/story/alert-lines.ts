@@ -5,7 +5,7 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { checkOfAlert, levelsOf } from '../../../projections/conditions/check-of-alert.ts';
-import { inBreach } from '../../../projections/match/checks.ts';
+import { isShortOfRecover } from '../../../projections/match/checks.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import type { AlertLimit } from '../../../projections/transitions.ts';
 import { timeText } from '../../lib/time/time-text.ts';
@@ -55,7 +55,7 @@ function sustainedText({ labels, value }: EventOf<'firing'>, state: AlertingStat
   const found = checkOfAlert(state?.config?.command.config, labels);
   const threshold = (found && levelsOf(found.check)[found.level]?.threshold) ?? null;
   if (threshold === null || value === null) return '';
-  if (inBreach(threshold, value, false) || !inBreach(threshold, value, true)) return '';
+  if (!isShortOfRecover(threshold, value)) return '';
   const shown = comparedValueText(value, threshold);
   return `, although ${shown} is not ${thresholdText(threshold)}: a pending breach lasts until the value passes \`recover\``;
 }
