@@ -64,7 +64,7 @@ it('removes no definition whose name only resembles the name in the path', async
   }
 });
 
-it.each(['/data', '/var/log', 'https://shop/', 'a//b'])('closes the alias %s', async (alias) => {
+it.each(['/var/log', 'https://shop/', 'a//b'])('closes the alias %s', async (alias) => {
   const desk = await open();
   for (const each of [alias, 'other/']) await genie(desk, ALERTS, { message: 'm', alias: each });
   await genie(desk, proxied(`${ALERTS}/NAME/close`, alias));
@@ -76,4 +76,15 @@ it('closes the alert with exactly the alias, and none of several that resemble i
   for (const alias of ['a/b', '/a/b', 'a//b']) await genie(desk, ALERTS, { message: 'm', alias });
   for (const _ of ['exact', 'ambiguous']) await genie(desk, `${ALERTS}/a/b/close`);
   expect(openIds(desk)).toEqual(['/a/b', 'a//b']);
+});
+
+it.each([
+  ['a', 'a/'],
+  ['data', '/data'],
+  ['shop%2Fcart', 'shop/cart/'],
+])('a close of %s, which shows no sign of a proxy, leaves %s open', async (other, alias) => {
+  const desk = await open();
+  await genie(desk, ALERTS, { message: 'm', alias });
+  await genie(desk, `${ALERTS}/${other}/close`);
+  expect(openIds(desk)).toEqual([alias]);
 });

@@ -6,22 +6,23 @@ import { get, pagesOf } from '../../../projections/store/table.ts';
 import type { OpsgenieAction } from '../../intakes/opsgenie.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { RequestWork } from '../server/request-work.ts';
-import { withMergedSlashes } from './paths.ts';
+import { withMergedSlashes, type ActionInPath } from './paths.ts';
 
 /**
  * Returns the action with the alias of an open alert. A proxy turns the alias `/var/log` into `var/log`, and
- * `https://shop/` into `https:/shop`. The alias stays as it is if an open alert has it, or if several alerts would fit.
+ * `https://shop/` into `https:/shop`. The alias stays as it is if the path shows no sign of such a proxy, if an open
+ * alert has the alias, or if several alerts would fit.
  */
 export async function withRestoredAlias(
   node: NodeHandle,
   work: RequestWork,
   intake: string,
-  about: OpsgenieAction,
+  { hasRawSlash, ...about }: ActionInPath,
 ): Promise<OpsgenieAction> {
   const alias = about.alias.trim();
   const isOpen = (): boolean =>
     get(node.view().state.intakeAlerts, openAlertKey(intake, alias)) !== undefined;
-  if (isOpen() || alias !== withMergedSlashes(alias)) return about;
+  if (!hasRawSlash || isOpen() || alias !== withMergedSlashes(alias)) return about;
   // A follower may not have applied the trigger yet. If it cannot catch up, the commit reports that.
   if (!node.isServing()) await node.linearizableRead();
   if (isOpen()) return about;

@@ -40,9 +40,14 @@ export function ownPathOf(
   return isOpsgenie ? `${prefix}/in/opsgenie${below}` : path;
 }
 
+export interface ActionInPath extends OpsgenieAction {
+  /** Whether the alias has an unescaped slash, which is the only sign that a proxy may have decoded the path. */
+  readonly hasRawSlash: boolean;
+}
+
 export type IntakePath =
   | { readonly route: 'pagerduty'; readonly asks: 'event' }
-  | { readonly route: 'opsgenie'; readonly asks: 'event'; readonly about?: OpsgenieAction }
+  | { readonly route: 'opsgenie'; readonly asks: 'event'; readonly about?: ActionInPath }
   | { readonly route: 'opsgenie'; readonly asks: 'status'; readonly requestId: string }
   | { readonly route: 'opsgenie'; readonly asks: 'ping'; readonly heartbeat: string }
   | { readonly route: 'webhook'; readonly asks: 'event' | 'ping'; readonly key: string }
@@ -91,7 +96,7 @@ function alertPath(method: string, segments: readonly string[]): IntakePath {
   // An alias may begin with a slash, as the name of a file does. But Grafana's alias is a hash, and it follows a doubled
   // slash if the URL in Grafana ends in a slash.
   const alias = decoded(segments.slice(0, -1)).replace(/^\/(?=[\da-f]{64}$)/, '');
-  return { route, asks: 'event', about: { alias, action: last } };
+  return { route, asks: 'event', about: { alias, action: last, hasRawSlash: segments.length > 2 } };
 }
 
 /** Returns a name as it is left in a path whose slashes a proxy has merged: without doubled, first and last slashes. */
