@@ -8,7 +8,7 @@
  * The run fails if a figure misses its target. `--only=PART` runs one part. `--alerts=N` sets the number of open alerts,
  * and `--requests=N` the number of requests in one turn of the first part.
  *
- * To compare a node without intakes with an earlier commit, run `release --against=COMMIT`.
+ * With `--release=COMMIT`, the first part compares events and pushes with that release. The target is 0.95 of its speed.
  */
 
 import { compareAcks } from './intakes/acks.ts';
@@ -32,7 +32,7 @@ function sizeOf(name: string, usual: number): number {
 
 const [requests, alerts] = [sizeOf('requests', 1_000), sizeOf('alerts', 100_000)];
 const parts = {
-  costs: () => compareCosts(requests),
+  costs: () => compareCosts(requests, flag('release') !== undefined),
   stalls: () => measureStalls(alerts),
   acks: compareAcks,
 };

@@ -5,11 +5,13 @@ import { parseArgs } from 'node:util';
 import { buildFromGit, RELEASES } from '../../test/released/from-git.ts';
 import { inScratch } from './process.ts';
 
+export const BUNDLED_MAIN = path.resolve('dist/io/bundle/main.js');
+
 /** Returns the main file of the build. Exits if the release is unknown. */
 export async function programToMeasure(): Promise<string> {
   const { values } = parseArgs({ options: { release: { type: 'string' } }, strict: false });
   const release = values.release?.toString();
-  if (release === undefined) return path.resolve('dist/io/bundle/main.js');
+  if (release === undefined) return BUNDLED_MAIN;
   const main =
     release in RELEASES
       ? await inScratch((folder) => buildFromGit(process.cwd(), release, () => folder))

@@ -4,14 +4,17 @@
  * Two nodes have the same configuration, so both alerts take the same route and get a group of their own. The pushed
  * alert has the labels and annotations that the event gives. The nodes take turns, so that a change in the speed of the
  * machine affects them alike. Each figure is the median of these turns.
+ *
+ * With `--release=COMMIT`, the second node runs that release, and both nodes get the same events, and then the same pushes.
  */
 
-import { Cluster } from '../cluster/members.ts';
+import { Cluster, MAIN } from '../cluster/members.ts';
 import { inScratch, percentile } from '../cluster/process.ts';
+import { BUNDLED_MAIN, programToMeasure } from '../cluster/program.ts';
 import { usageOf } from '../push/requests.ts';
 import { Client, JSON_HEADERS, KEY, TRIGGERS, type Request } from './senders.ts';
 
-const RATIO_MAX = 1.2;
+const RATIO_MAX = { toPush: 1.2, toRelease: 1 / 0.95 };
 /** A single tool uses one connection. Many connections share their log entries, so the event's own work counts more. */
 const CONNECTIONS = [1, 24];
 const MEASURED_TURNS = 7;
@@ -29,7 +32,7 @@ receivers: [{name: nobody}]
 intakes: [{name: zabbix, key: ${KEY}, max_open: 1000000}]
 `;
 
-type Format = keyof typeof TRIGGERS;
+type Format = keyof typeof TRIGGERS | 'push';
 
 interface Side {
   readonly cluster: Cluster;
@@ -38,25 +41,31 @@ interface Side {
 }
 
 /** Prints a table with a JSON line for each of its rows. Returns whether all ratios meet the target. */
-export async function compareCosts(requestsPerTurn: number): Promise<boolean> {
-  console.log('FORMAT     CONNECTIONS  PHASE     EVENT US  PUSHED US  RATIO');
+export async function compareCosts(requestsPerTurn: number, toRelease: boolean): Promise<boolean> {
+  console.log(
+    `FORMAT     CONNECTIONS  PHASE     ${toRelease ? 'OWN US    RELEASE US' : 'EVENT US  PUSHED US '} RATIO`,
+  );
+  // A release is measured in its bundled form, so this build is too.
+  const [own, other] = toRelease ? [BUNDLED_MAIN, await programToMeasure()] : [MAIN, MAIN];
+  const formats: readonly Format[] = ['pagerduty', 'opsgenie', 'push'];
   let isMet = true;
-  for (const format of ['pagerduty', 'opsgenie'] as const) {
+  for (const format of formats.filter((each) => toRelease || each !== 'push')) {
     for (const connections of CONNECTIONS) {
-      const turns = await withNode((events) =>
-        withNode((pushes) => takeTurns(format, [events, pushes], connections, requestsPerTurn)),
+      const traffic = { format, connections, count: requestsPerTurn, toRelease };
+      const turns = await withNode(own, (first) =>
+        withNode(other, (second) => takeTurns([first, second], traffic)),
       );
       for (const phase of PHASES) {
         const medianOf = (figure: (turn: Turn) => number): number =>
           percentile(turns[phase].map(figure), 0.5);
         const [eventUs, pushedUs] = [medianOf(([us]) => us), medianOf(([, us]) => us)];
         const ratio = medianOf(([event, pushed]) => event / pushed);
-        const traffic = format.padEnd(11) + `${connections}`.padEnd(13) + phase.padEnd(10);
+        const names = format.padEnd(11) + `${connections}`.padEnd(13) + phase.padEnd(10);
         const times = eventUs.toFixed(0).padEnd(10) + pushedUs.toFixed(0).padEnd(11);
-        console.log(`${traffic}${times}${ratio.toFixed(2)}`);
+        console.log(`${names}${times}${ratio.toFixed(2)}`);
         const cost = { format, connections, phase, eventUs, pushedUs, ratio };
-        console.log(JSON.stringify({ bench: 'intakes', cost }));
-        isMet &&= ratio <= RATIO_MAX;
+        console.log(JSON.stringify({ bench: 'intakes', toRelease, cost }));
+        isMet &&= ratio <= RATIO_MAX[toRelease ? 'toRelease' : 'toPush'];
       }
     }
   }
@@ -66,19 +75,26 @@ export async function compareCosts(requestsPerTurn: number): Promise<boolean> {
 /** The processor time of one request, in microseconds. */
 type Turn = readonly [eventUs: number, pushedUs: number];
 
+interface Traffic {
+  readonly format: Format;
+  readonly connections: number;
+  readonly count: number;
+  readonly toRelease: boolean;
+}
+
 async function takeTurns(
-  format: Format,
-  [ofEvents, ofPushes]: readonly [Cluster, Cluster],
-  connections: number,
-  count: number,
+  [first, second]: readonly [Cluster, Cluster],
+  { connections, count, format, toRelease }: Traffic,
 ): Promise<Record<(typeof PHASES)[number], readonly Turn[]>> {
   const sideOf = (cluster: Cluster, requestOf: Side['requestOf']): Side => ({
     cluster,
     client: new Client(urlOf(cluster), connections),
     requestOf,
   });
-  const events = sideOf(ofEvents, TRIGGERS[format]);
-  const pushes = sideOf(ofPushes, await pushesLike(events));
+  const events = sideOf(first, TRIGGERS[format === 'push' ? 'pagerduty' : format]);
+  const pushOf = await pushesLike(events);
+  const own = format === 'push' ? { ...events, requestOf: pushOf } : events;
+  const other = sideOf(second, toRelease ? own.requestOf : pushOf);
   const turns = { new: [] as Turn[], repeated: [] as Turn[] };
   for (let turn = 0; turn < WARM_UP_TURNS + MEASURED_TURNS; turn++) {
     for (const [round, phase] of PHASES.entries()) {
@@ -87,11 +103,11 @@ async function takeTurns(
         await client.send(count, (n) => requestOf(String(turn * count + n), round));
         return ((usageOf(cluster.members).ms - before) * 1_000) / count;
       };
-      const times = [await measure(events), await measure(pushes)] as const;
+      const times = [await measure(own), await measure(other)] as const;
       if (turn >= WARM_UP_TURNS) turns[phase].push(times);
     }
   }
-  await Promise.all([events.client.close(), pushes.client.close()]);
+  await Promise.all([own.client.close(), other.client.close()]);
   return turns;
 }
 
@@ -116,9 +132,12 @@ function urlOf({ members }: Cluster): string {
   return members[0]?.url ?? '';
 }
 
-function withNode<Result>(use: (cluster: Cluster) => Promise<Result>): Promise<Result> {
+function withNode<Result>(
+  main: string,
+  use: (cluster: Cluster) => Promise<Result>,
+): Promise<Result> {
   return inScratch(async (folder) => {
-    const cluster = await Cluster.start(folder, CONFIG, [], 1);
+    const cluster = await Cluster.start(folder, CONFIG, [], 1, main);
     try {
       return await use(cluster);
     } finally {
