@@ -123,13 +123,13 @@ function waitingOf(
 ): WaitingAlert {
   const { changedAt, coolsUntil, phase, since, value } = alert;
   const lastedAt = changedAt + check.forMs;
-  const names = { kind: 'expression', check: check.name, labels } as const;
-  const about = { ...names, since, value, newestValue: value, gapsMs: gapsSince(facts, since) };
+  const gapsMs = gapsSince(facts, since);
+  const about = { check: check.name, labels, since, value, newestValue: value, gapsMs };
   if (phase === 'deferred') {
     const deferredAt = Math.max(lastedAt, coolsUntil) + gapsSince(facts, 0);
-    return { ...about, firesAt: null, deferredAt };
+    return { kind: 'expression', ...about, firesAt: null, deferredAt };
   }
   const firesAt = firesAtOf(facts, check, alert);
   const waitsFor = firesAt === null ? 'readings' : coolsUntil > lastedAt ? 'cooldown' : undefined;
-  return { ...about, firesAt, waitsFor, deferredAt: null };
+  return { kind: 'expression', ...about, firesAt, waitsFor, deferredAt: null };
 }

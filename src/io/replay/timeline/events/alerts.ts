@@ -100,7 +100,7 @@ export const firing = defineEvent(
           const { hasRisen } = replacementOf(after, get(after.alerts, replaces?.[0] ?? ''));
           // The row has the texts at the end of the entry, and a later event of the entry may have changed them.
           const fired = { ...row, annotations: alert.annotations };
-          return [{ ...event, ...intakeOf(fired), ...(hasRisen && { hasRisen }) }];
+          return [Object.assign(event, intakeOf(fired), hasRisen && { hasRisen })];
         }
         if (row?.page !== undefined) return [{ ...event, isPage: true }];
         if (alert.value !== null || alert.check === null || after === null) return [event];

@@ -69,8 +69,10 @@ export const breach = defineEvent(
       breach(began, { at, index }) {
         const { check, firesAt, isTakenOver, value } = began;
         const words = breachWords({ check, level: 0 }, value);
-        const fields = { ...breachFields(began), ...words, ...(isTakenOver && { isTakenOver }) };
-        return [{ index, at, what: 'breach', ...fields, firesAt }];
+        const takenOver = isTakenOver && { isTakenOver };
+        return [
+          { index, at, what: 'breach', ...breachFields(began), ...words, ...takenOver, firesAt },
+        ];
       },
       alertPending(began, { at, index }, { after }) {
         const found = checkOfAlert(after?.config?.command.config, began.labels);

@@ -51,7 +51,7 @@ export const ping = defineEvent(
       return `${what}${run}${status}${ran}${shown === '' ? '' : `: ${JSON.stringify(shown)}`}`;
     },
     fromTransition: {
-      ping: ({ kind, ...pinged }, position) => [{ ...position, what: kind, ...pinged }],
+      ping: ({ kind, ...pinged }, { at, index }) => [{ index, at, what: kind, ...pinged }],
     },
     fromCommand: {
       ping: ({ kind, ...sent }, position) => [

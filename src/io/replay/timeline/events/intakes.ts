@@ -41,8 +41,8 @@ export const event = defineEvent(
     text: ({ action, effect, format, id }) =>
       `${action} for ${JSON.stringify(id)} (${format})${effect === null ? '' : `: ${effectText({ action, effect })}`}`,
     fromTransition: {
-      intakeEvent: ({ kind, labels, ...taken }, position) => [
-        { ...position, what: kind, ...taken, labels: labelsOr(labels, taken.intake, taken.id) },
+      intakeEvent: ({ kind, labels, ...taken }, { at, index }) => [
+        { index, at, what: kind, ...taken, labels: labelsOr(labels, taken.intake, taken.id) },
       ],
     },
     fromCommand: {
