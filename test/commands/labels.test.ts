@@ -12,6 +12,7 @@ import {
   labelsText,
   labelValue,
   sameLabels,
+  withLabel,
 } from '../../src/commands/labels.ts';
 import { labels, text } from './arbitraries.ts';
 
@@ -45,6 +46,17 @@ function fnv(set: readonly string[]): string {
 }
 
 describe('a label set', () => {
+  it('takes one more label as if it were built with that label', () => {
+    fc.assert(
+      fc.property(labels, text, text, fc.boolean(), (set, other, value, isKnown) => {
+        const name = (isKnown ? set[0] : other) || 'name';
+        expect(withLabel(set, name, value)).toEqual(
+          labelsFrom([...labelPairs(set), [name, value]]),
+        );
+      }),
+    );
+  });
+
   it('is the same list whatever the order of its pairs', () => {
     const pair = fc.tuple(
       text.filter((name) => name !== ''),

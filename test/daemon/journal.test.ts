@@ -3,6 +3,7 @@
 import { appendFile, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readingsIn } from '../../src/commands/command.ts';
 import { journalAgesFor, parseRetention } from '../../src/io/cli/shared/flag-values.ts';
 import { JournalFolder, rewrite } from '../../src/io/daemon/journal/folder.ts';
 import { LiveRecorder } from '../../src/io/daemon/journal/live.ts';
@@ -115,6 +116,17 @@ describe('recording', () => {
     await settle();
     expect(repair.coverage).toMatchObject({ holes: [], isRepairPending: false });
     await expectWhole(directory);
+  });
+
+  it('queues half a million readings of plain checks in 64 MB, and leaves no hole', async () => {
+    const { problems, startAt } = await site({ queueBytesMax: 64e6 });
+    const { entries, fold, live } = startAt(0);
+    const large = entries.find(({ batch }) => readingsIn(batch.commands) === 100);
+    const commands = Array(5_000).fill(large.batch.commands).flat();
+    await fold(1, large.index - 1);
+    live.folded({ ...large, batch: { ...large.batch, commands } }, () => -1);
+    await fold(large.index + 1);
+    expect([problems, live.flushed?.index]).toEqual([[], LAST]);
   });
 
   it('pauses longer after each failed write', async () => {
