@@ -7,6 +7,7 @@ import {
   writeSchedule,
   type WrittenSchedule,
 } from '../../../src/io/importer/schedules/schedules.ts';
+import { instantsOf } from '../../../src/io/lib/time/zone.ts';
 import { thorough } from '../../support/thorough.ts';
 import { EXAMPLE, NOW } from './example.ts';
 import { notesAbout, read, refusing, withId } from './reading.ts';
@@ -240,6 +241,12 @@ describe('a random schedule of PagerDuty', () => {
       }),
     );
 
+  /** The API gives the first shift of an event as instants, so it cannot give a time that the clocks skip. */
+  const hasRealTimes = ({ events, zone }) =>
+    events
+      .flatMap(({ start, end }) => [start, end])
+      .every((time) => instantsOf(Date.parse(`${time}Z`), zone).length > 0);
+
   it.each([
     [
       'layers',
@@ -247,7 +254,9 @@ describe('a random schedule of PagerDuty', () => {
     ],
     [
       'events',
-      fc.record({ zone, overrides, events: fc.array(event, { minLength: 1, maxLength: 3 }) }),
+      fc
+        .record({ zone, overrides, events: fc.array(event, { minLength: 1, maxLength: 3 }) })
+        .filter(hasRealTimes),
     ],
   ])(
     'agrees with its translation if it has %s',
