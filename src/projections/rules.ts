@@ -63,6 +63,8 @@ export const RULES = {
   },
   /** An acknowledgement by the sender of an intake begins no hold. */
   sendersBeginNoHolds: { since: 11 },
+  /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */
+  returnsEndDepartures: { since: 11 },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

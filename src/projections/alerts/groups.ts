@@ -84,6 +84,9 @@ export function joinGroups(tx: Transaction, fingerprint: string, alert: Alert): 
   const hasPast =
     alert.awaitedBy !== undefined || alert.groups.some((key) => !joined.includes(key));
   if (hasPast && tx.config.command.config.defined !== undefined) tx.alertsToMove.add(fingerprint);
+  // After an edit of the file was taken back, a group that the alert joins may still list it as departed.
+  if (alert.awaitedBy !== undefined && hasRule(tx, 'returnsEndDepartures'))
+    tx.alertsToMove.add(fingerprint);
   // The usual case: a new alert with one route.
   if (alert.groups.length === 0 && joined.length === 1) return joined;
   return [...new Set([...alert.groups, ...joined])];

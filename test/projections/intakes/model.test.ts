@@ -170,6 +170,33 @@ function firingInChat({ messages }: Tools): readonly string[] {
   return [...last].flatMap(([key, isResolved]) => (isResolved ? [] : [key]));
 }
 
+const sent = (...events) => ({
+  requests: [
+    events.map(([action, id, severity = 'warning']) => ({
+      action,
+      id,
+      severity,
+      summary: 'first',
+      senderAt: 0,
+    })),
+  ],
+});
+const named = (name: string) => ({ name, closeAfterMs: 2 * MINUTE_MS });
+
+/** An alert fires again under its former name, while its former group still owes its resolution. */
+const RENAMED_BACK = [
+  named('zabbix'),
+  [
+    sent(['trigger', 'item-2'], ['trigger', 'disk']),
+    { definition: named('kuma') },
+    sent(['trigger', 'item-1', 'error'], ['trigger', 'disk']),
+    sent(['close', 'item-2']),
+    { definition: named('zabbix') },
+    sent(['trigger', 'item-2']),
+    sent(['trigger', 'disk']),
+  ],
+];
+
 it.each([
   ['of the file', 'file', false],
   ['of the API', 'API', false],
@@ -204,5 +231,5 @@ it.each([
     expect([acks, alerts, groups, intakeAlerts].map(({ size }) => size)).toEqual([0, 0, 0, 0]);
     expect(pageBytes(fold(site.log).state)).toEqual(pageBytes(site.state));
   });
-  fc.assert(property, { numRuns: thorough(300, 10) });
+  fc.assert(property, { numRuns: thorough(300, 10), examples: [RENAMED_BACK] });
 });
