@@ -5,12 +5,7 @@
 
 import type { Check, Config } from '../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
-import {
-  labelValue,
-  sameLabels,
-  withLabel,
-  type Labels,
-} from '../../commands/labels.ts';
+import { labelValue, sameLabels, withLabel, type Labels } from '../../commands/labels.ts';
 import { namedPattern } from './input-patterns.ts';
 
 export type AnyCheck = Check | ExpressionCheck;
