@@ -184,7 +184,7 @@ const sent = (...events) => ({
 const named = (name: string) => ({ name, closeAfterMs: 2 * MINUTE_MS });
 
 /** An alert fires again under its former name, while its former group still owes its resolution. */
-const RENAMED_BACK = [
+const RENAMED_BACK: [Definition, Step[]] = [
   named('zabbix'),
   [
     sent(['trigger', 'item-2'], ['trigger', 'disk']),

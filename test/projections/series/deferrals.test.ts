@@ -174,7 +174,8 @@ it('any history with little room keeps the invariants, and folds alike from a sn
       const base = reloaded(fold(desk.log.slice(0, cut)).state);
       expect(pageBytes(fold(desk.log, cut, base).state)).toEqual(pageBytes(desk.state));
     }),
-    { numRuns: 150 },
+    // Few histories defer an alert, so a random seed needs more runs to meet one.
+    { numRuns: thorough(600, 150) },
   );
   expect(deferrals).toBeGreaterThan(0);
 });
