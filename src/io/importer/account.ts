@@ -178,11 +178,6 @@ export function labelsFor(routes: readonly Pick<Route, 'conditions'>[]): Record<
   );
 }
 
-/** Returns the regular expression that matches exactly `text`, for the value of a {@link Condition}. */
-export function literalPattern(text: string): string {
-  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
-}
-
 export interface Heartbeat {
   readonly id: string;
   /** The name in the URL that the job pings. */

@@ -10,7 +10,7 @@ import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../commands/config/expression-checks.ts';
-import { annotationsFrom, labelPairs, labelsFrom } from '../../../commands/labels.ts';
+import { annotationsFrom, labelsFrom, withLabel } from '../../../commands/labels.ts';
 import { SPREAD_HINT, whySpread } from '../../../projections/conditions/check-placement.ts';
 import type { Path } from '../../schema/tree.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
@@ -92,8 +92,7 @@ export function readChecks(
     const severities = levels.flatMap((level) => level.severity ?? []);
     sources.push({ labels, captures, levels: severities, routes: given.routes, path });
     const alerts = levels.map(({ severity: level }) => {
-      const all =
-        level === null ? labels : labelsFrom([...labelPairs(labels), ['severity', level]]);
+      const all = level === null ? labels : withLabel(labels, 'severity', level);
       return JSON.stringify([all, captures]);
     });
     const other = alerts.map((alert) => pathByAlert.get(alert)).find((each) => each !== undefined);

@@ -9,7 +9,7 @@
 import type { Context } from 'hono';
 import type { Cause, CauseKind } from '../../../commands/notifications/causes.ts';
 import type { Receiver } from '../../../commands/config/config.ts';
-import { labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
+import { withLabel, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import {
   compileRegexp,
@@ -98,7 +98,7 @@ export function stateOf(status: AlertStatus): 'active' | 'suppressed' | 'unproce
 
 /** Returns the labels of a receiver. As in Alertmanager, they include its name. */
 export function labelsOfReceiver({ labels = [], name }: Pick<Receiver, 'labels' | 'name'>): Labels {
-  return labelsFrom([...labelPairs(labels), ['name', name]]);
+  return withLabel(labels, 'name', name);
 }
 
 /** Returns the test that `receiver_matchers` makes of a receiver's name, or null if the query has no such parameter. */

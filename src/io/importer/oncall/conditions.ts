@@ -4,7 +4,8 @@
  */
 
 import { compileRegexp, regexpFault } from '../../../projections/match/regexps.ts';
-import { literalPattern, type Condition } from '../account.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
+import type { Condition } from '../account.ts';
 import { search, templateCondition } from '../body-conditions.ts';
 
 /**
@@ -178,7 +179,7 @@ function testOf(operator: string, values: readonly string[]): Test | null {
   if (operator === 'contains' || operator === 'lacks')
     return {
       operator: operator === 'lacks' ? '!~' : '=~',
-      value: `(?s).*${literalPattern(text)}.*`,
+      value: `(?s).*${quoteMeta(text)}.*`,
     };
   if (!operator.startsWith('regex'))
     return oneOf(values, operator === '!=' || operator === 'not in');
@@ -190,5 +191,5 @@ function testOf(operator: string, values: readonly string[]): Test | null {
 
 function oneOf(values: readonly string[], isNegated: boolean): Test {
   if (values.length === 1) return { operator: isNegated ? '!=' : '=', value: values[0] ?? '' };
-  return { operator: isNegated ? '!~' : '=~', value: values.map(literalPattern).join('|') };
+  return { operator: isNegated ? '!~' : '=~', value: values.map(quoteMeta).join('|') };
 }

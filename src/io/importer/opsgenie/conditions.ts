@@ -1,7 +1,8 @@
 /** Translates the criteria of Opsgenie's routing rules to conditions on the labels of an alert. */
 
 import { regexpFault } from '../../../projections/match/regexps.ts';
-import { literalPattern, type Condition } from '../account.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
+import type { Condition } from '../account.ts';
 import { search, templateCondition } from '../body-conditions.ts';
 import type { Criterion } from './shapes.ts';
 
@@ -24,7 +25,7 @@ export function conditionOf(criterion: Criterion, body: Body, pages: boolean): C
   // The label `tags` has all tags, joined by commas, and Opsgenie compares whole tags.
   if (field === 'tags' && operation === 'is-empty') return matcher('tags', '=', '', not);
   if (field === 'tags' && operation === 'contains')
-    return matcher('tags', '=~', `(.*,)?${literalPattern(expectedValue)}(,.*)?`, not);
+    return matcher('tags', '=~', `(.*,)?${quoteMeta(expectedValue)}(,.*)?`, not);
   if (!body.hasBody || (field === 'tags' && body.addsTags)) return null;
 
   const isDetails = field === 'extra-properties' || field === 'details';
@@ -40,7 +41,7 @@ export function conditionOf(criterion: Criterion, body: Body, pages: boolean): C
   // A search for the bare text takes far fewer of a template's steps than a match of the whole value.
   const isSearch = operation === 'contains' && !comparesItems;
   const matches = (operand: string): string =>
-    search(isSearch ? literalPattern(expectedValue) : `^(?:${pattern})$`, operand);
+    search(isSearch ? quoteMeta(expectedValue) : `^(?:${pattern})$`, operand);
   if (isList || isOfDetails) {
     if (!isOfDetails && (isDetails || !/^(?:contains|matches)$/.test(operation))) return null;
     const test = matches(operation === 'contains-key' ? '$key' : '$item');
@@ -67,7 +68,7 @@ function matcher(label: string, operator: '=' | '=~', value: string, not: boolea
 
 /** Returns the regular expression that matches the whole of each text that passes the test, or null if there is none. */
 function patternOf(operation: string, expected: string): string | null {
-  const literal = literalPattern(expected);
+  const literal = quoteMeta(expected);
   switch (operation) {
     case 'is-empty':
       return '';
@@ -80,7 +81,7 @@ function patternOf(operation: string, expected: string): string | null {
     case 'ends-with':
       return `(?s).*${literal}`;
     case 'equals-ignore-whitespace':
-      return ['', ...(expected.match(/\S/gu) ?? []).map(literalPattern), ''].join(String.raw`\s*`);
+      return ['', ...(expected.match(/\S/gu) ?? []).map(quoteMeta), ''].join(String.raw`\s*`);
     case 'matches':
       // Opsgenie uses Java's syntax. RE2 refuses most of what it lacks, but would misread the intersection `&&`.
       return regexpFault(expected) === null && !expected.includes('&&') ? expected : null;

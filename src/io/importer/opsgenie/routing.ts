@@ -1,7 +1,8 @@
 /** Works out whom Opsgenie pages for which alerts, by following responders and the routing rules of teams. */
 
 import { zoneNamed } from '../../lib/time/zone.ts';
-import { literalPattern, type Condition, type Hours } from '../account.ts';
+import { quoteMeta } from '../../lib/text/quote-meta.ts';
+import type { Condition, Hours } from '../account.ts';
 import { WEEK_MINUTES } from '../calendar.ts';
 import { noteFields } from '../fields.ts';
 import type { AddNote } from '../notes.ts';
@@ -46,7 +47,7 @@ export function casesOf(responders: readonly Reference[], sender: Sender): reado
 /** Returns the cases for alerts that name one of the teams. Such an alert also pages the responders of `own`. */
 export function casesByTeam(teams: readonly Team[], own: readonly Case[], sender: Sender): Case[] {
   return teams.flatMap(({ id, name }) => {
-    const value = `${literalPattern(name)}|${literalPattern(id)}`;
+    const value = `${quoteMeta(name)}|${quoteMeta(id)}`;
     const cases = combined(own, casesOfTeam({ type: 'team', id, name }, sender), sender);
     return cases.map((one) => ({
       ...one,
