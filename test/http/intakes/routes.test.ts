@@ -363,6 +363,13 @@ describe("UptimeRobot's variables in the query", () => {
     expect(openIds(desk)).toEqual([]);
   });
 
+  it('are the only part of the query that is read', async () => {
+    const desk = await open();
+    await desk.post(`${WEBHOOK}?alertType=1&token=token-of-a-proxy`, {});
+    expect(openAlerts(desk)).toHaveLength(1);
+    expect(JSON.stringify(openAlerts(desk))).not.toContain('token-of-a-proxy');
+  });
+
   it('do not replace the fields of the body', async () => {
     const desk = await open();
     await desk.post(url(1), { monitorID: '5' });

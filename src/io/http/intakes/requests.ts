@@ -231,9 +231,11 @@ export class IntakeRequests {
   }
 }
 
-/** Returns the query of a webhook if UptimeRobot has put its variables there. Other queries may hold secrets, and are not read. */
+/** Returns UptimeRobot's variables from the query of a webhook. The rest of a query may hold secrets, and is not read. */
 export function alertInQuery(c: Context<HttpEnv>, route: IntakeRoute): Fields | undefined {
-  return route === 'webhook' && c.req.query('alertType') ? c.req.query() : undefined;
+  if (route !== 'webhook' || !c.req.query('alertType')) return undefined;
+  const all = Object.entries(c.req.query());
+  return Object.fromEntries(all.filter(([name]) => /^(?:monitor|alert|ssl)[A-Z]/.test(name)));
 }
 
 /** Returns the id as the sender wrote it, for a response of PagerDuty or Opsgenie. */
