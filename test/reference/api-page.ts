@@ -60,7 +60,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'GET /in/opsgenie/v2/heartbeats/{name}/ping':
     'A success of a heartbeat, with the key of any intake. Every method works.',
   'POST /in/webhook/{key}':
-    "A webhook of Alertmanager, Grafana, Amazon SNS or OnCall, or any JSON for the intake's `mapping`.",
+    "A webhook of Alertmanager, Grafana, Amazon SNS or OnCall, or any JSON for the intake's `mapping`. A query with `alertType` is read too, also with `GET`.",
   'POST /integrations/v1/{type}/{key}':
     'The same, at the URL of Grafana OnCall. The type is ignored.',
   'GET /integrations/v1/{type}/{key}/heartbeat':
