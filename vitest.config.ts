@@ -19,6 +19,8 @@ const SHARED = [
   ...below('commands', 'config', 'log', 'projections', 'raft', 'template'),
   ...below('answers', 'node', 'pipeline-test', 'replay', 'sim'),
 ];
+/** These are below folders of `SHARED`, but each of their files gets a process of its own. */
+const NOT_SHARED = below('answers/chat', 'answers/phone', 'projections/steps');
 /** These measure V8's heap and hidden classes, which depend on all that the process has run before. */
 const OF_V8 = ['series/breach-memory', 'store/hidden-classes'].map(
   (name) => `test/projections/${name}.test.ts`,
@@ -72,7 +74,13 @@ const projects =
           exclude: [...PROGRAMS, ...SOCKETS, ...TOOLS, ...SHARED, ...PACKAGES, ...LONG],
         },
         { name: 'memory', include: OF_V8 },
-        { name: 'shared', include: SHARED, exclude: [...OF_V8, ...LONG], isolate: false },
+        { name: 'not-shared', include: NOT_SHARED, exclude: LONG },
+        {
+          name: 'shared',
+          include: SHARED,
+          exclude: [...NOT_SHARED, ...OF_V8, ...LONG],
+          isolate: false,
+        },
         { name: 'tools', include: TOOLS, exclude: LONG, isolate: false },
       ];
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../src/projections/store/table.ts';
-import { ANA, PhoneDesk } from '../phone/phone-desk.ts';
+import { ANA, PhoneDesk } from './phone/phone-desk.ts';
 import { ChatRig, CONFIG, MINUTE, paged } from './chat-rig.ts';
 
 const BY_CEM = { userId: 'U2', userName: 'cem' };

@@ -5,8 +5,8 @@ import { addresseeOf } from '../../src/io/answers/addressee.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { readToken, type AckLink } from '../../src/io/lib/ack-links.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
-import { ANA, PhoneDesk, STRANGER } from '../phone/phone-desk.ts';
-import type { Call } from '../phone/twilio-mock.ts';
+import { ANA, PhoneDesk, STRANGER } from './phone/phone-desk.ts';
+import type { Call } from './phone/twilio-mock.ts';
 import { ChatRig, CONFIG, paged } from './chat-rig.ts';
 
 const renamed = (source: string): string => source.replaceAll(/\bana\b/g, 'anna');

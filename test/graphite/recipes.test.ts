@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { BASE, configOf, warningsOf } from '../config/reading.ts';
-import { pagesUnder, type Arrival } from '../steps/run.ts';
+import { pagesUnder, type Arrival } from '../projections/steps/run.ts';
 import { thorough } from '../support/thorough.ts';
 import { RECIPES } from './recipes.ts';
 

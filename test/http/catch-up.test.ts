@@ -37,7 +37,7 @@ function configured(model: Parameters<typeof config>[0], more = {}): Command {
 describe('without a leader', () => {
   /** Their answers to an empty object do not depend on the state. */
   const STATELESS = ['/api/v2/alerts', '/tocsin/v1/observations', '/-/reload'];
-  /** A caller must hear a sentence, so this route answers with 200. test/phone/call.test.ts tests it without a leader. */
+  /** A caller must hear a sentence, so this route answers with 200. test/answers/phone tests it without a leader. */
   const SPOKEN = '/ack/unknown/call';
 
   it('every change is answered with 503 and Retry-After', async () => {

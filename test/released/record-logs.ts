@@ -2,7 +2,7 @@
  * Records the logs of the scenarios that tests play on a `Desk` into `logs/COMMIT`. Vitest loads this file before each
  * test file if `TOCSIN_RECORD_LOGS` is set. `src` must be exactly as it was released:
  *
- *     TOCSIN_RECORD_LOGS=COMMIT npx vitest run test/projections test/steps/{rules,upgrade}
+ *     TOCSIN_RECORD_LOGS=COMMIT npx vitest run test/projections
  */
 
 import path from 'node:path';

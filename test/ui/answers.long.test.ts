@@ -2,8 +2,8 @@
 
 import { it, onTestFinished } from 'vitest';
 import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
-import { started } from '../chat/adapter.ts';
-import { SlackMock } from '../chat/slack-mock.ts';
+import { started } from '../answers/chat/adapter.ts';
+import { SlackMock } from '../answers/chat/slack-mock.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
 import { expectUsableOnScreens, textOf } from './expectations.ts';
 import { controlsOf } from './team.ts';

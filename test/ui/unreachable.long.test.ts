@@ -2,8 +2,8 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { configFile, isReady, scratch, start, tocsin, until } from '../blackbox/program.ts';
-import { ANA, BEN } from '../phone/phone-desk.ts';
-import { TwilioMock } from '../phone/twilio-mock.ts';
+import { ANA, BEN } from '../answers/phone/phone-desk.ts';
+import { TwilioMock } from '../answers/phone/twilio-mock.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
 import { expectUsableOnScreens, textOf } from './expectations.ts';
 

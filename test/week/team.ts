@@ -1,10 +1,10 @@
 /** The team of every scenario: its configuration file, and the mocks of its services with what they have received. */
 
 import { onTestFinished } from 'vitest';
-import { MockService, type MockResponse } from '../chat/mock-service.ts';
-import { SlackMock, type SlackMessage } from '../chat/slack-mock.ts';
-import { PushoverMock } from '../phone/pushover-mock.ts';
-import { TwilioMock } from '../phone/twilio-mock.ts';
+import { MockService, type MockResponse } from '../answers/chat/mock-service.ts';
+import { SlackMock, type SlackMessage } from '../answers/chat/slack-mock.ts';
+import { PushoverMock } from '../answers/phone/pushover-mock.ts';
+import { TwilioMock } from '../answers/phone/twilio-mock.ts';
 
 export const EXTERNAL_URL = 'https://tocsin.example.com';
 export const PEOPLE = ['ana', 'ben', 'cem', 'dia', 'eli'];

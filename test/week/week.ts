@@ -21,10 +21,10 @@ import { movedShiftWarnings } from '../../src/io/queries/on-call/moved-shifts.ts
 import { movedStepWarnings } from '../../src/io/queries/on-call/moved-steps.ts';
 import { rowsOf } from '../../src/projections/store/pages.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
-import type { SlackMessage } from '../chat/slack-mock.ts';
+import type { SlackMessage } from '../answers/chat/slack-mock.ts';
 import { openDesk, type Desk } from '../http/harness.ts';
 import { event, type Sketch } from '../http/tocsin/intake-desk.ts';
-import type { Call } from '../phone/twilio-mock.ts';
+import type { Call } from '../answers/phone/twilio-mock.ts';
 import { Leader } from './leader.ts';
 import { onOtherChannels } from './other-channels.ts';
 import { EXTERNAL_URL, numberOf, Team, type Received, type Setup } from './team.ts';

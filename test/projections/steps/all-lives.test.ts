@@ -1,0 +1,20 @@
+/** Every ordinary check has the right pages in every ordinary situation, also if the cluster is finalized meanwhile. */
+
+import { expect, it } from 'vitest';
+import { SEED } from '../../support/seed.ts';
+import { allLives, faultsOf } from './lives.ts';
+
+it.each(allLives())('%s', (_, build) => {
+  expect(faultsOf(build(SEED))).toEqual([]);
+});
+
+/** Reducer version 9 has false pages for these checks even on a calm day. */
+const WRONG_BEFORE = /^(Backlog|ErrorRatio|ErrorsNow|Exceptions|FewHosts|Lag|NoOrders) /;
+
+it.each(allLives().filter(([name]) => name.endsWith('a calm day') && !WRONG_BEFORE.test(name)))(
+  '%s, with an upgrade before, at the start of, and during the incident',
+  (_, build) => {
+    const found = [1_503, 2_473, 3_303].map((upgradeAt) => faultsOf({ ...build(SEED), upgradeAt }));
+    expect(found.flat()).toEqual([]);
+  },
+);
