@@ -38,6 +38,9 @@ export const CRITICAL: readonly string[] = ['severity="critical"', NOT_ON_PURPOS
 export const WARNINGS: readonly string[] = ['severity="warning"', NOT_ON_PURPOSE];
 export const NEARLY_ALL: readonly string[] = ['severity!~"info|none"', NOT_ON_PURPOSE];
 
+/** The `ack_hold` that the setup gives to a new policy. */
+export const ACK_HOLD = '1h';
+
 interface Step {
   readonly notify?: readonly string[];
   readonly wait?: string;
@@ -92,7 +95,7 @@ function isForSomeAlerts(subscription: Item): boolean {
 
 /** Whether a policy has the name and the hold that the setup gives to a new policy. */
 function isAsCreated({ definition, name }: Item): boolean {
-  return name.replace(/-\d+$/, '') === POLICY_NAME && definition['ack_hold'] === '1h';
+  return name.replace(/-\d+$/, '') === POLICY_NAME && definition['ack_hold'] === ACK_HOLD;
 }
 
 export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
@@ -114,7 +117,7 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
       4 * Number(schedules.has(stepsOf(each)[0]?.notify?.[0] ?? '')) +
       4 * Number(leadingTo(each).some(isOfChoice)) +
       3 * Number(each.name === POLICY_NAME) +
-      2 * Number(each.definition['ack_hold'] === '1h');
+      2 * Number(each.definition['ack_hold'] === ACK_HOLD);
     // A policy without any of these signs, and with subscriptions of its own, was made for other alerts.
     return points - Number(leadingTo(each).length > 0 && !leadingTo(each).some(isOfChoice));
   });

@@ -2,7 +2,7 @@
 
 import { writeItem } from '../definitions/editor/requests.ts';
 import { named, unusedName, type Cluster } from './cluster.ts';
-import { stepsOf } from './own.ts';
+import { ACK_HOLD, stepsOf } from './own.ts';
 import {
   POLICY_NAME,
   policyOf,
@@ -75,7 +75,7 @@ export async function saveTeam(
     const schedule = scheduleOf(i === 0 ? turns : secondaryTurns(turns));
     await writeItem('schedules', name, { ...over?.definition, ...schedule }, over);
   }
-  const definition = { ...(policy?.definition ?? { ack_hold: '1h' }), ...policyOf(used, wait) };
+  const definition = { ...(policy?.definition ?? { ack_hold: ACK_HOLD }), ...policyOf(used, wait) };
   await writeItem('escalations', policyName(cluster), definition, policy ?? null);
   const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
   // The server refuses to delete a schedule that another policy pages. The schedule then stays.
