@@ -43,6 +43,7 @@ import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls
 import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { acknowledge, unacknowledge } from './on-call/ack-commands.ts';
+import { narrowHoldsToEnvironments } from './on-call/ack-holds.ts';
 import { ackDue, postponeAcks, setLinkKey } from './on-call/acks.ts';
 import { reviewAllHeld } from './on-call/held-alerts.ts';
 import { closePage, openPage } from './on-call/pages.ts';
@@ -437,8 +438,11 @@ function* reduce(
       return;
     case 'reducers': {
       const hadSteps = hasRule(tx, 'steps');
+      const hadEnvironments = hasRule(tx, 'alikeEnvironments');
       setReducers(tx, command, build);
       if (!hadSteps && hasRule(tx, 'steps')) yield* upgradeConditions(tx);
+      if (!hadEnvironments && hasRule(tx, 'alikeEnvironments'))
+        yield* narrowHoldsToEnvironments(tx);
       yield* shortenImported(tx);
       yield* countCheckAlerts(tx);
       return;

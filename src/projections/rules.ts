@@ -61,6 +61,8 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.intakes?.some(({ mapping }) => mapping?.changed !== undefined) === true,
   },
+  /** Alike alerts also agree in the labels that name their environment, such as `env` and `cluster`. */
+  alikeEnvironments: { since: 11 },
   /** An acknowledgement by the sender of an intake begins no hold. */
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */

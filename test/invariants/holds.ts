@@ -2,9 +2,12 @@
 
 import { labelValue } from '../../src/commands/labels.ts';
 import { policyOfGroup } from '../../src/projections/on-call/directory.ts';
+import { hasRule } from '../../src/projections/rules.ts';
 import type { State } from '../../src/projections/state.ts';
 import { get } from '../../src/projections/store/table.ts';
 import type { Ack } from '../../src/projections/tables/on-call/acks.ts';
+
+const ENVIRONMENT = ['env', 'environment', 'stage', 'cluster', 'namespace', 'region'];
 
 /** Whether each group of the alert that has a policy has a hold on it, which lasts as long as `ack`. */
 export function isHeldByGroups(state: State, fingerprint: string, { expiresAt }: Ack): boolean {
@@ -17,9 +20,13 @@ export function isHeldByGroups(state: State, fingerprint: string, { expiresAt }:
     escalating.length > 0 &&
     escalating.every(({ ackHolds = [] }) =>
       ackHolds.some(
-        ({ alertname, severity, until }) =>
+        ({ alertname, environment = [], severity, until }) =>
           alertname === labelValue(labels, 'alertname') &&
           severity === labelValue(labels, 'severity') &&
+          (!hasRule(state, 'alikeEnvironments') ||
+            ENVIRONMENT.every(
+              (name) => labelValue(environment, name) === labelValue(labels, name),
+            )) &&
           expiresAt <= until,
       ),
     )

@@ -238,7 +238,7 @@ function* wouldHoldAny(
     .flatMap(({ ackHolds = [] }) => ackHolds)
     .filter((hold) => now < endOfHold(hold));
   for (const key of holds.length === 0 ? [] : alerts) {
-    const likeness = likenessOf(existing(state.alerts, key));
+    const likeness = likenessOf(state, existing(state.alerts, key));
     if (holds.some((hold) => areAlike(hold, likeness))) return true;
     yield;
   }

@@ -1,7 +1,7 @@
 /**
  * Begins and ends holds. Under a policy with `ack_hold`, an acknowledgement by hand covers the incident for a bounded
  * time: it begins a hold, which acknowledges the alike alerts of the group that fire later. Alerts are alike if they
- * have the same `alertname` and `severity`.
+ * have the same `alertname` and `severity`, and the same environment: see `likenessOf`.
  *
  * A hold is stored in the row of its group, and needs no timer: the acknowledgement of each held alert expires at the
  * end of the hold, and the alert then escalates like any alert whose acknowledgement has expired.
@@ -24,6 +24,7 @@ import {
   likenessKey,
   likenessOf,
   releaseAlert,
+  reviewAllHeld,
   reviewHeld,
   runningHolds,
   type Likeness,
@@ -52,7 +53,7 @@ function* alikeByGroup(
     yield;
     const alert = tx.get('alerts', fingerprint);
     if (alert === undefined || alert.page !== undefined) continue;
-    const likeness = likenessOf(alert);
+    const likeness = likenessOf(tx, alert);
     const alikeKey = likenessKey(likeness);
     for (const node of escalatingRoutesOf(tx, alert)) {
       const { key } = groupOf(node, alert.labels);
@@ -133,7 +134,7 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): St
       yield;
       const alert = tx.get('alerts', fingerprint);
       if (alert?.resolved !== false || tx.get('acks', fingerprint) !== undefined) continue;
-      if (begunHolds.has(likenessKey(likenessOf(alert))) && !isAnnounced(fingerprint, alert))
+      if (begunHolds.has(likenessKey(likenessOf(tx, alert))) && !isAnnounced(fingerprint, alert))
         holdAlert(tx, fingerprint, alert);
     }
   }
@@ -199,7 +200,7 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
     const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
     if (ack === undefined || alert === undefined) continue;
     if (ack.isHeld === true && silenced.has(fingerprint)) releaseAlert(tx, fingerprint);
-    const hold = holdsByLikeness.get(likenessKey(likenessOf(alert)));
+    const hold = holdsByLikeness.get(likenessKey(likenessOf(tx, alert)));
     if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;
     // An acknowledgement from before the hold belongs to an earlier incident.
     if (ack.at >= hold.since || begunBy.has(fingerprint)) alive.add(hold);
@@ -230,6 +231,39 @@ export function followHoldAuthors(
     return hasPerson(tx.base, hold.author) && !hasPerson(tx, author) ? [] : { ...hold, author };
   });
   tx.put('groups', key, withPart(group, 'ackHolds', holds));
+}
+
+/**
+ * Narrows the running holds when the fold rule `alikeEnvironments` takes effect. Each hold keeps only the environments of
+ * the alerts that began it, so the held alerts of other environments page.
+ */
+export function* narrowHoldsToEnvironments(tx: Transaction): Steps<void> {
+  const holding = yield* tx.selected('groups', ({ ackHolds }) => ackHolds !== undefined);
+  for (const [key, group] of holding) {
+    const holds: AckHold[] = [];
+    for (const hold of group.ackHolds ?? []) holds.push(...(yield* splitByEnvironment(tx, hold)));
+    tx.put('groups', key, withPart(group, 'ackHolds', holds.slice(0, ACK_HOLDS_MAX)));
+  }
+  if (holding.size > 0) yield* reviewAllHeld(tx);
+}
+
+/**
+ * Returns one hold for each environment of the alerts that began `hold`. If the state has forgotten these alerts, the hold
+ * stays as it is, and so covers only alerts without an environment.
+ */
+function* splitByEnvironment(tx: Transaction, hold: AckHold): Steps<readonly AckHold[]> {
+  const parts = new Map<string, AckHold & { readonly begunBy: string[] }>();
+  for (const fingerprint of hold.begunBy) {
+    yield;
+    const alert = tx.get('alerts', fingerprint);
+    if (alert === undefined) continue;
+    const likeness = likenessOf(tx, alert);
+    const part = parts.get(likenessKey(likeness));
+    if (part !== undefined) part.begunBy.push(fingerprint);
+    else if (parts.size < ACK_HOLDS_MAX)
+      parts.set(likenessKey(likeness), { ...hold, ...likeness, begunBy: [fingerprint] });
+  }
+  return parts.size === 0 ? [hold] : [...parts.values()];
 }
 
 /** Replaces the holds of a group with `kept`, and releases the alerts of the other holds. */

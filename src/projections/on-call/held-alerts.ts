@@ -3,8 +3,15 @@
  * its groups that has a policy holds it. `ack-holds.ts` begins and ends the holds.
  */
 
-import { labelValue } from '../../commands/labels.ts';
-import type { Alert, Group } from '../state.ts';
+import {
+  labelPairs,
+  labelsFrom,
+  labelValue,
+  sameLabels,
+  type Labels,
+} from '../../commands/labels.ts';
+import { hasRule } from '../rules.ts';
+import type { Alert, Group, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import { openAlertKey } from '../intakes/definitions.ts';
@@ -14,24 +21,44 @@ import type { Transaction } from '../transaction.ts';
 import { endAck, putAck } from './acks.ts';
 import { policyOfGroup } from './directory.ts';
 
-/** The labels in which alike alerts agree. */
-export type Likeness = Pick<AckHold, 'alertname' | 'severity'>;
+/** The labels that commonly tell staging from production, or one site from another. */
+const ENVIRONMENT_LABELS = ['cluster', 'env', 'environment', 'namespace', 'region', 'stage'];
 
-export function likenessOf({ labels, origin }: Alert): Likeness {
+/** The labels in which alike alerts agree. */
+export type Likeness = Pick<AckHold, 'alertname' | 'environment' | 'severity'>;
+
+/** Returns the likeness of an alert. Without `origin`, the id that an intake has given the alert is ignored. */
+export function likenessOf(
+  state: Pick<State, 'reducers'>,
+  { labels, origin }: Pick<Alert, 'labels'> & Partial<Pick<Alert, 'origin'>>,
+): Likeness {
   const name = labelValue(labels, 'alertname');
   // Most alerts of an intake have the intake's name, whatever their problem is. Such an alert is like no other alert.
   const isUnnamed = origin?.kind === 'intake' && origin.check === name;
   const alertname = isUnnamed ? openAlertKey(name, origin.intakeId ?? '') : name;
-  return { alertname, severity: labelValue(labels, 'severity') };
+  const environment = hasRule(state, 'alikeEnvironments') ? environmentOf(labels) : [];
+  return {
+    alertname,
+    severity: labelValue(labels, 'severity'),
+    ...(environment.length > 0 && { environment }),
+  };
+}
+
+function environmentOf(labels: Labels): Labels {
+  return labelsFrom([...labelPairs(labels)].filter(([name]) => ENVIRONMENT_LABELS.includes(name)));
 }
 
 export function areAlike(a: Likeness, b: Likeness): boolean {
-  return a.alertname === b.alertname && a.severity === b.severity;
+  return (
+    a.alertname === b.alertname &&
+    a.severity === b.severity &&
+    sameLabels(a.environment ?? [], b.environment ?? [])
+  );
 }
 
 /** Returns a text that is the same exactly for alike alerts and their holds. */
-export function likenessKey({ alertname, severity }: Likeness): string {
-  return `${severity.length} ${severity}${alertname}`;
+export function likenessKey({ alertname, environment = [], severity }: Likeness): string {
+  return JSON.stringify([alertname, severity, ...environment]);
 }
 
 /** Returns the time at which a hold ends, unless something ends it earlier. */
@@ -48,7 +75,7 @@ export function runningHolds(tx: Transaction, group: Group): readonly AckHold[] 
 /** Returns the acknowledgement that the holds of its groups give an alert, or undefined if they do not hold it. */
 function heldAckOf(tx: Transaction, alert: Alert): Ack | undefined {
   const holds: AckHold[] = [];
-  const likeness = likenessOf(alert);
+  const likeness = likenessOf(tx, alert);
   for (const key of alert.groups) {
     const group = tx.get('groups', key);
     if (group === undefined || policyOfGroup(tx, group) === undefined) continue;

@@ -86,10 +86,15 @@ export interface Group {
   readonly formerIntervalMs?: number;
 }
 
-/** A hold acknowledges the alerts of its group that have its `alertname` and `severity`: see `on-call/ack-holds.ts`. */
+/**
+ * A hold acknowledges the alerts of its group that have its `alertname`, `severity` and `environment`: see
+ * `on-call/ack-holds.ts`.
+ */
 export interface AckHold {
   readonly alertname: string;
   readonly severity: string;
+  /** The labels, such as `env`, that name the environment of the alerts. Absent if the alerts have no such label. */
+  readonly environment?: Labels;
   readonly author: string;
   readonly comment: string;
   readonly since: number;

@@ -36,6 +36,56 @@ const acknowledged = (config = holding()) => ack(new Desk({ config }).push(H1).a
 /** Host 2 is held as well, and was announced at 3:00. */
 const withHeld = (config?: Config) => acknowledged(config).at('2:00').push(H2).at('4:00');
 
+describe('the environment of a hold', () => {
+  const [STAGING, PRODUCTION] = [{ env: 'staging' }, { env: 'production' }];
+  const heldAfter = (first: object, second: object, reducers = 11) => {
+    const desk = new Desk({ config: holding(), reducers }).push(host('h1', first)).at('1:00');
+    return ack(desk, host('h1', first)).push(host('h2', second)).at('4:00');
+  };
+  const [PAGED, HELD] = ['3:00 ana | escalation step | h1 h2', '3:00 ana | covered | h1 h2'];
+
+  it.for(['env', 'environment', 'stage', 'cluster', 'namespace', 'region'])(
+    'is named by the label %s, and a missing label is a value',
+    (name) => {
+      const [a, b] = [{ [name]: 'a' }, { [name]: 'b' }];
+      expect(messages(heldAfter(a, a))).toEqual([HELD]);
+      for (const desk of [heldAfter(a, b), heldAfter(a, {}), heldAfter({}, b)])
+        expect(messages(desk)).toEqual([PAGED]);
+    },
+  );
+
+  it('is ignored in reducer version 10', () => {
+    expect(messages(heldAfter(STAGING, PRODUCTION, 10))).toEqual([HELD]);
+  });
+
+  it('releases the alerts of other environments at the switch to version 11, and keeps its own', () => {
+    const desk = heldAfter(STAGING, PRODUCTION, 10).push(host('h3', STAGING)).at('7:00');
+    desk.append({ kind: 'reducers', version: 11 }).push(host('h4', STAGING)).push(H1).at('7:01');
+    const alerts = [host('h2', PRODUCTION), host('h3', STAGING), host('h4', STAGING), H1];
+    expect(alerts.map((each) => ackOf(desk, each)?.isHeld)).toEqual([
+      undefined,
+      true,
+      true,
+      undefined,
+    ]);
+    expect(messages(desk).at(-1)).toContain('7:00 ana | escalation step');
+  });
+
+  it('becomes one hold for each environment that the author had acknowledged at the switch', () => {
+    const first = [host('h1', STAGING), host('h2', PRODUCTION)] as const;
+    const desk = new Desk({ config: holding(), reducers: 10 })
+      .push(first[0])
+      .push(first[1])
+      .at('1:00');
+    const terms = { author: 'ana', comment: '', durationMs: null, before: 2 ** 40 };
+    desk.append({ kind: 'ack', alerts: first.map(fingerprintOf), ...terms });
+    desk.append({ kind: 'reducers', version: 11 }).restarts();
+    const later = [host('h3', STAGING), host('h4', PRODUCTION), host('h5', { env: 'test' })];
+    for (const each of later) desk.push(each);
+    expect(later.map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, true, undefined]);
+  });
+});
+
 describe('a hold', () => {
   it('announces each further host once, and pages for them when it ends', () => {
     const desk = ack(new Desk({ config: holding() }).push(H1).at('0:30').push(H2).at('1:00'), H1);

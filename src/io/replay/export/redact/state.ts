@@ -167,6 +167,7 @@ const GROUP: Redactors<Group, RowContext> = {
       return (isKey ? keyOfOpenAlert : field.alertName)(name, context);
     },
     severity: field.valueOfLabel('severity'),
+    environment: labels,
     author: field.ACK.author,
     comment: field.ACK.comment,
     begunBy: fingerprints,
