@@ -9,16 +9,13 @@ import { newKey, newName, type Pairing } from '../../../projections/reload/pairi
 import type { AlertingState } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import {
-  ackText,
-  escalateText,
   movedText,
-  pageText,
   pausedText,
   resumedText,
   stepText,
   stoppedText,
-  unackText,
-} from '../timeline/events/on-call.ts';
+} from '../timeline/events/escalations.ts';
+import { ackText, escalateText, pageText, unackText } from '../timeline/events/on-call.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
 import {

@@ -22,6 +22,7 @@ import * as checks from './events/checks.ts';
 import * as cluster from './events/cluster.ts';
 import * as config from './events/config.ts';
 import { connection } from './events/connections.ts';
+import * as escalations from './events/escalations.ts';
 import { obstacle } from './events/obstacles.ts';
 import * as heartbeats from './events/heartbeats.ts';
 import * as intakes from './events/intakes.ts';
@@ -72,11 +73,11 @@ const DEFINITIONS = [
   onCall.unack,
   onCall.escalate,
   onCall.page,
-  onCall.step,
-  onCall.paused,
-  onCall.resumed,
-  onCall.moved,
-  onCall.stopped,
+  escalations.step,
+  escalations.paused,
+  escalations.resumed,
+  escalations.moved,
+  escalations.stopped,
   notifications.decision,
   notifications.attempt,
   notifications.accepted,
@@ -100,7 +101,7 @@ const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIO
   define: [config.definition],
   silence: [silences.silence],
   expireSilence: [silences.expired],
-  flush: [notifications.decision, onCall.step],
+  flush: [notifications.decision, escalations.step],
   digest: [notifications.decision],
   scheduleReview: [notifications.decision, alerts.firing, alerts.resolved],
   attempt: [notifications.attempt],
