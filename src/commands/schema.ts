@@ -290,3 +290,9 @@ export function recursive<T>(depthMax: number, build: (self: Schema<T>) => Schem
 function checked<T extends Wire>(check: (value: unknown, where: string) => T): Schema<T> {
   return { encode: check, decode: check };
 }
+
+/**
+ * An object without fields. After `const { a, b, ...rest } = model`, the statement `rest satisfies NoFields` does not
+ * compile if the model has a field besides `a` and `b`.
+ */
+export type NoFields = Readonly<Record<string, never>>;

@@ -9,6 +9,7 @@ import {
   type OnCallSchedule,
   type Turn,
 } from '../../../commands/on-call/schedules.ts';
+import type { NoFields } from '../../../commands/schema.ts';
 import { maybe } from '../../schema/fields.ts';
 import type { Path, Value } from '../../schema/tree.ts';
 import { pathText } from '../problems.ts';
@@ -94,13 +95,21 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
   return itemsOf(reader, 'escalations', ESCALATIONS_MAX).flatMap(([value, path]) => {
     const given = reader.read(escalationFields, value, path);
     if (given === undefined) return [];
-    const steps = given.steps.map(({ notify, wait = null }, position) => {
+    const { steps: givenSteps, ...keys } = given;
+    const steps = givenSteps.map(({ notify, wait = null }, position) => {
       for (const [i, name] of notify.entries()) {
         names.require(NOTIFIED, name, [...path, 'steps', position, 'notify', i]);
       }
       return { notify, waitMs: wait };
     });
-    const { ack_hold: ackHoldMs = 0, name, resume_within: resumeWithinMs, urgency } = given;
+    const {
+      ack_hold: ackHoldMs = 0,
+      name,
+      resume_within: resumeWithinMs,
+      urgency,
+      ...unread
+    } = keys;
+    unread satisfies NoFields;
     return [
       {
         name,

@@ -28,6 +28,7 @@ import { runToCompletion, type Steps } from '../../../projections/store/steps.ts
 import { durationText } from '../../lib/time/durations.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { conditionText } from '../checks/breach-words.ts';
+import { policyKeys, receiverKeys, scheduleKeys } from '../file-keys.ts';
 import {
   allChecks,
   isPlain,
@@ -169,35 +170,32 @@ function receiversIn(
 ): readonly Named[] {
   return receivers
     .filter(({ isPerson = false }) => isPerson === arePeople)
-    .map(({ digest, fallback, labels = [], resolvesAlways, ...rest }) => ({
-      ...rest,
-      labels,
-      deliverWithinMs: fallback?.afterMs,
-      fallback: fallback?.receiver,
-      resolvedContract: resolvesAlways === true ? 'always' : 'unless_muted',
-      digest:
-        digest &&
-        [
-          `${digest.limit} per ${durationText(digest.perMs)}`,
-          ...digest.except.map(matcherText),
-        ].join(' except '),
-    }));
+    .map((receiver) => {
+      const { digest, ...keys } = receiverKeys(receiver);
+      return {
+        integrations: receiver.integrations,
+        labels: receiver.labels ?? [],
+        ...keys,
+        digest:
+          digest &&
+          [`${digest.limit} per ${digest.per}`, ...(digest.except ?? [])].join(' except '),
+      };
+    });
 }
 
 function schedulesIn({ schedules = [] }: Pick<Config, 'schedules'>): readonly Named[] {
-  return schedules.map(({ gapWarningMs, zone, ...rest }) => ({
-    ...rest,
-    location: zone,
-    warnBeforeMs: gapWarningMs,
-  }));
+  return schedules.map(scheduleKeys).map(({ gaps, ...keys }) => ({ ...keys, ...gaps }));
 }
 
 function escalationsIn({ escalations = [] }: Pick<Config, 'escalations'>): readonly Named[] {
-  return escalations.map(({ ackHoldMs, name, resumeWithinMs, steps, urgency }) => {
-    const texts = steps.map(({ notify, waitMs }) =>
-      [...notify, ...(waitMs === null ? [] : [`wait ${durationText(waitMs)}`])].join(', '),
-    );
-    return { name, steps: `[${texts.join('; ')}]`, resumeWithinMs, ackHoldMs, urgency };
+  return escalations.map(policyKeys).map((keys) => {
+    const steps = keys.steps.map(({ notify, ...others }) => {
+      const settings = Object.entries(others).flatMap(([key, value]) =>
+        value === undefined ? [] : [`${key} ${valueText(key, value)}`],
+      );
+      return [...notify, ...settings].join(', ');
+    });
+    return { ...keys, steps: `[${steps.join('; ')}]` };
   });
 }
 

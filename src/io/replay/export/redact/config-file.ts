@@ -20,16 +20,18 @@ import type { Intake } from '../../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
+import type { NoFields } from '../../../../commands/schema.ts';
 import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts';
 import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { WEEKDAYS } from '../../../lib/time/weekdays.ts';
+import { optionalDuration, receiverKeys } from '../../file-keys.ts';
 import { checkOf } from './checks.ts';
-import { alertName, fingerprint, labels, pseudonym } from './fields.ts';
+import { alertName, fingerprint, labels, matchers, person, pseudonym, receiver } from './fields.ts';
 import { policyOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
-import { emptyList, redact, type Redactors } from './redactors.ts';
+import { emptyList, omit, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
 
 const URL = 'http://redacted.invalid/';
@@ -99,11 +101,11 @@ export function configFileOf(config: Config, context: Context): string {
     receivers: {
       receivers: config.receivers
         .filter(({ isPerson }) => isPerson !== true)
-        .map((receiver) => receiverOf(receiver, context)),
-      people: people.length === 0 ? undefined : people.map((person) => receiverOf(person, context)),
+        .map((each) => receiverOf(each, context)),
+      people: people.length === 0 ? undefined : people.map((each) => receiverOf(each, context)),
     },
-    schedules: { schedules: config.schedules?.map((schedule) => scheduleOf(schedule, names)) },
-    escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, names)) },
+    schedules: { schedules: config.schedules?.map((schedule) => scheduleOf(schedule, context)) },
+    escalations: { escalations: config.escalations?.map((policy) => policyOf(policy, context)) },
     subscriptions: {
       subscriptions:
         config.subscriptions &&
@@ -115,7 +117,8 @@ export function configFileOf(config: Config, context: Context): string {
     shard: {},
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
-  return head + stringify(merged(sections), { lineWidth: 0, aliasDuplicateObjects: false });
+  const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));
+  return head + stringify(file, { lineWidth: 0, aliasDuplicateObjects: false });
 }
 
 /**
@@ -185,10 +188,13 @@ export function withRedactedRules(read: Config, original: Config, context: Conte
   return { ...read, monitors };
 }
 
+/** Leaves out the key, which is a secret, and the annotations. */
 export function heartbeatOf(
-  { cron, graceMs, intervalMs, labels, name }: Heartbeat,
+  heartbeat: Omit<Heartbeat, 'annotations' | 'keyHash'>,
   { names }: Context,
 ): object {
+  const { cron, graceMs, intervalMs, labels, name, ...unwritten } = heartbeat;
+  unwritten satisfies NoFields;
   const own = [...labelPairs(names.labels(labels))].filter(([label]) => label !== 'alertname');
   return {
     name: names.value('alertname', name),
@@ -202,9 +208,11 @@ export function heartbeatOf(
 
 /** Leaves out the templates, because the log has the events that they gave. */
 export function intakeOf(
-  { closeAfterMs, keyHash, maxOpen, name }: Intake,
+  intake: Omit<Intake, 'labels' | 'mapping' | 'severity'>,
   { names }: Context,
 ): object {
+  const { closeAfterMs, keyHash, maxOpen, name, ...unwritten } = intake;
+  unwritten satisfies NoFields;
   return {
     name: names.value('intake', name),
     // Keys stay distinct and stay equal, because a new name with the old key is a rename.
@@ -264,42 +272,23 @@ function ruleOf(
   return { source_matchers: texts(sourceMatchers), target_matchers: texts(targetMatchers), equal };
 }
 
-export function receiverOf(receiver: Receiver, { names, patterns }: Context): object {
-  const { digest, fallback, integrations, isPerson, name, resolvesAlways, shiftNoticeMs } =
-    receiver;
-  const lists = integrationListsOf(integrations, names);
-  const pseudonym = names.of(isPerson === true ? 'person' : 'receiver', name);
-  const except = digest?.except.map((matcher) => matcherText(patterns.matcher(matcher))) ?? [];
-  const contract = resolvesAlways === true ? 'always' : 'unless_muted';
-  // A new field of a receiver or a person does not compile until it is listed here, even if it is left out of the file.
-  const keys: Record<keyof Receiver, object> = {
-    name: { name: pseudonym },
-    integrations: lists,
-    shiftNoticeMs: {
-      shift_notice: shiftNoticeMs === undefined ? undefined : durationText(shiftNoticeMs),
-    },
-    fallback: {
-      deliver_within: fallback && durationText(fallback.afterMs),
-      fallback: fallback && names.of('receiver', fallback.receiver),
-    },
-    resolvesAlways: { resolved_contract: resolvesAlways === isPerson ? undefined : contract },
-    digest: {
-      digest: digest && {
-        limit: digest.limit,
-        per: durationText(digest.perMs),
-        except: except.length === 0 ? undefined : except,
-      },
-    },
-    // Has no key. A person is written in the section `people`.
-    isPerson: {},
-    // Left out, because they identify a person, and do not decide what is notified.
-    email: {},
-    slackId: {},
-    telegramId: {},
-    // Left out, because only a filter of API v2 reads them.
-    labels: {},
-  };
-  return merged(keys);
+const RECEIVER: Redactors<Omit<Receiver, 'integrations'>> = {
+  name: (name, context, { isPerson }) => (isPerson === true ? person : receiver)(name, context),
+  digest: { except: matchers },
+  fallback: { receiver },
+  // These fields identify a person, and do not decide what is notified.
+  email: omit,
+  slackId: omit,
+  telegramId: omit,
+  // Only a filter of API v2 reads the labels.
+  labels: omit,
+};
+
+export function receiverOf({ integrations, ...model }: Receiver, context: Context): object {
+  const lists = integrationListsOf(integrations, context.names);
+  const { name, ...keys } = receiverKeys(redact(model, RECEIVER, context));
+  const hasDefaultContract = model.resolvesAlways === model.isPerson;
+  return { name, ...lists, ...keys, ...(hasDefaultContract && { resolved_contract: undefined }) };
 }
 
 /** Returns the lists of integrations by their keys, such as `slack_configs`. */
@@ -308,22 +297,16 @@ function integrationListsOf(integrations: Receiver['integrations'], names: Pseud
   for (const integration of integrations) {
     const { afterMs, sendAcknowledged, sendResolved, type, urgency } = integration;
     const destination = names.of('destination', destinationOf(integration));
-    const after = afterMs === undefined ? undefined : durationText(afterMs);
     const settings = {
       ...REQUIRED_KEYS[type]?.(destination),
       send_resolved: sendResolved,
       send_acknowledged: sendAcknowledged,
-      after,
+      after: optionalDuration(afterMs),
       urgency,
     };
     (lists[`${type}_configs`] ??= []).push(settings);
   }
   return lists;
-}
-
-/** Returns one object with the keys of all objects in `parts`. */
-function merged(parts: Readonly<Record<string, object>>): object {
-  return Object.fromEntries(Object.values(parts).flatMap((each) => Object.entries(each)));
 }
 
 export function intervalOf({ name, parts }: TimeInterval, { names }: Context): object {

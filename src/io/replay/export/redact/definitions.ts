@@ -29,12 +29,12 @@ import type { State } from '../../../../projections/state.ts';
 import { changedTable, emptyTable, existing } from '../../../../projections/store/table.ts';
 import type { DefinedRoute, MergedConfig } from '../../../../projections/tables/config.ts';
 import type { DefinitionRow } from '../../../../projections/tables/definitions.ts';
-import { durationText } from '../../../lib/time/durations.ts';
+import { optionalDuration } from '../../file-keys.ts';
 import { definitionsIn, type Put } from '../../recording/definitions.ts';
 import { NotExported } from '../not-exported.ts';
 import { checkOf } from './checks.ts';
 import { heartbeatOf, intakeOf, intervalOf, receiverOf } from './config-file.ts';
-import { intake, matchers, pseudonym } from './fields.ts';
+import { intake, interval, matchers, pseudonym } from './fields.ts';
 import { policyOf, scheduleOf } from './on-call.ts';
 import { each, emptyList, keep, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
@@ -124,8 +124,8 @@ function itemOf(model: Model, context: Context): object {
   if (model.heartbeats !== undefined) return heartbeatOf(model.heartbeats, context);
   if (model.intakes !== undefined) return intakeOf(model.intakes, context);
   if (model.receivers !== undefined) return receiverOf(model.receivers, context);
-  if (model.schedules !== undefined) return scheduleOf(model.schedules, context.names);
-  if (model.escalations !== undefined) return policyOf(model.escalations, context.names);
+  if (model.schedules !== undefined) return scheduleOf(model.schedules, context);
+  if (model.escalations !== undefined) return policyOf(model.escalations, context);
   return model.timeIntervals === undefined ? {} : intervalOf(model.timeIntervals, context);
 }
 
@@ -160,8 +160,8 @@ function modelOf(kind: DefinitionKind, item: object, old: Model, context: Contex
 
 const ROUTE: Redactors<WrittenRoute> & Redactors<DefinedRoute> = {
   matchers,
-  muteIntervals: each(pseudonym('interval')),
-  activeIntervals: each(pseudonym('interval')),
+  muteIntervals: each(interval),
+  activeIntervals: each(interval),
   // The labels of a route are templates, and no decision depends on them.
   labels: emptyList,
   routes: <Route extends WrittenRoute>(routes: readonly Route[], context: Context) =>
@@ -179,17 +179,15 @@ function redactRoute<Route extends WrittenRoute>(route: Route, context: Context)
 
 /** Returns a route as a user writes it, so that a what-if on the export can edit the definition. */
 function routeKeys(route: WrittenRoute): object {
-  const span = (ms: number | undefined): string | undefined =>
-    ms === undefined ? undefined : durationText(ms);
   return {
     receiver: route.receiver,
     escalation: route.escalation,
     matchers: route.matchers.map(matcherText),
     continue: route.continue,
     group_by: route.groupBy,
-    group_wait: span(route.groupWaitMs),
-    group_interval: span(route.groupIntervalMs),
-    repeat_interval: span(route.repeatIntervalMs),
+    group_wait: optionalDuration(route.groupWaitMs),
+    group_interval: optionalDuration(route.groupIntervalMs),
+    repeat_interval: optionalDuration(route.repeatIntervalMs),
     mute_time_intervals: route.muteIntervals,
     active_time_intervals: route.activeIntervals,
     routes: route.routes.map(routeKeys),

@@ -31,6 +31,7 @@ export const node = pseudonym('node');
 export const person = pseudonym('person');
 export const receiver = pseudonym('receiver');
 export const schedule = pseudonym('schedule');
+export const interval = pseudonym('interval');
 export const escalation = pseudonym('escalation');
 export const fingerprint: Redactor<string> = (value, { names }) => names.fingerprint(value);
 export const fingerprints = each(fingerprint);

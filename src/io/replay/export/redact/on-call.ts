@@ -2,44 +2,28 @@
 
 import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
 import { renamedTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { durationText } from '../../../lib/time/durations.ts';
-import type { Pseudonyms } from './pseudonyms.ts';
+import { policyKeys, scheduleKeys } from '../../file-keys.ts';
+import type { Context } from './context.ts';
+import { escalation, interval, person, receiver, schedule } from './fields.ts';
+import { each, keep, redact, type Redactors } from './redactors.ts';
 
-export function scheduleOf(
-  { gapWarningMs, name, rotations, zone }: OnCallSchedule,
-  names: Pseudonyms,
-): object {
-  const local = (at: number): string => new Date(at).toISOString().slice(0, 19);
-  return {
-    name: names.of('schedule', name),
-    location: zone,
-    gaps: gapWarningMs === undefined ? undefined : { warn_before: durationText(gapWarningMs) },
-    rotations: rotations.map(
-      ({ activeIntervals, end, muteIntervals, people, shiftMs, start, together }) => ({
-        people: people.map((turn) => renamedTurn(turn, (person) => names.of('person', person))),
-        start: local(start),
-        end: end === null ? undefined : local(end),
-        shift: durationText(shiftMs),
-        together,
-        mute_time_intervals: muteIntervals.map((each) => names.of('interval', each)),
-        active_time_intervals: activeIntervals.map((each) => names.of('interval', each)),
-      }),
-    ),
-  };
+const SCHEDULE: Redactors<OnCallSchedule> = {
+  name: schedule,
+  zone: keep,
+  rotations: {
+    people: (turns, context) =>
+      turns.map((turn) => renamedTurn(turn, (name) => person(name, context))),
+    muteIntervals: each(interval),
+    activeIntervals: each(interval),
+  },
+};
+
+const POLICY: Redactors<EscalationPolicy> = { name: escalation, steps: { notify: each(receiver) } };
+
+export function scheduleOf(model: OnCallSchedule, context: Context): object {
+  return scheduleKeys(redact(model, SCHEDULE, context));
 }
 
-export function policyOf(
-  { ackHoldMs, name, resumeWithinMs, steps, urgency }: EscalationPolicy,
-  names: Pseudonyms,
-): object {
-  return {
-    name: names.of('escalation', name),
-    urgency,
-    ack_hold: ackHoldMs === undefined ? undefined : durationText(ackHoldMs),
-    resume_within: resumeWithinMs === undefined ? undefined : durationText(resumeWithinMs),
-    steps: steps.map(({ notify, waitMs }) => ({
-      notify: notify.map((each) => names.of('receiver', each)),
-      wait: waitMs === null ? undefined : durationText(waitMs),
-    })),
-  };
+export function policyOf(model: EscalationPolicy, context: Context): object {
+  return policyKeys(redact(model, POLICY, context));
 }
