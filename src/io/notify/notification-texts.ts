@@ -7,6 +7,7 @@
 
 import { isNotice } from '../../commands/notifications/decisions.ts';
 import type { NotifiedAlert } from '../../projections/state.ts';
+import { isSilent } from '../../projections/on-call/urgency.ts';
 import { labelsObject } from '../../projections/views.ts';
 import { runToCompletion } from '../../projections/store/steps.ts';
 import type { Delivery } from '../ports/notifier.ts';
@@ -20,7 +21,7 @@ import { escapeHtml } from '../template/quoting.ts';
 import { routeLabelRenderer } from '../template/route-labels.ts';
 import type { Allowance, GoValue, RenderContext, Zones } from '../template/values.ts';
 import { byPriority } from './alert-priority.ts';
-import { isSilent, isUrgent, keepsPriority } from './urgency.ts';
+import { isUrgent, keepsPriority } from './urgency.ts';
 import { cutText } from '../lib/text/cut-labels.ts';
 import { runInSlices, turnToRender } from '../lib/long-work.ts';
 import {

@@ -1,22 +1,8 @@
 /** Decides whether a notification may call somebody or use the highest priority of its service. */
 
 import { isNotice } from '../../commands/notifications/decisions.ts';
-import { isQuiet } from '../../projections/on-call/urgency.ts';
+import { isResolution, isSilent } from '../../projections/on-call/urgency.ts';
 import type { Notification } from '../../projections/state.ts';
-
-/**
- * Whether a notification must make no sound: a notice, the announcement of a held alert, a message of low urgency, or a
- * resolution for a person, who may have been told of the alert only quietly.
- */
-export function isSilent(notification: Pick<Notification, 'onCall' | 'reason'>): boolean {
-  const { onCall, reason } = notification;
-  if (isQuiet(notification) || isNotice(reason)) return true;
-  return onCall?.person !== undefined && isResolution(reason);
-}
-
-function isResolution(reason: Notification['reason']): boolean {
-  return reason === 'some alerts resolved' || reason === 'all alerts resolved';
-}
 
 /**
  * A notice is not urgent. Neither is a notification that only reports resolved alerts, even if other alerts of its

@@ -18,7 +18,8 @@ import {
   removeResolved,
 } from './groups.ts';
 import { catchUp, STILL_SENDING } from './missed-ticks.ts';
-import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
+import { oweNotification } from '../notifications/creation.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
 import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
 import { announceAckEnds } from '../notifications/ack-end-notices.ts';
 import { Contents } from '../notifications/contents.ts';

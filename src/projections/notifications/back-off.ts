@@ -14,6 +14,12 @@ const HASHES = 4_096;
 const BACKOFF_LAST_MS = 30_000;
 
 /**
+ * The number of copies that are sent at the normal retry pace to a receiver whose responses cannot be parsed. After
+ * that it gets one copy per `repeat_interval`, because it probably receives them, and more would only be duplicates.
+ */
+export const UNREADABLE_COPIES_MAX = 3;
+
+/**
  * Returns how long to wait before retrying a failed attempt. As in Alertmanager, the back-off counts from the start of
  * the attempt, so the time that the attempt took is subtracted.
  */

@@ -22,7 +22,7 @@ import { valueIn } from '../series/values.ts';
 import type { Alert, Group, NotifiedAlert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
-import type { NotificationContent } from './notifications.ts';
+import type { NotificationContent } from './creation.ts';
 
 type Alerts = Pick<NotificationContent, 'alerts' | 'firing' | 'resolved'>;
 

@@ -12,7 +12,8 @@ import { isCall } from '../on-call/urgency.ts';
 import { INCIDENT_TYPES } from '../reload/destinations.ts';
 import type { Transaction } from '../transaction.ts';
 import { isForward } from './forwards.ts';
-import { oweNotification, replaceNotification, type NotificationContent } from './notifications.ts';
+import { oweNotification, type NotificationContent } from './creation.ts';
+import { replaceNotification } from './notifications.ts';
 import { NOTICE_OUTDATED } from './superseded.ts';
 
 /** How long a notice is retried at most. Otherwise a receiver that is gone would collect notices without end. */

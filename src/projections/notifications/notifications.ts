@@ -1,5 +1,5 @@
 /**
- * Folds the life cycle of notifications: their creation, their delivery attempts, and the outcomes of these attempts.
+ * Folds the life cycle of owed notifications: their delivery attempts, and the outcomes of these attempts.
  *
  * A notification goes `owed → trying → delivered | rejected`. It returns to `owed` if an attempt fails or its outcome
  * is unknown. It becomes `replaced` if the group's next decision supersedes it. If a service accepts it for later
@@ -8,7 +8,6 @@
  * A notification has at most one running attempt, and each attempt number is used once.
  */
 
-import { integrationKey } from '../../commands/config/config.ts';
 import { isNotice } from '../../commands/notifications/decisions.ts';
 import {
   isFinalOutcome,
@@ -20,10 +19,9 @@ import {
   type Receipt,
 } from '../../commands/notifications/delivery.ts';
 import { attemptResult } from '../tables/notifications.ts';
-import { reusableKey, repeatsContent } from './uncertain-deliveries.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { rememberMessage, settleMessage } from '../answers/messages.ts';
-import { backoffMs, retryDelayMs } from './back-off.ts';
+import { backoffMs, retryDelayMs, UNREADABLE_COPIES_MAX } from './back-off.ts';
 import { noteAttempt } from './failures.ts';
 import {
   asUnconfirmed,
@@ -39,14 +37,8 @@ import { digestOutcome } from '../on-call/digest-outcomes.ts';
 import { expireDeadline } from '../on-call/fallbacks.ts';
 import { whyNotOwed, withStepDueAgain } from '../on-call/owed-steps.ts';
 import { hasRule } from '../rules.ts';
-import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
-import type {
-  UncertainDelivery,
-  Notification,
-  NotificationKey,
-  NotificationStatus,
-  State,
-} from '../state.ts';
+import { configOf, routeOfGroup } from '../match/routing.ts';
+import type { Notification, NotificationStatus, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
@@ -67,102 +59,6 @@ const FINAL_KEEP_IN_STORM_MS = 60_000;
 const UNCONFIRMED_KEEP_IN_STORM_MS = 15 * 60_000;
 /** The number of most recent attempts that a notification records. */
 const ATTEMPTS_KEPT = 10;
-
-/**
- * The number of copies that are sent at the normal retry pace to a receiver whose responses cannot be parsed. After
- * that it gets one copy per `repeat_interval`, because it probably receives them, and more would only be duplicates.
- */
-const UNREADABLE_COPIES_MAX = 3;
-
-/** The fields of a notification that its decision sets. */
-export type NotificationContent = Pick<
-  Notification,
-  | 'group'
-  | 'groupText'
-  | 'groupLabels'
-  | 'receiver'
-  | 'integration'
-  | 'reason'
-  | 'alerts'
-  | 'firing'
-  | 'resolved'
-  | 'onCall'
-  | 'expiresAt'
->;
-
-/** What a new notification needs to know about earlier notifications to the same integration. */
-export interface EarlierAttempts {
-  /** The earlier attempts whose outcome is unknown, if there are any. */
-  readonly doubt: UncertainDelivery | undefined;
-  readonly repeatIntervalMs: number;
-}
-
-/**
- * Creates an owed notification. Its first attempt is due at once, unless it repeats content that got unreadable
- * responses.
- */
-export function oweNotification(
-  tx: Transaction,
-  id: string,
-  content: NotificationContent,
-  before: EarlierAttempts,
-): void {
-  const sendResolved = content.reason === 'digest' || sendsResolved(tx, content);
-  const mayBeCopy = before.doubt?.isSuperseded !== true;
-  const key = mayBeCopy ? inheritedKey(tx, content, before) : null;
-  const unreadable = mayBeCopy ? inheritedUnreadable(tx, content, before) : null;
-  const row: Notification = {
-    status: 'owed',
-    ...content,
-    ...(key === null ? {} : { key }),
-    ...(unreadable === null ? {} : { unreadable: unreadable.copies }),
-    alerts: sendResolved ? content.alerts : content.alerts.filter((alert) => !alert.resolved),
-    uncertain: before.doubt !== undefined,
-    decidedAt: tx.at,
-    tries: 0,
-    wakeAt: unreadable === null ? tx.at : Math.max(tx.at, unreadable.nextAt),
-    node: '',
-    lastResult: '',
-    lastAt: 0,
-  };
-  tx.put('notifications', id, row);
-  tx.setTimer('attemptTimers', id, row.wakeAt);
-  note(tx, id, row, content.reason);
-}
-
-/**
- * Returns the idempotency key to reuse from an earlier notification whose outcome is unknown, or null to use a new key.
- */
-function inheritedKey(
-  tx: Transaction,
-  content: NotificationContent,
-  { doubt, repeatIntervalMs }: EarlierAttempts,
-): NotificationKey | null {
-  if (doubt === undefined) return null;
-  const row = tx.get('notifications', doubt.notification);
-  if (row === undefined) return null;
-  const decided = { at: tx.at, configAt: configOf(tx).at, repeatIntervalMs };
-  return reusableKey(doubt.notification, row, content, decided);
-}
-
-/**
- * If an earlier notification with the same content got unreadable responses, returns their number and the time at which
- * the next copy is due. Otherwise returns null. Without this, the new decision at every tick would restart the count.
- */
-function inheritedUnreadable(
-  tx: Transaction,
-  content: NotificationContent,
-  { doubt, repeatIntervalMs }: EarlierAttempts,
-): { readonly copies: number; readonly nextAt: number } | null {
-  if (doubt === undefined || !hasRule(tx, 'unreadableAnswers')) return null;
-  const row = tx.get('notifications', doubt.notification);
-  if (row?.unreadable === undefined) return null;
-  if (!repeatsContent(row, content, configOf(tx).at)) return null;
-  const copies = row.unreadable;
-  const isRare = copies >= UNREADABLE_COPIES_MAX;
-  const waitMs = isRare ? repeatIntervalMs : backoffMs(tx, doubt.notification, copies);
-  return { copies, nextAt: row.lastAt + waitMs };
-}
 
 /** Folds the start of an attempt. */
 export function attempt(tx: Transaction, command: Attempt): void {
@@ -451,14 +347,6 @@ function withoutAuthors(row: Notification): Notification {
   if (row.onCall?.acknowledged === undefined) return row;
   const { acknowledged: _authors, held: _held, ...onCall } = row.onCall;
   return { ...row, onCall };
-}
-
-function sendsResolved(tx: Transaction, content: NotificationContent): boolean {
-  const routing = routingOf(configOf(tx).command.config);
-  const integration = integrationsOf(routing, content.receiver).find(
-    (each) => integrationKey(content.receiver, each) === content.integration,
-  );
-  return integration?.sendResolved ?? true;
 }
 
 function note(

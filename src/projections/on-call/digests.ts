@@ -8,7 +8,8 @@
 import type { Digest } from '../../commands/notifications/decisions.ts';
 import { configOf } from '../match/routing.ts';
 import { alertsOf } from '../notifications/contents.ts';
-import { oweNotification, replaceNotification } from '../notifications/notifications.ts';
+import { oweNotification } from '../notifications/creation.ts';
+import { replaceNotification } from '../notifications/notifications.ts';
 import { hasRule } from '../rules.ts';
 import type { NotifiedAlert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';

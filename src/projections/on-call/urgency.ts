@@ -4,7 +4,7 @@
  */
 
 import type { Config, Integration } from '../../commands/config/config.ts';
-import { COVERED } from '../../commands/notifications/decisions.ts';
+import { COVERED, isNotice } from '../../commands/notifications/decisions.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { textSetting } from '../config/settings.ts';
 import { routingOf } from '../match/routing.ts';
@@ -25,6 +25,20 @@ export function isQuiet({
   readonly reason: string;
 }): boolean {
   return onCall?.isQuiet === true || reason === COVERED;
+}
+
+/**
+ * Whether a notification must make no sound: a notice, the announcement of a held alert, a message of low urgency, or a
+ * resolution for a person, who may have been told of the alert only quietly.
+ */
+export function isSilent(notification: Pick<Notification, 'onCall' | 'reason'>): boolean {
+  const { onCall, reason } = notification;
+  if (isQuiet(notification) || isNotice(reason)) return true;
+  return onCall?.person !== undefined && isResolution(reason);
+}
+
+export function isResolution(reason: Notification['reason']): boolean {
+  return reason === 'some alerts resolved' || reason === 'all alerts resolved';
 }
 
 /** Whether the group's escalation has last notified one of its integrations with low urgency. */
