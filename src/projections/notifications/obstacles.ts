@@ -22,7 +22,7 @@ import { labelHash } from './label-hash.ts';
  * For each type, the settings with which an integration logs in. Each setting includes its `_file` variant. For any
  * other type, all settings count. The fold depends on these lists, so a change after a release needs a fold rule.
  */
-const LOGIN_KEYS: ReadonlyMap<string, readonly string[]> = new Map([
+export const LOGIN_KEYS: ReadonlyMap<string, readonly string[]> = new Map([
   ['ntfy', ['api_url', 'token', 'http_config']],
   ['pushover', ['api_url', 'token']],
   ['slack', ['api_url', 'app_url', 'app_token', 'http_config']],

@@ -14,7 +14,7 @@ import type { Failure, Notification } from '../state.ts';
 const WEBHOOK_URL = ['webhook_url', 'webhook_url_file'];
 
 /** For each integration type, the settings that identify the server, account or bot to which the rate limit applies. */
-const LIMITED_BY: Readonly<Record<string, readonly string[]>> = {
+export const LIMITED_BY: Readonly<Record<string, readonly string[]>> = {
   ntfy: ['api_url'],
   twilio: ['api_url', 'account_sid'],
   telegram: ['api_url', 'bot_token', 'bot_token_file'],
@@ -32,7 +32,7 @@ const LIMITED_BY: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** For each integration type, the most concurrent attempts in one queue. Urgent notifications may use twice as many. */
-const CONCURRENT_MAX: Readonly<Record<string, number>> = { ntfy: 8, pushover: 2 };
+export const CONCURRENT_MAX: Readonly<Record<string, number>> = { ntfy: 8, pushover: 2 };
 
 /** After an HTTP 429, a queue allows only one attempt at a time for this long. */
 const THROTTLED_MS = 60_000;

@@ -11,7 +11,7 @@ import { settingsOf } from '../config/settings.ts';
 import { phoneNumber } from './phone-number.ts';
 
 /** For each integration type, the settings that make up the destination. Each setting includes its `_file` variant. */
-const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
+export const DESTINATION_KEYS: Readonly<Record<string, readonly string[]>> = {
   discord: ['webhook_url'],
   email: ['to'],
   forward: ['urls'],
