@@ -246,7 +246,8 @@ module.exports = {
       from: { path: '^src/io/ui/web/' },
       to: {
         path: '^src/',
-        pathNot: '^src/io/(ui/web/|api/|lib/text/(failure-text|yaml-losses)\\.ts$)',
+        pathNot:
+          '^src/io/(ui/web/|api/|lib/text/(failure-text|yaml-losses)\\.ts$)|^src/commands/config/channel-traits\\.ts$',
       },
     },
     {

@@ -4,12 +4,35 @@
  */
 
 import { expect, it } from 'vitest';
-import { LOGIN_KEYS } from '../../src/projections/notifications/obstacles.ts';
-import { CONCURRENT_MAX, LIMITED_BY } from '../../src/projections/notifications/shared-queues.ts';
-import { DESTINATION_KEYS, INCIDENT_TYPES } from '../../src/projections/reload/destinations.ts';
+import {
+  CHANNEL_TYPES,
+  channelTraits,
+  type ChannelTraits,
+} from '../../src/commands/config/channel-traits.ts';
+import { INTEGRATIONS } from '../../src/io/notify/registry.ts';
+
+const RELEASED_TYPES =
+  `discord email forward incidentio jira mattermost msteams msteamsv2 ntfy opsgenie pagerduty
+  pushover rocketchat slack sns telegram twilio victorops webex webhook wechat`.split(/\s+/);
+
+/** Returns the value of a trait for each released type that has the trait. */
+function byType(trait: keyof ChannelTraits): object {
+  const entries = RELEASED_TYPES.map((type) => [type, channelTraits(type)?.[trait]]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+it('each row of the table has a line in the registry', () => {
+  expect(INTEGRATIONS.map(({ schema }) => schema.type).toSorted()).toEqual(
+    CHANNEL_TYPES.toSorted(),
+  );
+});
+
+it('a type that this build does not know has no traits', () => {
+  expect(['pigeon', 'constructor'].map(channelTraits)).toEqual([undefined, undefined]);
+});
 
 it('the settings that make up a destination', () => {
-  expect(DESTINATION_KEYS).toEqual({
+  expect(byType('destinationKeys')).toEqual({
     discord: ['webhook_url'],
     email: ['to'],
     forward: ['urls'],
@@ -35,7 +58,7 @@ it('the settings that make up a destination', () => {
 });
 
 it('the settings with which a channel logs in', () => {
-  expect(Object.fromEntries(LOGIN_KEYS)).toEqual({
+  expect(byType('loginKeys')).toEqual({
     ntfy: ['api_url', 'token', 'http_config'],
     pushover: ['api_url', 'token'],
     slack: ['api_url', 'app_url', 'app_token', 'http_config'],
@@ -45,11 +68,17 @@ it('the settings with which a channel logs in', () => {
 });
 
 it('the types that keep incidents', () => {
-  expect(INCIDENT_TYPES).toEqual(['incidentio', 'jira', 'opsgenie', 'pagerduty', 'victorops']);
+  expect(Object.keys(byType('keepsIncidents'))).toEqual([
+    'incidentio',
+    'jira',
+    'opsgenie',
+    'pagerduty',
+    'victorops',
+  ]);
 });
 
 it('the settings to which a rate limit applies', () => {
-  expect(LIMITED_BY).toEqual({
+  expect(byType('rateLimitKeys')).toEqual({
     ntfy: ['api_url'],
     twilio: ['api_url', 'account_sid'],
     telegram: ['api_url', 'bot_token', 'bot_token_file'],
@@ -68,5 +97,5 @@ it('the settings to which a rate limit applies', () => {
 });
 
 it('the most concurrent attempts', () => {
-  expect(CONCURRENT_MAX).toEqual({ ntfy: 8, pushover: 2 });
+  expect(byType('concurrentMax')).toEqual({ ntfy: 8, pushover: 2 });
 });

@@ -6,6 +6,7 @@
  * with `<secret>`. Where amtool requires a URL, the replacement is a URL that contains `<secret>`.
  */
 
+import { channelTraits } from '../../commands/config/channel-traits.ts';
 import { isFields, Scalar, type Value } from '../schema/tree.ts';
 import { SecretMasker } from './secret-masker.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
@@ -16,8 +17,6 @@ import { parseYaml } from './files/yaml.ts';
 
 /** The sections to write. Both Tocsin's own sections and unknown sections are left out. */
 const SECTIONS: ReadonlySet<string> = new Set(Object.keys(ALERTMANAGER_SECTIONS));
-
-const RECEIVER_KEYS = [...DELIVERY_KEYS, 'forward_configs', 'ntfy_configs', 'twilio_configs'];
 
 /** The keys that Tocsin adds to Alertmanager's integrations. */
 const INTEGRATION_KEYS = [
@@ -32,7 +31,8 @@ const INTEGRATION_KEYS = [
 function isOwnKey([section, ...keys]: readonly string[]): boolean {
   if (section === 'receivers') {
     const [ofReceiver = '', ofIntegration = ''] = keys;
-    if (keys.length === 1) return RECEIVER_KEYS.includes(ofReceiver);
+    const isOwnType = channelTraits(ofReceiver.replace(/_configs$/, ''))?.isTocsinOnly === true;
+    if (keys.length === 1) return isOwnType || DELIVERY_KEYS.includes(ofReceiver);
     if (ofReceiver === 'pushover_configs' && ofIntegration === 'api_url') return true;
     return ofReceiver.endsWith('_configs') && INTEGRATION_KEYS.includes(ofIntegration);
   }

@@ -54,11 +54,7 @@ export interface SchemaDefinition<
   S extends Shape,
   D extends Partial<Given<S>>,
   H extends boolean = true,
-> {
-  /** The name of the type, such as `slack` for `slack_configs`. It is stored in the log, so it must never change. */
-  readonly type: string;
-  /** The default for `send_resolved`. */
-  readonly sendResolved: boolean;
+> extends Pick<IntegrationSchema<unknown>, 'type' | 'sendResolved' | 'hints'> {
   /**
    * Further keys whose strings are not templates. Keys with the schema {@link plainText} are detected automatically.
    */
@@ -95,7 +91,7 @@ export function integrationSchema<
   const D extends Partial<Given<S>>,
   H extends boolean = true,
 >(definition: SchemaDefinition<S, D, H>): IntegrationSchema<SettingsOf<S, D, H>> {
-  const { type, sendResolved, keys, defaults, hasTimeout = false } = definition;
+  const { type, sendResolved, keys, defaults, hints, hasTimeout = false } = definition;
   const isHttp = definition.isHttp !== false;
   const common = {
     send_resolved: maybe(flag),
@@ -110,6 +106,7 @@ export function integrationSchema<
     type,
     sendResolved,
     defaults,
+    hints,
     plainKeys: [
       ...Object.keys(keys).filter(
         (key) => keys[key] === plainText || keys[key] === secret(plainText),
@@ -195,6 +192,19 @@ export function checkWebhookUrl(
 
 /** The keys of every integration type through which a person can answer. */
 export const answerKeys = { interactive: maybe(flag), known_people_only: maybe(flag) };
+
+/** The hints for {@link answerKeys} in a chat service. */
+export const buttonHints = {
+  interactive: {
+    title: 'Buttons',
+    help: 'Adds Acknowledge, Escalate and Silence to each message. Anybody who sees the message can press them, unless Known people only is on.',
+  },
+  known_people_only: {
+    title: 'Known people only',
+    help: 'The buttons work only for people whose ID in this chat service is in the configuration.',
+    isFolded: true,
+  },
+};
 
 export function checkAnswerKeys(
   given: Given<typeof answerKeys>,

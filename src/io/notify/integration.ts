@@ -4,8 +4,10 @@
  */
 
 import type { z } from 'zod';
+import type { ChannelType } from '../../commands/config/channel-traits.ts';
 import type { Interactive } from '../ports/answers.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
+import type { Hint } from '../ports/forms.ts';
 import type { GlobalSettings } from '../schema/global.ts';
 import type { Parsed } from '../lib/parsed.ts';
 import type { KeptConnections } from '../http-client/kept-connections.ts';
@@ -47,11 +49,13 @@ export interface IntegrationSchema<Settings> {
   /**
    * The name of the type, such as `webhook` for `webhook_configs`. It is stored in the log, so it must never change.
    */
-  readonly type: string;
+  readonly type: ChannelType;
   /** The default of `send_resolved`, as in Alertmanager. */
   readonly sendResolved: boolean;
   /** The values of the keys that an item omits. Forms show them as placeholders. */
   readonly defaults?: Readonly<Record<string, unknown>>;
+  /** The wording of the form, for the keys that a user must fill in. The form folds the other keys away. */
+  readonly hints: Readonly<Record<string, Hint>>;
   /** The keys whose strings are not templates. `http_config` never contains templates, and is not listed. */
   readonly plainKeys: readonly string[];
   /** Returns a warning about valid settings, for example that their service is being shut down, or null. */

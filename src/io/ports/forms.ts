@@ -66,3 +66,16 @@ export interface FormField {
   /** The fields of a group, in their order. */
   readonly fields?: readonly FormField[];
 }
+
+type Wording = 'title' | 'help' | 'placeholder' | 'noun';
+type Behaviour = 'proposal' | 'options' | 'refersTo' | 'variants' | 'canGenerate' | 'isMultiline';
+
+/** What a form adds to the field that it derives from a key's schema. The hint of a list or map applies to its items too. */
+export interface Hint extends Pick<FormField, Wording | Behaviour> {
+  /** A type that is more specific than the type that the schema gives. */
+  readonly type?: 'zone' | 'local-time' | 'routes' | 'matchers';
+  /** If true, the field is folded away. Otherwise a key that its group lists in `keys` is shown at once. */
+  readonly isFolded?: boolean;
+  /** The hints for the keys of a group, in the order of their fields. A key with null has no field. */
+  readonly keys?: Readonly<Record<string, Hint | null>>;
+}

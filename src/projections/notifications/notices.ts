@@ -6,10 +6,10 @@
  * digest, and moves no timer of a group. It is given up when its `expiresAt` has passed.
  */
 
+import { channelTraits } from '../../commands/config/channel-traits.ts';
 import type { Integration } from '../../commands/config/config.ts';
 import { configOf } from '../match/routing.ts';
 import { isCall } from '../on-call/urgency.ts';
-import { INCIDENT_TYPES } from '../reload/destinations.ts';
 import type { Transaction } from '../transaction.ts';
 import { isForward } from './forwards.ts';
 import { oweNotification, type NotificationContent } from './creation.ts';
@@ -21,7 +21,7 @@ const NOTICE_LIFE_MS_MAX = 24 * 3_600_000;
 
 /** Whether integrations of this type can send plain messages. The other types keep incidents, or forward alerts. */
 export function sendsMessages(type: string): boolean {
-  return !INCIDENT_TYPES.includes(type) && !isForward({ type });
+  return channelTraits(type)?.keepsIncidents !== true && !isForward({ type });
 }
 
 /** Whether an integration sends plain messages. A notice must not start a call, or open or close an incident. */

@@ -6,6 +6,7 @@
  * the settings that the obstacle is about. Refused pages are then sent again: see `on-call/refused-pages.ts`.
  */
 
+import { channelTraits } from '../../commands/config/channel-traits.ts';
 import type { Config, Integration } from '../../commands/config/config.ts';
 import type { Outcome } from '../../commands/notifications/delivery.ts';
 import { OBSTACLES, type Obstacle } from '../../commands/notifications/obstacles.ts';
@@ -17,18 +18,6 @@ import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import { labelHash } from './label-hash.ts';
-
-/**
- * For each type, the settings with which an integration logs in. Each setting includes its `_file` variant. For any
- * other type, all settings count. The fold depends on these lists, so a change after a release needs a fold rule.
- */
-export const LOGIN_KEYS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['ntfy', ['api_url', 'token', 'http_config']],
-  ['pushover', ['api_url', 'token']],
-  ['slack', ['api_url', 'app_url', 'app_token', 'http_config']],
-  ['telegram', ['api_url', 'bot_token']],
-  ['twilio', ['api_url', 'account_sid', 'auth_token', 'api_key_sid', 'api_key_secret']],
-]);
 
 /** A STOP applies to one sender, whichever credentials send the message. */
 const SENDER_KEYS = ['account_sid', 'from', 'messaging_service_sid'];
@@ -49,7 +38,8 @@ export function obstacleKeysOf(integration: Integration): RowKeys {
     JSON.stringify(names.flatMap((name) => [settings[name], settings[`${name}_file`]]));
   const hashOf = (...parts: string[]): string | null =>
     parts.some((part) => part.includes('{{')) ? null : labelHash([integration.type, ...parts]);
-  const [names, destination] = [LOGIN_KEYS.get(integration.type), destinationOf(integration)];
+  const names = channelTraits(integration.type)?.loginKeys;
+  const destination = destinationOf(integration);
   const login = names === undefined ? labelHash([integration.settings]) : valuesOf(names);
   const both = hashOf(login, destination);
   const hashes: Readonly<Record<Obstacle, string | null>> = {

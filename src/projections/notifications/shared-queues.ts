@@ -6,33 +6,11 @@
  * that an urgent notification is waiting for.
  */
 
+import { channelTraits } from '../../commands/config/channel-traits.ts';
 import type { Config } from '../../commands/config/config.ts';
 import { settingsOf } from '../config/settings.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import type { Failure, Notification } from '../state.ts';
-
-const WEBHOOK_URL = ['webhook_url', 'webhook_url_file'];
-
-/** For each integration type, the settings that identify the server, account or bot to which the rate limit applies. */
-export const LIMITED_BY: Readonly<Record<string, readonly string[]>> = {
-  ntfy: ['api_url'],
-  twilio: ['api_url', 'account_sid'],
-  telegram: ['api_url', 'bot_token', 'bot_token_file'],
-  slack: ['api_url', 'api_url_file', 'app_token', 'app_token_file'],
-  pushover: ['token', 'token_file'],
-  pagerduty: ['routing_key', 'routing_key_file', 'service_key', 'service_key_file'],
-  opsgenie: ['api_key', 'api_key_file'],
-  rocketchat: ['api_url', 'token_id', 'token_id_file'],
-  wechat: ['api_url', 'corp_id'],
-  webex: ['api_url', 'http_config'],
-  discord: WEBHOOK_URL,
-  mattermost: WEBHOOK_URL,
-  msteams: WEBHOOK_URL,
-  msteamsv2: WEBHOOK_URL,
-};
-
-/** For each integration type, the most concurrent attempts in one queue. Urgent notifications may use twice as many. */
-export const CONCURRENT_MAX: Readonly<Record<string, number>> = { ntfy: 8, pushover: 2 };
 
 /** After an HTTP 429, a queue allows only one attempt at a time for this long. */
 const THROTTLED_MS = 60_000;
@@ -160,14 +138,14 @@ export class SharedQueues {
 
   #find(integration: string): SharedQueue | null {
     const found = this.config && recipientOf(this.config, integration)?.integration;
-    if (found === undefined || !Object.hasOwn(LIMITED_BY, found.type)) return null;
+    if (found === undefined) return null;
+    const { concurrentMax = Infinity, rateLimitKeys = [] } = channelTraits(found.type) ?? {};
     const settings = settingsOf(found);
-    const values = (LIMITED_BY[found.type] ?? []).map((key) => settings[key]);
+    const values = rateLimitKeys.map((key) => settings[key]);
     if (values.every((each) => each === undefined)) return null;
     // Strip trailing slashes, because a URL names the same server with and without one.
     const limit = JSON.stringify([found.type, ...values]).replaceAll('/"', '"');
-    const queue =
-      this.#byLimit.get(limit) ?? new SharedQueue(CONCURRENT_MAX[found.type] ?? Infinity);
+    const queue = this.#byLimit.get(limit) ?? new SharedQueue(concurrentMax);
     this.#byLimit.set(limit, queue);
     return queue;
   }

@@ -1,14 +1,12 @@
 /** The routes behind the forms of the web interface: their fields, the shifts of a draft, and the guided setup. */
 
 import { describe, expect, test } from 'vitest';
-import { CHANNEL_HINTS } from '../../../src/io/config/forms/channel-hints.ts';
 import { formsOf } from '../../../src/io/config/definitions/tree.ts';
 import { formOf } from '../../../src/io/config/forms/form.ts';
-import type { Hint } from '../../../src/io/config/forms/hint.ts';
 import { HINTS } from '../../../src/io/config/forms/hints.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../src/io/notify/registry.ts';
-import { FORM_KINDS, type FormField } from '../../../src/io/ports/forms.ts';
+import { FORM_KINDS, type FormField, type Hint } from '../../../src/io/ports/forms.ts';
 import { problemsOf } from '../../../src/io/ui/web/views/definitions/editor/problems.ts';
 import { faultOf } from '../../../src/io/ui/web/views/definitions/forms/faults.ts';
 import { proposalOf, withValue } from '../../../src/io/ui/web/views/definitions/forms/values.ts';
@@ -97,7 +95,11 @@ describe('a form', () => {
         : Object.entries(hint?.keys ?? {}).flatMap(([key, inner]) =>
             strays(inner, fieldAt(field, key), `${path}.${key}`),
           );
-    expect(strays({ keys: CHANNEL_HINTS }, formOf('receivers'), '')).toEqual([]);
+    const hints = INTEGRATIONS.map(({ schema }) => [
+      `${schema.type}_configs`,
+      { keys: schema.hints },
+    ]);
+    expect(strays({ keys: Object.fromEntries(hints) }, formOf('receivers'), '')).toEqual([]);
   });
 
   test('proposes values that the server accepts once the names are filled in', async () => {

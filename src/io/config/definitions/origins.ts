@@ -2,7 +2,7 @@
  * Works out from which stored list item a plain `<secret>` takes its secret, and notices when that is only a guess.
  */
 
-import { destinationKeysOfType } from '../../../projections/reload/destinations.ts';
+import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import { jsonOf } from '../files/json.ts';
 import { SECRET } from '../redact.ts';
 import { taggedMaskIn, withoutTags } from './tags.ts';
@@ -51,7 +51,7 @@ export function originsOf(
   items: readonly Stored[],
   listKey: string,
 ): readonly Origin[] {
-  const keys = destinationKeysOfType(listKey.replace(/_configs$/, ''));
+  const keys = channelTraits(listKey.replace(/_configs$/, ''))?.destinationKeys ?? [];
   const pairs = rankedPairs(given, items, keys);
   const [byGiven, byStored] = [new Map<number, Pair>(), new Map<number, Pair>()];
   for (const pair of pairs) {

@@ -6,13 +6,12 @@
  * proposals, and what a name refers to. A key without a hint is folded away, under its own name.
  */
 
-import type { FormField, FormKind } from '../../ports/forms.ts';
+import type { FormField, FormKind, Hint } from '../../ports/forms.ts';
 import { DURATION } from '../../lib/time/durations.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import type { JsonSchema } from '../../schema/json-schema.ts';
 import { NAMES_FILE } from '../definitions/read.ts';
 import { formsBelow, formsOf } from '../definitions/tree.ts';
-import type { Hint } from './hint.ts';
 import { COMMON_HINTS, HINTS } from './hints.ts';
 
 export function formOf(kind: FormKind): FormField {
@@ -89,17 +88,15 @@ function fieldsOf(form: JsonSchema, hint: Hint, around: Surroundings): readonly 
       defaults,
     });
     const isRequired = (required as readonly string[]).includes(key);
-    // In an integration that has no hints yet, the secrets are the keys most likely to be needed.
-    const isLikely = hint.keys === undefined && around.defaults !== undefined && isSecret;
     const fallback = around.defaults?.[key];
     return [
       {
         key,
-        title: integration?.type ?? key,
+        title: key,
         ...(isPrintable(fallback) && { placeholder: String(fallback) }),
         ...field,
         ...(isRequired && { isRequired }),
-        ...((isRequired || isLikely || (own !== undefined && !own.isFolded)) && { isMain: true }),
+        ...((isRequired || (own !== undefined && !own.isFolded)) && { isMain: true }),
         ...(integration && { isChannel: true }),
       },
     ];

@@ -1,8 +1,16 @@
 /** The wording of the forms, the order of their fields, and the values that they propose. */
 
-import type { FormKind } from '../../ports/forms.ts';
-import { CHANNEL_HINTS } from './channel-hints.ts';
-import type { Hint } from './hint.ts';
+import { CHANNEL_TYPES, channelTraits } from '../../../commands/config/channel-traits.ts';
+import { INTEGRATIONS } from '../../notify/registry.ts';
+import type { FormKind, Hint } from '../../ports/forms.ts';
+
+const CHANNEL_HINTS = Object.fromEntries(
+  CHANNEL_TYPES.map((type): [string, Hint] => {
+    const { title = type, formTitle = title } = channelTraits(type) ?? {};
+    const keys = INTEGRATIONS.find(({ schema }) => schema.type === type)?.schema.hints ?? {};
+    return [`${type}_configs`, { title: formTitle, keys }];
+  }),
+);
 
 const UNIQUE = 'It must differ from the names of all receivers, people and schedules.';
 

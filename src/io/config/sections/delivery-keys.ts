@@ -2,9 +2,9 @@
  * Reads the delivery keys of a receiver or a person: `deliver_within`, `fallback`, `resolved_contract` and `digest`.
  */
 
+import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { isForward } from '../../../projections/notifications/forwards.ts';
-import { INCIDENT_TYPES } from '../../../projections/reload/destinations.ts';
 import type { Fields, Path } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';
@@ -68,7 +68,7 @@ export function withDeliveryKeys(
  * spans several groups, so it could not close or update any of them.
  */
 function isKeyedByGroup({ settings, type }: Integration): boolean {
-  if (type !== 'slack') return INCIDENT_TYPES.includes(type);
+  if (type !== 'slack') return channelTraits(type)?.keepsIncidents === true;
   return (JSON.parse(settings) as { readonly update_message: boolean }).update_message;
 }
 

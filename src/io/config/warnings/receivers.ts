@@ -3,15 +3,13 @@
  * a destination, such as a phone number.
  */
 
+import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Integration, Receiver } from '../../../commands/config/config.ts';
 import { matcherText } from '../../../commands/matchers.ts';
 import { matches } from '../../../projections/match/matching.ts';
 import { destinationOf } from '../../../projections/reload/destinations.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
-
-/** The integration types whose destination is usually the phone or the mailbox of one person. */
-const PERSONAL_TYPES: readonly string[] = ['email', 'ntfy', 'pushover', 'telegram', 'twilio'];
 
 type Placed = ReadonlyMap<Receiver, Path>;
 
@@ -37,7 +35,7 @@ export function warnOfCopiedPeople(
     const { integrations, isPerson, name } = receiver;
     if (isPerson !== true) continue;
     const destinations = integrations
-      .filter(({ type }) => PERSONAL_TYPES.includes(type))
+      .filter(({ type }) => channelTraits(type)?.isPersonal)
       .map(destinationOf)
       // Skip templates, because one template may give each person a different destination.
       .filter((destination) => !destination.includes('{{'));

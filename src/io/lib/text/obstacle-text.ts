@@ -1,5 +1,6 @@
 /** Words the reasons why an integration delivers nothing. */
 
+import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import type { Integration } from '../../../commands/config/config.ts';
 import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
 import { settingsOf } from '../../../projections/config/settings.ts';
@@ -7,25 +8,14 @@ import { obstaclesOf } from '../../../projections/notifications/obstacles.ts';
 import { recipientOf } from '../../../projections/on-call/directory.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 
-/** For the types that have a name here, the key of the token and the key of the recipient. */
-const SERVICES = new Map<string, readonly [name: string, token: string, recipient: string]>([
-  ['ntfy', ['ntfy', 'token or login', 'topic']],
-  ['pushover', ['Pushover', 'token', 'user_key']],
-  ['slack', ['Slack', 'app_token or api_url', 'channel']],
-  ['telegram', ['Telegram', 'bot_token', 'chat_id']],
-  ['twilio', ['Twilio', 'auth_token or API key', 'number']],
-]);
-
 /** Says what is wrong with an integration that has an obstacle, and how to fix it. */
 export function obstacleWords(
   obstacle: Obstacle,
   integration: Integration,
 ): readonly [problem: string, fix: string] {
-  const [service, token, recipient] = SERVICES.get(integration.type) ?? [
-    'the service',
-    'credentials',
-    'recipient',
-  ];
+  const traits = channelTraits(integration.type);
+  const service = traits?.obstacleNouns ? traits.title : 'the service';
+  const { credentials = 'credentials', recipient = 'recipient' } = traits?.obstacleNouns ?? {};
   switch (obstacle) {
     case 'unsubscribed': {
       const { from } = settingsOf(integration);
@@ -40,7 +30,7 @@ export function obstacleWords(
     case 'invalid-credentials':
       return [
         `${service} refuses the credentials as wrong or revoked`,
-        `replace the ${token}, and send a test`,
+        `replace the ${credentials}, and send a test`,
       ];
     case 'forbidden':
       return [

@@ -25,4 +25,7 @@ export const discordSchema = integrationSchema({
     message: '{{ template "discord.default.message" . }}',
   },
   check: checkWebhookUrl,
+  hints: {
+    webhook_url: { title: 'Webhook URL', help: 'From the settings of the Discord channel.' },
+  },
 });

@@ -103,4 +103,16 @@ export const emailSchema = integrationSchema({
       force_implicit_tls: global.smtp_force_implicit_tls,
     });
   },
+  hints: {
+    to: { title: 'To', placeholder: 'e.g. ana@example.com' },
+    from: { title: 'From', placeholder: 'e.g. tocsin@example.com' },
+    smarthost: {
+      title: 'SMTP server',
+      placeholder: 'e.g. smtp.example.com:587',
+      help: 'If global in the configuration file has the SMTP settings, fill in only To.',
+    },
+    auth_username: { title: 'SMTP user' },
+    auth_password: { title: 'SMTP password' },
+    require_tls: { title: 'Require TLS', isFolded: true },
+  },
 });

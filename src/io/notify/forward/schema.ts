@@ -22,6 +22,15 @@ export const forwardSchema = integrationSchema({
       refuse(context, ['urls'], `has over ${URLS_MAX} URLs`, 'list the members of one cluster');
     }
   },
+  hints: {
+    urls: {
+      title: 'URLs',
+      noun: 'URL',
+      help: 'One URL for each member of that cluster.',
+      placeholder: 'e.g. http://host:9093',
+      proposal: [''],
+    },
+  },
 });
 
 export type ForwardSettings = ReturnType<typeof forwardSchema.stored.parse>;

@@ -45,4 +45,8 @@ export const incidentioSchema = integrationSchema({
       refuse(context, [], message, 'add alert_source_token: TOKEN');
     }
   },
+  hints: {
+    url: { title: 'URL of the alert source' },
+    alert_source_token: { title: 'Token of the alert source' },
+  },
 });

@@ -70,4 +70,21 @@ export const jiraSchema = integrationSchema({
     const hint = 'add api_url here, or jira_api_url to global';
     return bad('no global Jira Cloud URL set', hint);
   },
+  hints: {
+    api_url: {
+      title: 'URL of the API',
+      placeholder: 'e.g. https://example.atlassian.net/rest/api/3/',
+    },
+    project: { title: 'Project key', placeholder: 'e.g. OPS' },
+    issue_type: { title: 'Issue type', placeholder: 'e.g. Bug' },
+    http_config: {
+      title: 'Login',
+      keys: {
+        basic_auth: {
+          title: 'Account',
+          keys: { username: { title: 'User' }, password: { title: 'API token' } },
+        },
+      },
+    },
+  },
 });

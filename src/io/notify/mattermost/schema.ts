@@ -70,4 +70,5 @@ export const mattermostSchema = integrationSchema({
       'add webhook_url here, or mattermost_webhook_url to global',
     );
   },
+  hints: { webhook_url: { title: 'Webhook URL', help: 'The URL of an incoming webhook.' } },
 });

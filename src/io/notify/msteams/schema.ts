@@ -22,4 +22,5 @@ export const msteamsSchema = integrationSchema({
     message: 'Microsoft is retiring the Office 365 connectors of Teams',
     hint: 'create a workflow in Teams, and use its URL in msteamsv2_configs',
   }),
+  hints: { webhook_url: { title: 'Webhook URL', help: 'The URL of an Office 365 connector.' } },
 });

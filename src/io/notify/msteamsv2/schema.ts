@@ -20,4 +20,7 @@ export const msteamsv2Schema = integrationSchema({
         ? {}
         : { http_config: { ...own, proxy_url: proxy } },
     ),
+  hints: {
+    webhook_url: { title: 'Webhook URL', help: 'The URL of a workflow that posts to a channel.' },
+  },
 });

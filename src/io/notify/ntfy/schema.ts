@@ -68,4 +68,13 @@ export const ntfySchema = integrationSchema({
       refuse(context, ['http_config'], 'has a login, and there is a token', 'keep one of them');
     }
   },
+  hints: {
+    topic: {
+      title: 'Topic',
+      help: 'Subscribe to the same topic in the ntfy app. Anybody who knows the topic can read it.',
+      canGenerate: true,
+    },
+    api_url: { title: 'Server' },
+    token: { title: 'Access token', isFolded: true },
+  },
 });

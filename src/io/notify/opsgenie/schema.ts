@@ -76,4 +76,5 @@ export const opsgenieSchema = integrationSchema({
       'add api_key here, or opsgenie_api_key to global',
     );
   },
+  hints: { api_key: { title: 'API key' } },
 });

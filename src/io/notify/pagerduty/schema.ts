@@ -59,4 +59,7 @@ export const pagerdutySchema = integrationSchema({
     refuse(context, [], 'missing service or routing key', 'add routing_key: KEY');
   },
   fromGlobal: (_, global) => good({ url: global.pagerduty_url }),
+  hints: {
+    routing_key: { title: 'Integration key', help: 'From an integration of Events API v2.' },
+  },
 });

@@ -75,6 +75,14 @@ export const pushoverSchema = integrationSchema({
     const message = 'at most one of monospace & html must be configured';
     refuse(context, ['monospace'], message, 'keep one of them');
   },
+  hints: {
+    user_key: { title: 'User key' },
+    token: { title: 'Application token' },
+    interactive: {
+      title: 'Take answers',
+      help: 'Acknowledge in the Pushover app then also acknowledges the alert.',
+    },
+  },
 });
 
 export type PushoverSettings = ReturnType<typeof pushoverSchema.stored.parse>;

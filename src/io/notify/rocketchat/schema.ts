@@ -88,4 +88,10 @@ export const rocketchatSchema = integrationSchema({
           }),
     });
   },
+  hints: {
+    api_url: { title: 'Server' },
+    token_id: { title: 'User ID' },
+    token: { title: 'Token' },
+    channel: { title: 'Rocket.Chat channel', placeholder: 'e.g. #alerts' },
+  },
 });

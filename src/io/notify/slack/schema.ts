@@ -19,6 +19,7 @@ import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
   answerKeys,
+  buttonHints,
   attachmentField,
   checkAnswerKeys,
   integrationSchema,
@@ -161,6 +162,25 @@ export const slackSchema = integrationSchema({
       return bad(`${key} needs the URL ${POST_MESSAGE}`, 'add an app_token, or remove it');
     }
     return good(target);
+  },
+  hints: {
+    api_url: {
+      title: 'Webhook URL',
+      help: 'The URL of an incoming webhook. For a bot token or buttons, see More.',
+    },
+    channel: { title: 'Slack channel', placeholder: 'e.g. #alerts' },
+    app_token: {
+      title: 'Bot token',
+      help: 'In place of the webhook URL. It begins with xoxb-.',
+      isFolded: true,
+    },
+    interactive: { ...buttonHints.interactive, isFolded: true },
+    known_people_only: buttonHints.known_people_only,
+    socket_token: {
+      title: 'App-level token',
+      help: 'Buttons need this token, the bot token and the Slack channel. It begins with xapp-.',
+      isFolded: true,
+    },
   },
 });
 

@@ -53,6 +53,17 @@ export const snsSchema = integrationSchema({
     const message = 'must provide either a Target ARN, Topic ARN, or Phone Number for SNS config';
     refuse(context, [], message, "add topic_arn: 'arn:aws:sns:…'");
   },
+  hints: {
+    topic_arn: { title: 'Topic ARN', placeholder: 'arn:aws:sns:…' },
+    sigv4: {
+      title: 'AWS account',
+      keys: {
+        region: { title: 'Region', placeholder: 'e.g. eu-central-1' },
+        access_key: { title: 'Access key' },
+        secret_key: { title: 'Secret key' },
+      },
+    },
+  },
 });
 
 export type SnsSettings = ReturnType<typeof snsSchema.stored.parse>;

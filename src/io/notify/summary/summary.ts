@@ -1,5 +1,6 @@
 /** Builds the summary of a notification, which the default texts of all channels that people read are made of. */
 
+import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import { labelValue } from '../../../commands/labels.ts';
 import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { sendsMessages } from '../../../projections/notifications/notices.ts';
@@ -63,7 +64,7 @@ export function usesSummary(type: string, notification: Notification, state?: St
   if (alerts.some(({ labels }) => labelValue(labels, 'alertname') === FAILURES_ALERT_NAME))
     return true;
   const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
-  if (isOnCall || type === 'ntfy' || type === 'twilio') return true;
+  if (isOnCall || channelTraits(type)?.isTocsinOnly) return true;
   return state !== undefined && hasAlertWithPolicy(state, notification);
 }
 

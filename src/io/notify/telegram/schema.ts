@@ -14,6 +14,7 @@ import {
 import { bad, good } from '../../lib/parsed.ts';
 import {
   answerKeys,
+  buttonHints,
   checkAnswerKeys,
   integrationSchema,
   plainText,
@@ -73,6 +74,11 @@ export const telegramSchema = integrationSchema({
       'missing bot_token or bot_token_file',
       'add bot_token here, or telegram_bot_token to global',
     );
+  },
+  hints: {
+    bot_token: { title: 'Bot token', help: 'BotFather gives it to you when you create a bot.' },
+    chat_id: { title: 'Chat ID', help: 'A number. The ID of a group is negative.' },
+    ...buttonHints,
   },
 });
 

@@ -131,6 +131,17 @@ export const twilioSchema = integrationSchema({
       );
     }
   },
+  hints: {
+    to: { title: 'To', help: 'A phone number, with + and the country code.' },
+    type: { title: 'SMS or call', options: ['sms', 'call'] },
+    from: { title: 'From', help: 'Your Twilio number.' },
+    account_sid: { title: 'Account SID', placeholder: 'AC…' },
+    auth_token: { title: 'Auth token' },
+    interactive: {
+      title: 'Take answers',
+      help: 'Lets the person acknowledge by replying to the SMS, or by pressing a key in the call.',
+    },
+  },
 });
 
 export type TwilioSettings = ReturnType<typeof twilioSchema.stored.parse>;

@@ -56,4 +56,5 @@ export const victoropsSchema = integrationSchema({
       'add api_key here, or victorops_api_key to global',
     );
   },
+  hints: { api_key: { title: 'API key' }, routing_key: { title: 'Routing key' } },
 });

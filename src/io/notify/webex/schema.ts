@@ -19,4 +19,11 @@ export const webexSchema = integrationSchema({
     }
   },
   fromGlobal: (_, global) => good({ api_url: global.webex_api_url }),
+  hints: {
+    room_id: { title: 'Room ID' },
+    http_config: {
+      title: 'Login',
+      keys: { authorization: { title: 'Bot', keys: { credentials: { title: 'Bot token' } } } },
+    },
+  },
 });

@@ -84,4 +84,5 @@ export const webhookSchema: IntegrationSchema<WebhookSettings> = {
     http_config: storedForm(httpConfig),
     payload: storedForm(payload),
   }),
+  hints: { url: { title: 'URL', help: "Gets a POST with Alertmanager's JSON." } },
 };

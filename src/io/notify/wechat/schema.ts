@@ -55,4 +55,10 @@ export const wechatSchema = integrationSchema({
     const secret = isOwn ? {} : { api_secret, api_secret_file };
     return good({ api_url: global.wechat_api_url, corp_id, ...secret });
   },
+  hints: {
+    corp_id: { title: 'Corp ID' },
+    api_secret: { title: 'API secret' },
+    agent_id: { title: 'Agent ID' },
+    to_user: { title: 'To user' },
+  },
 });

@@ -5,6 +5,7 @@
  * The settings of integrations and monitors, templates and annotations are never copied.
  */
 
+import { channelTraits, REDACTED_URL } from '../../../../commands/config/channel-traits.ts';
 import { stringify } from 'yaml';
 import type {
   Config,
@@ -33,50 +34,6 @@ import { policyOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 import { emptyList, omit, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
-
-const URL = 'http://redacted.invalid/';
-
-/**
- * The required keys of each integration type, with dummy values. `to` is the pseudonym of the real destination, such as
- * `destination-7`. Destinations must stay distinct, because a reload pairs old and new integrations by destination.
- */
-const REQUIRED_KEYS: Readonly<Record<string, (to: string) => object>> = {
-  discord: (to) => ({ webhook_url: URL + to }),
-  email: (to) => ({
-    to: `${to}@redacted.invalid`,
-    from: 'from@redacted.invalid',
-    smarthost: 'redacted.invalid:25',
-  }),
-  forward: (to) => ({ urls: [`http://${to}.redacted.invalid/`] }),
-  incidentio: (to) => ({ url: URL + to, alert_source_token: 'redacted' }),
-  jira: (to) => ({ api_url: URL, project: to, issue_type: 'redacted' }),
-  mattermost: (to) => ({ webhook_url: URL + to }),
-  msteams: (to) => ({ webhook_url: URL + to }),
-  msteamsv2: (to) => ({ webhook_url: URL + to }),
-  ntfy: (to) => ({ api_url: URL, topic: to }),
-  opsgenie: (to) => ({ api_key: to }),
-  pagerduty: (to) => ({ routing_key: to }),
-  pushover: (to) => ({ user_key: to, token: 'redacted' }),
-  rocketchat: (to) => ({ channel: to, token: 'redacted', token_id: 'redacted' }),
-  slack: (to) => ({ api_url: URL + to }),
-  sns: (to) => ({ topic_arn: to }),
-  telegram: (to) => ({ bot_token: 'redacted', chat_id: numberIn(to) }),
-  twilio: (to) => ({
-    api_url: URL,
-    account_sid: `AC${'0'.repeat(32)}`,
-    auth_token: 'redacted',
-    from: 'redacted',
-    to: `+1555${String(numberIn(to)).padStart(7, '0')}`,
-  }),
-  victorops: (to) => ({ api_key: 'redacted', routing_key: to }),
-  webex: (to) => ({ room_id: to, http_config: { authorization: { credentials: 'redacted' } } }),
-  webhook: (to) => ({ url: URL + to }),
-  wechat: (to) => ({ api_secret: 'redacted', corp_id: to }),
-};
-
-function numberIn(pseudonym: string): number {
-  return Number(pseudonym.slice(pseudonym.lastIndexOf('-') + 1));
-}
 
 export function configFileOf(config: Config, context: Context): string {
   const { names } = context;
@@ -147,7 +104,7 @@ function ruleMonitorsOf({ monitors }: Config, names: Pseudonyms): readonly objec
       // rules.
       const { externalLabels, urls } = dataSourceOf({ settings });
       const prometheus = {
-        url: URL + names.of('url', urls.join(' ')),
+        url: REDACTED_URL + names.of('url', urls.join(' ')),
         external_labels: new Map(labelPairs(names.labels(externalLabels))),
         rule_files: ['redacted-*.yml'],
         interval: durationText(intervalMs),
@@ -298,7 +255,7 @@ function integrationListsOf(integrations: Receiver['integrations'], names: Pseud
     const { afterMs, sendAcknowledged, sendResolved, type, urgency } = integration;
     const destination = names.of('destination', destinationOf(integration));
     const settings = {
-      ...REQUIRED_KEYS[type]?.(destination),
+      ...channelTraits(type)?.redactedSettings(destination),
       send_resolved: sendResolved,
       send_acknowledged: sendAcknowledged,
       after: optionalDuration(afterMs),

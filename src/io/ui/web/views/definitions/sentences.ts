@@ -1,5 +1,6 @@
 /** Describes receivers, people, schedules, policies and time intervals in words. No function here returns a secret. */
 
+import { channelTraits } from '../../../../../commands/config/channel-traits.ts';
 import { isMap, textOf, type Definition } from './words.ts';
 
 export function mapsOf(value: unknown): readonly Definition[] {
@@ -42,21 +43,6 @@ function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** The titles of the types of channels, unless the title is the type with a capital letter. */
-const CHANNEL_TITLES = new Map([
-  ['email', 'E-mail'],
-  ['forward', 'Another Tocsin or Alertmanager'],
-  ['incidentio', 'incident.io'],
-  ['msteams', 'Microsoft Teams'],
-  ['msteamsv2', 'Microsoft Teams'],
-  ['ntfy', 'ntfy'],
-  ['pagerduty', 'PagerDuty'],
-  ['rocketchat', 'Rocket.Chat'],
-  ['sns', 'Amazon SNS'],
-  ['victorops', 'VictorOps'],
-  ['wechat', 'WeChat'],
-]);
-
 /** The keys that say where a channel leads. A URL or the topic of ntfy is not among them, because it grants access. */
 const DESTINATION_KEYS = ['to', 'channel', 'chat_id', 'project', 'to_user'];
 
@@ -78,7 +64,7 @@ export function channelsOf(recipient: Definition): readonly Channel[] {
       const ofPhone = item['type'] === 'call' ? 'Call' : 'SMS';
       return {
         key: `${type}[${i}]`,
-        title: type === 'twilio' ? ofPhone : (CHANNEL_TITLES.get(type) ?? capitalized(type)),
+        title: type === 'twilio' ? ofPhone : (channelTraits(type)?.title ?? capitalized(type)),
         remarks: [
           destination === undefined ? '' : `to ${destination}`,
           after && `after ${after}`,
