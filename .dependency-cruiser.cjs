@@ -11,7 +11,7 @@ const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapsho
 const ports = '(ports|lib)/';
 
 /** Libraries over the ports and the read-only openers, for the adapters that answer people. */
-const libraries = 'answers|api|intakes|queries|replay';
+const libraries = 'actions|answers|api|intakes|queries|replay';
 const libraryUsers = 'http|ui';
 
 /** The pure template engine: whoever renders texts for people may import it. */
@@ -123,10 +123,17 @@ module.exports = {
       to: { path: '^src/io/', pathNot: `^src/io/(api/|queries/|${templates}|${ports})` },
     },
     {
+      name: 'actions-plan-commands',
+      comment:
+        'src/io/actions turns what a person asks for into commands; it knows no adapter, and no way of asking.',
+      from: { path: '^src/io/actions/' },
+      to: { path: '^src/io/', pathNot: `^src/io/(actions/|api/|queries/|${ports})` },
+    },
+    {
       name: 'answers-know-no-service',
       comment: 'src/io/answers meets the node and the services of integrations through ports only.',
       from: { path: '^src/io/answers/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(answers/|queries/|${ports})` },
+      to: { path: '^src/io/', pathNot: `^src/io/(actions/|answers/|queries/|${ports})` },
     },
     {
       name: 'intakes-translate-bodies',

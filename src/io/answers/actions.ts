@@ -1,14 +1,12 @@
 /**
- * Plans each action with which a person can answer a notification: the commands that the API would write for it, and
- * what to tell the person afterwards.
+ * Plans each answer to a notification: selects the alerts for its action, and words what the person is told afterwards.
  */
 
-import { ACKS_PER_COMMAND, type Acknowledge } from '../../commands/on-call/acks.ts';
-import type { Actor, AnswerChannel } from '../../commands/actor.ts';
+import type { AnswerChannel } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
 import type { Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { isInDip, suspendedAck } from '../../projections/on-call/dips.ts';
+import { isInDip } from '../../projections/on-call/dips.ts';
 import { hasRule, ruleRefusal } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -16,13 +14,17 @@ import { existing, get } from '../../projections/store/table.ts';
 import { matchingSilences } from '../../projections/suppressors/silence.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import { acknowledge, type AckTerms } from '../actions/acknowledge.ts';
+import type { Refusal, SelectedAlerts } from '../actions/action.ts';
+import { close, CLOSED_MAX } from '../actions/close.ts';
+import { escalate } from '../actions/escalate.ts';
+import { unacknowledge } from '../actions/unacknowledge.ts';
 import type { AckLink } from '../lib/ack-links.ts';
 import { counted } from '../lib/text/counted.ts';
 import { durationText, HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
 import type { AnswerAction } from '../ports/answers.ts';
-import { canClose, closeCommand, CLOSED_MAX } from '../queries/alerts/closing.ts';
+import type { Principal } from '../ports/principal.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
-import { nextSteps } from '../queries/on-call/next-steps.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
 import { endingText, HELD_RETURN, namesText } from './wording.ts';
 
@@ -50,9 +52,8 @@ export interface Situation extends StateAtTime {
   readonly link: AckLink;
   readonly coverage: Coverage;
   readonly channel: AnswerChannel;
-  readonly author: string;
-  readonly actor: Actor | undefined;
-  readonly terms: Pick<Acknowledge, 'comment' | 'durationMs'>;
+  readonly principal: Principal;
+  readonly terms: AckTerms;
   readonly uuid: () => string;
 }
 
@@ -93,26 +94,29 @@ function* affectsReturn(
 }
 
 const PLANS: Readonly<Record<PlannedAction, (situation: Situation) => Steps<Plan>>> = {
-  acknowledge,
-  take,
-  unacknowledge,
-  escalate,
-  silence,
-  close,
+  acknowledge: planAcknowledge,
+  take: planTake,
+  unacknowledge: planUnacknowledge,
+  escalate: planEscalate,
+  silence: planSilence,
+  close: planClose,
 };
 
-function* acknowledge({ actor, author, channel, coverage, link, terms }: Situation): Steps<Plan> {
-  const { alerts, before, inDip } = coverage;
-  const commands = (yield* inParts([...alerts, ...inDip])).map((part): Command => ({
-    kind: 'ack',
-    alerts: part,
-    author,
-    ...terms,
-    before,
-    actor,
-  }));
+function select(
+  { coverage, localTimeIn, now, state }: Situation,
+  alerts: readonly string[],
+): SelectedAlerts {
+  return { state, now, localTimeIn, alerts, before: coverage.before };
+}
+
+function* planAcknowledge(situation: Situation): Steps<Plan> {
+  const { channel, coverage, link, principal, terms } = situation;
+  const [{ alerts, inDip }, { author }] = [coverage, principal];
+  yield;
+  const planned = acknowledge(principal, select(situation, [...alerts, ...inDip]), terms);
+  if (!planned.ok) return nothing(refusalText(planned));
   return {
-    commands,
+    commands: planned.commands,
     *reply(after, now) {
       // Read the authors after the commit, because another person may have been quicker.
       const authors = yield* authorsOf(after, now, alerts);
@@ -138,8 +142,9 @@ function* acknowledge({ actor, author, channel, coverage, link, terms }: Situati
 }
 
 /** Acknowledges the alerts, also if they have another author. The person's own comments and durations are kept. */
-function* take(situation: Situation): Steps<Plan> {
-  const { author, coverage, now, state } = situation;
+function* planTake(situation: Situation): Steps<Plan> {
+  const { coverage, now, principal, state } = situation;
+  const { author } = principal;
   const refusal = ruleRefusal(state, 'ackTakeOvers', 'Not taken over');
   if (refusal !== null) return nothing(refusal);
   const alerts: string[] = [];
@@ -151,11 +156,11 @@ function* take(situation: Situation): Steps<Plan> {
   if (alerts.length === 0 && coverage.alerts.length > 0)
     return nothing(`You have already acknowledged this.${newerWarning(coverage)}`);
   const former = (yield* authorsOf(state, now, alerts)).filter((each) => each !== author);
-  const plain = yield* acknowledge({ ...situation, coverage: { ...coverage, alerts } });
-  const commands = plain.commands.map((command) => ({ ...command, take: true }));
-  if (former.length === 0) return { ...plain, commands };
+  const terms = { ...situation.terms, take: true };
+  const plan = yield* planAcknowledge({ ...situation, terms, coverage: { ...coverage, alerts } });
+  if (former.length === 0 || plan.commands.length === 0) return plan;
   return {
-    commands,
+    commands: plan.commands,
     *reply(after, at) {
       const warning = newerWarning(yield* coverageOf(after, at, situation.link));
       return `Taken over by ${namesText([author])} from ${namesText(former)}.${warning}`;
@@ -163,34 +168,21 @@ function* take(situation: Situation): Steps<Plan> {
   };
 }
 
-function* unacknowledge({ actor, coverage, now, state }: Situation): Steps<Plan> {
-  const acknowledged: string[] = [];
-  for (const each of [...coverage.alerts, ...coverage.resolved]) {
-    const ack = ackInForce(state, now, each) ?? suspendedAck(get(state.alerts, each)?.dip, now);
-    if (ack !== undefined) acknowledged.push(each);
-    yield;
-  }
-  if (acknowledged.length === 0) return nothing('Nobody has acknowledged this.');
-  const commands = (yield* inParts(acknowledged)).map((alerts): Command => ({
-    kind: 'unack',
-    alerts,
-    actor,
-  }));
-  return withText(commands, 'The acknowledgement is withdrawn.');
+function* planUnacknowledge(situation: Situation): Steps<Plan> {
+  const { coverage, principal } = situation;
+  const covered = [...coverage.alerts, ...coverage.resolved];
+  const planned = yield* unacknowledge(principal, select(situation, covered));
+  if (planned.ok) return withText(planned.commands, 'The acknowledgement is withdrawn.');
+  const isUnacknowledged = planned.code === 'not-found';
+  return nothing(isUnacknowledged ? 'Nobody has acknowledged this.' : refusalText(planned));
 }
 
-function* escalate(situation: Situation): Steps<Plan> {
-  const { actor, author, coverage, now } = situation;
+function* planEscalate(situation: Situation): Steps<Plan> {
+  const { coverage, now, principal } = situation;
   const covered = [...coverage.alerts, ...coverage.resolved];
-  const next = yield* nextSteps(situation, covered, coverage.before);
-  if (!next.canEscalate) return nothing(`Not escalated: ${next.why}.`);
-  const commands = (yield* inParts(next.alerts)).map((alerts): Command => ({
-    kind: 'escalate',
-    alerts,
-    before: coverage.before,
-    author,
-    actor,
-  }));
+  const next = yield* escalate(principal, select(situation, covered));
+  if (!next.ok) return nothing(refusalText(next));
+  const { commands } = next;
   if (next.steps.length > 0) return withText(commands, `Escalated to ${namesText(next.notifies)}.`);
   const leftMs = next.dipEndsAt - now;
   const within = durationText(leftMs < MINUTE_MS ? leftMs : leftMs - (leftMs % MINUTE_MS));
@@ -201,8 +193,8 @@ function* escalate(situation: Situation): Steps<Plan> {
   return withText(commands, `${lead} again within ${within}, it escalates at once.`);
 }
 
-function* silence(situation: Situation): Steps<Plan> {
-  const { actor, author, coverage, now, offsetMs, state, uuid } = situation;
+function* planSilence(situation: Situation): Steps<Plan> {
+  const { coverage, now, offsetMs, principal, state, uuid } = situation;
   if (coverage.alerts.length > SILENCES_MAX) {
     return nothing(
       `Not silenced: the limit is ${SILENCES_MAX} alerts, and this covers ${coverage.alerts.length}. Create a silence in the web interface.`,
@@ -235,10 +227,10 @@ function* silence(situation: Situation): Steps<Plan> {
       matchers: matchersOf(labels),
       startsAt: now + offsetMs,
       endsAt: now + offsetMs + HOUR_MS,
-      createdBy: author,
+      createdBy: principal.author,
       comment: 'Silenced for an hour from a notification',
       annotations: [],
-      actor,
+      actor: principal.actor,
     });
   }
   if (commands.length === 0)
@@ -246,26 +238,23 @@ function* silence(situation: Situation): Steps<Plan> {
   return withText(commands, `Silenced for 1 hour.${limitWarning}${newerWarning(coverage)}`);
 }
 
-/** Closes the alerts of intakes and the pages by hand. Any other alert goes on firing. */
-function* close({ actor, author, coverage, state }: Situation): Steps<Plan> {
-  const commands: Command[] = [];
-  for (const fingerprint of coverage.alerts) {
-    const alert = existing(state.alerts, fingerprint);
-    if (canClose(alert)) commands.push(closeCommand(fingerprint, alert, author, actor));
-    yield;
-  }
-  if (commands.length === 0)
-    return nothing('Not closed: these alerts end only when their source resolves them.');
-  if (commands.length > CLOSED_MAX)
+function* planClose(situation: Situation): Steps<Plan> {
+  const { coverage, principal } = situation;
+  const planned = yield* close(principal, select(situation, coverage.alerts));
+  if ('count' in planned)
     return nothing(
-      `Not closed: the limit is ${CLOSED_MAX} alerts, and this covers ${commands.length}.`,
+      `Not closed: the limit is ${CLOSED_MAX} alerts, and this covers ${planned.count}.`,
     );
-  const rest = coverage.alerts.length - commands.length;
+  if (!planned.ok && planned.code === 'conflict')
+    return nothing('Not closed: these alerts end only when their source resolves them.');
+  if (!planned.ok) return nothing(refusalText(planned));
+  const { commands } = planned;
+  const rest = planned.answer.notClosedCount;
   const restWarning =
     rest === 0
       ? ''
       : ` ${counted(rest, 'other alert goes', 'other alerts go')} on firing, because a person cannot close an alert of that kind.`;
-  const text = `${namesText([author])} has closed ${counted(commands.length, 'alert')}.`;
+  const text = `${namesText([principal.author])} has closed ${counted(commands.length, 'alert')}.`;
   return withText(commands, text + restWarning + newerWarning(coverage));
 }
 
@@ -291,13 +280,10 @@ function newerWarning({ isEscalating, newer }: Coverage): string {
   return ` This does not cover ${counted(newer, 'newer alert')} of the group${escalation}.`;
 }
 
-function* inParts(alerts: readonly string[]): Steps<readonly (readonly string[])[]> {
-  const parts: (readonly string[])[] = [];
-  for (let at = 0; at < alerts.length; at += ACKS_PER_COMMAND) {
-    parts.push(alerts.slice(at, at + ACKS_PER_COMMAND));
-    yield;
-  }
-  return parts;
+/** Words the refusal of an action as a reply to a person. */
+export function refusalText({ code, message }: Refusal): string {
+  if (code === 'forbidden') return `Nothing changed: ${message}.`;
+  return `${message.charAt(0).toUpperCase()}${message.slice(1)}.`;
 }
 
 function withText(commands: readonly Command[], text: string): Plan {

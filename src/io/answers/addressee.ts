@@ -1,4 +1,4 @@
-/** Finds out who got a notification, and decides who may answer the notification under the present configuration. */
+/** Finds out who got a notification, and whether only the people of the configuration may answer the notification. */
 
 import type { AnswerChannel } from '../../commands/actor.ts';
 import {
@@ -7,10 +7,10 @@ import {
   isForKnownPeopleOnly,
 } from '../../projections/answers/interactive.ts';
 import { configOf, routingOf } from '../../projections/match/routing.ts';
-import { hasPerson } from '../../projections/on-call/directory.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
+import { RECIPIENT_HAS_LEFT } from '../actions/may-act.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 
 export interface Addressee {
@@ -23,8 +23,7 @@ export interface Addressee {
   readonly hasLeft: boolean;
 }
 
-export const HAS_LEFT_TEXT =
-  'Nothing changed: the recipient of this message is no longer in the configuration.';
+export const HAS_LEFT_TEXT = `Nothing changed: ${RECIPIENT_HAS_LEFT}.`;
 
 /** Returns the row of a link's notification, or undefined if the row is gone. */
 export function notificationOf(state: State, link: AckLink): Notification | undefined {
@@ -61,16 +60,11 @@ export function* addresseeOf(state: State, link: AckLink): Steps<Addressee> {
   return { author: renamed ?? '', hasLeft: renamed === undefined };
 }
 
-/** Returns what to tell an author whom `known_people_only` keeps from answering, or null if the author may answer. */
-export function refusalOfStranger(
-  state: State,
-  link: AckLink,
-  channel: AnswerChannel,
-  author: string,
-): string | null {
+/** Whether `known_people_only` applies to an answer to the link's notification. */
+export function needsKnownPerson(state: State, link: AckLink, channel: AnswerChannel): boolean {
   const { config } = configOf(state).command;
   // A link does not tell who has opened it.
-  if (channel === 'link' || hasPerson(state, author)) return null;
+  if (channel === 'link') return false;
   const all = interactiveIntegrations(config);
   const message = get(state.messages, link.notification);
   const sender =
@@ -78,10 +72,5 @@ export function refusalOfStranger(
     (message && integrationOfMessage(config, message));
   // If the integration that sent the message is no longer known, the strictest integration of that service decides.
   const candidates = sender ? [sender] : [...all.values()].filter(({ type }) => type === channel);
-  if (!candidates.some(isForKnownPeopleOnly)) return null;
-  const fix =
-    channel === 'slack' || channel === 'telegram'
-      ? `Ask an administrator to add your ${channel}_id, or use the web interface.`
-      : 'Use the web interface.';
-  return `Nothing changed: only people in the configuration can answer here. ${fix}`;
+  return candidates.some(isForKnownPeopleOnly);
 }

@@ -10,23 +10,27 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Acknowledge, TakeAnswer } from '../../commands/on-call/acks.ts';
+import type { TakeAnswer } from '../../commands/on-call/acks.ts';
 import { actorOf, type Actor, type AnswerChannel } from '../../commands/actor.ts';
 import type { Command } from '../../commands/command.ts';
 import { receiptProblem, type Receipt } from '../../commands/notifications/delivery.ts';
 import { splitIntoEntries } from '../../commands/entry-size.ts';
+import { hasPerson } from '../../projections/on-call/directory.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
 import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
+import type { AckTerms } from '../actions/acknowledge.ts';
+import { mayAct } from '../actions/may-act.ts';
 import type { AckLink } from '../lib/ack-links.ts';
 import { runInSlices } from '../lib/long-work.ts';
 import type { Reply } from '../ports/answers.ts';
 import type { Proposed } from '../ports/ingest.ts';
 import type { NodeHandle } from '../ports/node.ts';
+import type { Principal } from '../ports/principal.ts';
 import type { Random } from '../ports/system.ts';
-import { planOf, type PlannedAction, type Situation } from './actions.ts';
-import { HAS_LEFT_TEXT, refusalOfStranger } from './addressee.ts';
+import { planOf, refusalText, type PlannedAction, type Situation } from './actions.ts';
+import { needsKnownPerson } from './addressee.ts';
 import { coverageOf } from './coverage.ts';
 import type { TokenProblem } from './verify.ts';
 
@@ -46,7 +50,7 @@ export interface Answer {
   /** Defaults to the person or receiver that got the notification. */
   readonly author?: string;
   /** The comment and the duration of an acknowledgement. */
-  readonly terms?: Pick<Acknowledge, 'comment' | 'durationMs'>;
+  readonly terms?: AckTerms;
   /** The receipt of the message that was answered. */
   readonly receipt?: Receipt | undefined;
   /** The actor to record until the upgrade is finalized, because earlier builds know no channels. */
@@ -91,12 +95,22 @@ export async function takeAnswer(
   if (id !== undefined && get(state.answers, id) !== undefined) return REPEATED;
   const coverage = await runInSlices(coverageOf(state, now, link));
   const author = answer.author ?? coverage.author;
-  const denial = coverage.hasLeft ? HAS_LEFT_TEXT : refusalOfStranger(state, link, channel, author);
-  if (denial !== null)
-    return id === undefined
-      ? { result: 'unchanged', text: denial }
-      : recordAnswer(node, { id }, denial);
-  const actor = hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor;
+  const principal: Principal = {
+    actor: hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor,
+    author,
+    person: hasPerson(state, author) ? author : null,
+    // The token of a notification stands for this scope, but only for the alerts that the notification covers.
+    scopes: ['silence'],
+  };
+  const isForKnownPeopleOnly = needsKnownPerson(state, link, channel);
+  const answered = { channel, hasLeft: coverage.hasLeft, isForKnownPeopleOnly };
+  const alerts = [...coverage.alerts, ...coverage.resolved];
+  // Ask before planning, so that somebody who may not answer does not learn what has become of the alerts.
+  const denied = mayAct(principal, action, { state, alerts, answered });
+  if (denied !== null) {
+    const text = refusalText(denied);
+    return id === undefined ? { result: 'unchanged', text } : recordAnswer(node, { id }, text);
+  }
   const situation: Situation = {
     state,
     now,
@@ -104,8 +118,7 @@ export async function takeAnswer(
     link,
     coverage,
     channel,
-    author,
-    actor,
+    principal,
     terms,
     localTimeIn: (at, zone) => localTimeIn(at + offsetMs, zone),
     uuid: () => random.uuid(),

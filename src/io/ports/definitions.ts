@@ -3,11 +3,11 @@
  * definitions that the API owns.
  */
 
-import type { Actor } from '../../commands/actor.ts';
 import type { Definition, DefinitionKind } from '../../commands/config/definitions.ts';
 import type { DefinitionRefusal } from '../../projections/definitions/refusals.ts';
 import type { State } from '../../projections/state.ts';
 import type { Proposed } from './ingest.ts';
+import type { Principal } from './principal.ts';
 
 export interface WrittenDefinition {
   readonly name: string;
@@ -56,6 +56,8 @@ export type DefinitionsChanged =
         | DefinitionRefusal['code']
         /** The definition is invalid. The message names the key. */
         | 'invalid'
+        /** `mayAct` has refused the change. */
+        | 'forbidden'
         /** The change needs an upgrade of the cluster that is not finalized yet. */
         | 'too-early'
         | Extract<Proposed, { readonly ok: false }>['code'];
@@ -84,7 +86,10 @@ export interface Definitions {
    * Validates the changes that `plan` returns for the current state, and commits all or none of them. `plan` is called
    * again if a concurrent change was committed first.
    */
-  change<Own = never>(plan: Plan<Own>, actor: Actor): Promise<DefinitionsChanged | Declined<Own>>;
+  change<Own = never>(
+    plan: Plan<Own>,
+    principal: Principal,
+  ): Promise<DefinitionsChanged | Declined<Own>>;
   /** Reads a draft as `change` would, and returns its model. It commits nothing. */
   validate(draft: WantedChange): Promise<ValidatedDraft>;
 }

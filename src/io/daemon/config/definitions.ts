@@ -6,7 +6,6 @@
  * node's state, so the node must be the leader or have caught up with the leader.
  */
 
-import type { Actor } from '../../../commands/actor.ts';
 import type { Receiver } from '../../../commands/config/config.ts';
 import {
   definitionKey,
@@ -24,6 +23,7 @@ import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
+import { mayAct } from '../../actions/may-act.ts';
 import { jsonOf } from '../../config/files/json.ts';
 import {
   comingOf,
@@ -39,6 +39,7 @@ import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import { runInTurns } from '../../lib/turns.ts';
+import type { Principal } from '../../ports/principal.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
 import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
@@ -98,7 +99,7 @@ export class DefinitionChanges implements Definitions {
 
   async change<Own = never>(
     plan: Plan<Own>,
-    actor: Actor,
+    principal: Principal,
   ): Promise<DefinitionsChanged | Declined<Own>> {
     if (this.#waiting.length >= WAITING_MAX) {
       return { ok: false, code: 'busy', message: `${WAITING_MAX} changes of definitions wait` };
@@ -106,7 +107,7 @@ export class DefinitionChanges implements Definitions {
     if (this.#open < OPEN_MAX) this.#open++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
-      return await this.#untilDecided(plan, actor);
+      return await this.#untilDecided(plan, principal);
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#open--;
@@ -123,10 +124,10 @@ export class DefinitionChanges implements Definitions {
 
   async #untilDecided<Own>(
     plan: Plan<Own>,
-    actor: Actor,
+    principal: Principal,
   ): Promise<DefinitionsChanged | Declined<Own>> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const result = await this.#attempt(plan, actor);
+      const result = await this.#attempt(plan, principal);
       if (result !== null) return result;
     }
     return { ok: false, code: 'busy', message: 'other changes keep coming between' };
@@ -135,19 +136,21 @@ export class DefinitionChanges implements Definitions {
   /** Plans and commits the change once. Returns null if the fold ignored the command, so the caller should retry. */
   async #attempt<Own>(
     plan: Plan<Own>,
-    actor: Actor,
+    principal: Principal,
   ): Promise<DefinitionsChanged | Declined<Own> | null> {
     for (;;) {
       const { state } = this.#modules.node.view();
       const wanted = state.config === null ? [] : await plan(state);
       if ('declined' in wanted) return wanted;
+      const denied = mayAct(principal, 'define', { state, definitions: wanted });
+      if (denied !== null) return { ok: false, code: 'forbidden', message: denied.message };
       const keys = wanted.map(({ kind, name }) => definitionKey(kind, name));
       const other = keys.find((key) => this.#busy.has(key));
       if (other !== undefined) {
         await this.#busy.get(other);
         continue;
       }
-      const outcome = this.#commit(state, wanted, actor).finally(() => {
+      const outcome = this.#commit(state, wanted, principal).finally(() => {
         for (const key of keys) this.#busy.delete(key);
       });
       const ended = outcome.catch(() => undefined);
@@ -159,7 +162,7 @@ export class DefinitionChanges implements Definitions {
   async #commit(
     before: State,
     wanted: readonly WantedChange[],
-    actor: Actor,
+    { actor }: Principal,
   ): Promise<DefinitionsChanged | null> {
     const { clock, node, random } = this.#modules;
     const prepared = await this.#prepare(before, wanted);

@@ -74,8 +74,9 @@ async function follow(
   const config = node.view().state.config?.command.config;
   const names = config === undefined ? [] : definedRecipients(config);
   const actor = actorOf('node', node.status().name);
+  const principal = { actor, author: '', person: null, scopes: ['admin'] } as const;
   const readAgain = async (some: readonly DefinitionName[]): Promise<boolean> => {
-    const result = await definitions.change((state) => unchanged(state, some), actor);
+    const result = await definitions.change((state) => unchanged(state, some), principal);
     if ('declined' in result || result.ok) return true;
     if (result.code === 'invalid' && some.length > 1) {
       for (const name of some) if (!(await readAgain([name]))) return false;

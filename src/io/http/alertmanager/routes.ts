@@ -38,6 +38,7 @@ import type { ReadLimit } from '../server/read-limit.ts';
 import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { SharedLists } from '../body/shared-lists.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
+import { forbidden } from '../tocsin/identity.ts';
 import { announcements } from '../tocsin/senders.ts';
 import { alertList, groupList, sourcesOf, type ListedState } from './alert-rows.ts';
 import { PostedAlerts, pushCommands, withPassedEnds } from './posted-alerts.ts';
@@ -220,10 +221,13 @@ async function getSilences(c: Context<HttpEnv>, modules: HttpModules): Promise<R
 async function postSilence(
   c: Context<HttpEnv>,
   { classicNames }: HttpOptions,
-  { node, random }: HttpModules,
+  modules: HttpModules,
 ): Promise<Response> {
+  const { node, random } = modules;
   const body = await jsonBody(c);
   if (!body.ok) return refusedBody(c, body);
+  const denied = forbidden(c, modules, 'silence');
+  if (denied !== null) return denied;
   const now = clientTime(node);
   const view = node.view();
   const keepsEmptyAnnotations = hasRule(view.state, 'emptyAnnotations');
@@ -262,7 +266,10 @@ function getSilence(c: Context<HttpEnv>, { node }: HttpModules): Response {
     : c.json(silenceJson(id, silence, logTimeNow(node)));
 }
 
-async function deleteSilence(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
+async function deleteSilence(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const { node } = modules;
+  const denied = forbidden(c, modules, 'expireSilence');
+  if (denied !== null) return denied;
   const id = c.req.param('id') ?? '';
   const view = node.view();
   const silence = get(view.state.silences, id);

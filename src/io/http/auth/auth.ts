@@ -11,6 +11,7 @@ import { createHash } from 'node:crypto';
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
 import { actorOf, actorText, type Actor } from '../../../commands/actor.ts';
+import { hasScope } from '../../ports/principal.ts';
 import type { Grant } from '../../ports/sign-in.ts';
 import { problem, refusalResponse, type RefusedProposal } from '../body/answers.ts';
 import { FailureLimit } from './auth-failures.ts';
@@ -369,8 +370,7 @@ function signedInCaller(
 }
 
 function grants(scopes: readonly Scope[], needed: Scope | 'any'): boolean {
-  if (needed === 'any') return scopes.length > 0;
-  return scopes.includes(needed) || scopes.includes('admin');
+  return needed === 'any' ? scopes.length > 0 : hasScope(scopes, needed);
 }
 
 /**

@@ -9,6 +9,7 @@
 import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import type { Refusal } from '../../actions/action.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -72,6 +73,17 @@ export function refusalResponse(c: Context<HttpEnv>, refusal: RefusedProposal): 
   const { message, status } = failureOfProposal(refusal);
   setRetryAfter(c, status);
   return problem(c, status, message);
+}
+
+const STATUS_OF_REFUSAL = {
+  forbidden: 403,
+  'not-found': 404,
+  conflict: 409,
+  'too-many': 400,
+} as const;
+
+export function refusedAction(c: Context<HttpEnv>, { code, message }: Refusal): Response {
+  return problem(c, STATUS_OF_REFUSAL[code], message);
 }
 
 export function failureOfProposal({ code, message }: RefusedProposal): Failure {

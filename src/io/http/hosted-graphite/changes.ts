@@ -9,9 +9,11 @@ import { keysOfUse } from '../../../projections/definitions/references.ts';
 import type { State } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
-import { problem, refusalResponse } from '../body/answers.ts';
+import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
+import { refusedChange } from '../tocsin/definition-changes.ts';
+import { principalOf } from '../tocsin/identity.ts';
 import { Refusal, type Form } from './form.ts';
 import { rewritten, type Item } from './items.ts';
 
@@ -21,43 +23,26 @@ import { rewritten, type Item } from './items.ts';
  */
 export async function commit(
   c: Context<HttpEnv>,
-  { definitions }: HttpModules,
+  modules: HttpModules,
   plan: (state: State) => readonly WantedChange[],
   explain = (message: string): string => message,
 ): Promise<Response | null> {
-  const changed = await definitions.change<Refusal>((state) => {
-    try {
-      return plan(state);
-    } catch (error) {
-      if (error instanceof Refusal) return { declined: error };
-      throw error;
-    }
-  }, c.get('actor'));
+  const changed = await modules.definitions.change<Refusal>(
+    (state) => {
+      try {
+        return plan(state);
+      } catch (error) {
+        if (error instanceof Refusal) return { declined: error };
+        throw error;
+      }
+    },
+    principalOf(c, modules),
+  );
   if ('declined' in changed) return problem(c, changed.declined.status, changed.declined.message);
   if (changed.ok) return null;
   const { code, message } = changed;
-  switch (code) {
-    case 'invalid':
-    case 'unknown':
-      return problem(c, 400, explain(message));
-    case 'not-found':
-      return problem(c, 404, message);
-    case 'changed':
-    case 'file':
-    case 'in-use':
-    case 'taken':
-    case 'too-early':
-      return problem(c, 409, message);
-    case 'limit':
-    case 'not-ready':
-      return refusalResponse(c, {
-        ok: false,
-        code: code === 'limit' ? 'over-limit' : 'busy',
-        message,
-      });
-    default:
-      return refusalResponse(c, { ok: false, code, message });
-  }
+  if (code === 'invalid' || code === 'unknown') return problem(c, 400, explain(message));
+  return code === 'taken' ? problem(c, 409, message) : refusedChange(c, changed);
 }
 
 export function createdResponse(c: Context<HttpEnv>, id: string): Response {

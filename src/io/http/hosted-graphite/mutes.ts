@@ -20,6 +20,7 @@ import type { HttpEnv } from '../env.ts';
 import { silenceWarnings } from '../../queries/shards/shard-writes.ts';
 import { refusedSilences } from '../shard-hints.ts';
 import { clientTime, localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';
+import { forbidden } from '../tocsin/identity.ts';
 import { failureCheckName, monitorName } from './alert-definitions.ts';
 import { ALERTS, hasText, schedulesOf, type Alert } from './alert-request.ts';
 import { bodyOf, invalid, isAbsent, minutesOf, textOf, textsOf, type Form } from './form.ts';
@@ -56,7 +57,9 @@ export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
         ? mutes.set(names, minutesOf('duration', form['duration']) * MINUTE_MS)
         : mutes.ended(names, 'all');
     const refusal =
-      (await refusedSilences(c, state, commands())) ?? (await mutes.commit(commands()));
+      forbidden(c, modules, isMuting ? 'silence' : 'expireSilence') ??
+      (await refusedSilences(c, state, commands())) ??
+      (await mutes.commit(commands()));
     const warnings = isMuting ? silenceWarnings(state) : [];
     return refusal ?? c.json(warnings.length === 0 ? {} : { warnings });
   });

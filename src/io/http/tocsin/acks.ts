@@ -7,17 +7,14 @@
 
 import type { Context, Hono } from 'hono';
 import type { ZodType } from 'zod';
-import {
-  ACK_COMMENT_MAX,
-  ACKS_PER_COMMAND,
-  type Acknowledge,
-} from '../../../commands/on-call/acks.ts';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { ruleRefusal } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
-import type { Steps } from '../../../projections/store/steps.ts';
 import { isFiring } from '../../../projections/views.ts';
+import { acknowledge, type AckTerms } from '../../actions/acknowledge.ts';
+import type { SelectedAlerts } from '../../actions/action.ts';
+import { unacknowledge } from '../../actions/unacknowledge.ts';
 import {
   ackRequestSchema,
   ACKS_PER_REQUEST,
@@ -26,8 +23,7 @@ import {
 } from '../../api/acks.ts';
 import { bad } from '../../lib/parsed.ts';
 import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
-import type { Proposed } from '../../ports/ingest.ts';
-import type { NodeHandle } from '../../ports/node.ts';
+import type { Principal } from '../../ports/principal.ts';
 import {
   ackRow,
   ackRows,
@@ -39,27 +35,31 @@ import {
 import { ackRefusal } from '../../queries/shards/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonList, problem, refusalResponse } from '../body/answers.ts';
+import { jsonList, problem, refusalResponse, refusedAction } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
-import { withSignedInAuthor } from './identity.ts';
+import { principalOf, withSignedInAuthor } from './identity.ts';
 
 /** The maximum number of fingerprints in one request. A filter can select more alerts. */
 const NAMED_MAX = 10_000;
 
 const FINGERPRINT = /^[0-9a-f]{16}$/;
 
-export type AckTerms = Pick<Acknowledge, 'comment' | 'durationMs'>;
-
-interface Asked extends AckTerms {
+interface Asked {
   readonly author: string;
-  readonly take?: true;
+  readonly terms: AckTerms;
   readonly selected:
     | { readonly fingerprints: readonly string[] }
     | { readonly matchers: readonly Matcher[] };
+}
+
+interface AlertRequest {
+  readonly principal: Principal;
+  readonly target: SelectedAlerts;
+  readonly terms: AckTerms;
 }
 
 export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
@@ -76,48 +76,57 @@ export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
 
 async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const asked = await compileRegexesInTurn(c, () =>
-    readRequest(ackRequestSchema, withSignedInAuthor(c, modules, body.value), modules),
-  );
-  if (!asked.ok) return problem(c, 400, asked.message);
-  const refusal = refusalOfChange(c, node);
-  if (refusal !== null) return refusal;
-  const { selected, ...terms } = asked.value;
-  const [{ index, state }, now] = [node.view(), logTimeNow(node)];
-  const tooNew = terms.take === true ? ruleRefusal(state, 'ackTakeOvers', 'take') : null;
-  if (tooNew !== null) return problem(c, 409, tooNew);
-  const found = await c.get('work').steps(selectAlerts({ state, now }, selected, isFiring));
-  if (!found.ok) return problem(c, 400, found.message);
-  const alerts = await c.get('work').steps(firingAmong(state, now, found.value));
-  const useless = await c.get('work').steps(ackRefusal(state, alerts));
+  const request = await readAlertRequest(c, modules, ackRequestSchema, isFiring);
+  if (request instanceof Response) return request;
+  const [{ principal, target, terms }, work] = [request, c.get('work')];
+  const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
+  const planned = acknowledge(principal, { ...target, alerts }, terms);
+  if (!planned.ok) return refusedAction(c, planned);
+  const useless = await work.steps(ackRefusal(target.state, alerts));
   if (useless !== null) return problem(c, 400, useless);
-  const actor = c.get('actor');
-  const proposed = await proposeAcks(node, { ...terms, alerts, before: index + 1, actor });
+  const proposed = await proposeInTurn(node, planned.commands);
   if (proposed?.ok === false) return refusalResponse(c, proposed);
   // Use the time of the commit, so that an acknowledgement with a short duration has not expired yet.
-  const [after, at] = [node.view().state, proposed?.at ?? now];
-  const left = await c.get('work').steps(firingAmong(after, at, alerts, index + 1));
+  const [after, at] = [node.view().state, proposed?.at ?? target.now];
+  const left = await work.steps(firingAmong(after, at, alerts, target.before));
   if (left.length === 0) return problem(c, 404, 'none of these alerts is firing');
   return jsonList(c, rowsOf(after, at, left));
 }
 
 /**
- * Returns the fingerprints that a request selects, unless they are too many. A filter selects only among the alerts for
+ * Reads a request that names alerts by their fingerprints or by a filter. A filter selects only among the alerts for
  * which `isEligible` holds.
  */
-export function* selectAlerts(
-  { now, state }: { readonly now: number; readonly state: State },
-  selected: Asked['selected'],
+export async function readAlertRequest(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  schema: ZodType<AckRequest>,
   isEligible: (alert: Alert, now: number) => boolean,
-): Steps<Query<readonly string[]>> {
-  if ('fingerprints' in selected) return { ok: true, value: selected.fingerprints };
-  const alerts = yield* matchingAlerts(state, now, selected.matchers, isEligible);
-  if (alerts.length <= ACKS_PER_REQUEST) return { ok: true, value: alerts };
-  return bad(
-    `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`,
+): Promise<AlertRequest | Response> {
+  const body = await jsonBody(c);
+  if (!body.ok) return refusedBody(c, body);
+  const asked = await compileRegexesInTurn(c, () =>
+    readBody(schema, withSignedInAuthor(c, modules, body.value), modules),
   );
+  if (!asked.ok) return problem(c, 400, asked.message);
+  const { author, selected, terms } = asked.value;
+  const target = selectNow(modules, []);
+  const alerts =
+    'fingerprints' in selected
+      ? selected.fingerprints
+      : await c
+          .get('work')
+          .steps(matchingAlerts(target.state, target.now, selected.matchers, isEligible));
+  if (alerts.length > ACKS_PER_REQUEST) {
+    const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
+    return problem(c, 400, message);
+  }
+  return { principal: principalOf(c, modules, author), target: { ...target, alerts }, terms };
+}
+
+/** Selects these alerts in the current state. */
+export function selectNow(modules: HttpModules, alerts: readonly string[]): SelectedAlerts {
+  return { ...stateAtTime(modules), alerts, before: modules.node.view().index + 1 };
 }
 
 function* rowsOf(
@@ -128,40 +137,20 @@ function* rowsOf(
   for (const fingerprint of alerts) yield ackRow(state, now, fingerprint);
 }
 
-async function deleteAck(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
+async function deleteAck(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const fingerprint = c.req.param('fingerprint') ?? '';
-  const refusal = refusalOfChange(c, node);
-  if (refusal !== null) return refusal;
-  const [{ state }, now] = [node.view(), logTimeNow(node)];
-  const ack = ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint);
-  if (ack === null) return problem(c, 404, `acknowledgement not found: ${fingerprint}`);
-  const actor = c.get('actor');
-  const proposed = await node.propose([{ kind: 'unack', alerts: [fingerprint], actor }]);
-  return proposed.ok ? c.json([ack]) : refusalResponse(c, proposed);
-}
-
-function refusalOfChange(c: Context<HttpEnv>, node: NodeHandle): Response | null {
-  const tooNew = ruleRefusal(node.view().state, 'acks', 'an acknowledgement');
-  return tooNew === null ? null : problem(c, 409, tooNew);
-}
-
-/** Proposes the acknowledgement, split into as many commands as needed. Resolves to null if it has no alerts. */
-function proposeAcks(node: NodeHandle, ack: Omit<Acknowledge, 'kind'>): Promise<Proposed | null> {
-  const commands: Acknowledge[] = [];
-  for (let at = 0; at < ack.alerts.length; at += ACKS_PER_COMMAND) {
-    commands.push({ ...ack, kind: 'ack', alerts: ack.alerts.slice(at, at + ACKS_PER_COMMAND) });
-  }
-  return proposeInTurn(node, commands);
+  const target = selectNow(modules, [fingerprint]);
+  const planned = await c.get('work').steps(unacknowledge(principalOf(c, modules), target));
+  if (!planned.ok) return refusedAction(c, planned);
+  const proposed = await modules.node.propose(planned.commands);
+  if (!proposed.ok) return refusalResponse(c, proposed);
+  const { now, state } = target;
+  return c.json([ackRow(state, now, fingerprint) ?? suspendedAckRow(state, now, fingerprint)]);
 }
 
 const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
 
-/** Reads the body of a request that acknowledges, escalates or closes alerts. */
-export function readRequest(
-  schema: ZodType<AckRequest>,
-  body: unknown,
-  modules: HttpModules,
-): Query<Asked> {
+function readBody(schema: ZodType<AckRequest>, body: unknown, modules: HttpModules): Query<Asked> {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     return bad(`the body is not an object: ${SHAPE}`);
   }
@@ -181,7 +170,11 @@ export function readRequest(
   if (!selected.ok) return selected;
   return {
     ok: true,
-    value: { ...terms.value, author, selected: selected.value, ...(take === true && { take }) },
+    value: {
+      author,
+      selected: selected.value,
+      terms: { ...terms.value, ...(take === true && { take }) },
+    },
   };
 }
 

@@ -32,6 +32,7 @@ import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
+import { forbidden } from './identity.ts';
 import { bodyProblem } from './posted-override.ts';
 import { feedAnswer, noSchedule, peopleOf, rostersOf } from './schedules.ts';
 
@@ -116,17 +117,12 @@ async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (!body.ok) return refusedBody(c, body);
   const posted = readPostedLink(body.value);
   if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
-  if (!c.get('scopes').some((scope) => scope === 'read' || scope === 'admin')) {
-    return problem(
-      c,
-      403,
-      'not authorized: a link reads a calendar, so scope read is required too',
-    );
-  }
+  const { person, schedule } = posted.value;
+  const denied = forbidden(c, modules, 'createCalendarLink', { schedule });
+  if (denied !== null) return denied;
   const { state } = node.view();
   const tooEarly = ruleRefusal(state, 'calendarLinks', 'a calendar link');
   if (tooEarly !== null) return problem(c, 409, tooEarly);
-  const { person, schedule } = posted.value;
   if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
   const people = peopleOf(state);
   if (person !== null && !people.includes(person)) {
@@ -164,6 +160,8 @@ function readPostedLink(
 
 async function deleteLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const id = c.req.param('id') ?? '';
+  const denied = forbidden(c, modules, 'revokeCalendarLink');
+  if (denied !== null) return denied;
   // The error does not quote the id, because the client may have sent the secret token by mistake.
   if (!hasLink(modules, id)) return problem(c, 404, 'there is no calendar link with this id');
   const actor = c.get('actor');

@@ -35,6 +35,7 @@ import {
   notFoundText,
   oneItemText,
 } from './definitions.ts';
+import { principalOf } from './identity.ts';
 import { planRename } from './renaming.ts';
 
 export function definitionChangeRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
@@ -168,13 +169,16 @@ async function rename(
     return problem(c, 400, `name: ${JSON.stringify(to)} cannot be the name of a definition`);
   const from = c.req.param('name') ?? '';
   let ofReferences: readonly string[] = [];
-  const changed = await definitions.change<string>(async (state) => {
-    const situation = { state, now: logTimeNow(node), parseMatchers };
-    const planned = await c.get('work').steps(planRename(situation, kind, from, to));
-    if ('declined' in planned) return planned;
-    ofReferences = planned.warnings;
-    return planned.changes;
-  }, c.get('actor'));
+  const changed = await definitions.change<string>(
+    async (state) => {
+      const situation = { state, now: logTimeNow(node), parseMatchers };
+      const planned = await c.get('work').steps(planRename(situation, kind, from, to));
+      if ('declined' in planned) return planned;
+      ofReferences = planned.warnings;
+      return planned.changes;
+    },
+    principalOf(c, { node }),
+  );
   if ('declined' in changed) return problem(c, 409, changed.declined);
   if (!changed.ok) return refusedChange(c, changed);
   const warnings = [...changed.consequences, ...ofReferences];
@@ -196,15 +200,18 @@ async function change(
   wanted: WantedChange,
 ): Promise<Extract<DefinitionsChanged, { readonly ok: true }> | Response> {
   const { kind, name } = wanted;
-  const changed = await modules.definitions.change<string>((state) => {
-    const config = state.config?.command.config;
-    const isOfFile = config !== undefined && isInFile(fileConfigOf(config), kind, name);
-    const version = get(state.definitions, definitionKey(kind, name))?.version;
-    // Skip the preconditions if the request fails anyway. RFC 9110, 13.2.1 gives that error precedence over a 412.
-    const isMoot = isOfFile || (wanted.value === null && version === undefined);
-    const failure = isMoot ? null : failedPrecondition(c, wanted, version);
-    return failure === null ? [wanted] : { declined: failure };
-  }, c.get('actor'));
+  const changed = await modules.definitions.change<string>(
+    (state) => {
+      const config = state.config?.command.config;
+      const isOfFile = config !== undefined && isInFile(fileConfigOf(config), kind, name);
+      const version = get(state.definitions, definitionKey(kind, name))?.version;
+      // Skip the preconditions if the request fails anyway. RFC 9110, 13.2.1 gives that error precedence over a 412.
+      const isMoot = isOfFile || (wanted.value === null && version === undefined);
+      const failure = isMoot ? null : failedPrecondition(c, wanted, version);
+      return failure === null ? [wanted] : { declined: failure };
+    },
+    principalOf(c, modules),
+  );
   if ('declined' in changed) return problem(c, 412, changed.declined);
   if (changed.ok) return changed;
   // The message of the fold names only the first user.
@@ -232,7 +239,7 @@ function failedPrecondition(
   return `${title} exists already, with version ${version}`;
 }
 
-function refusedChange(
+export function refusedChange(
   c: Context<HttpEnv>,
   { code, message }: Extract<DefinitionsChanged, { readonly ok: false }>,
 ): Response {
@@ -241,6 +248,8 @@ function refusedChange(
     case 'unknown':
     case 'taken':
       return problem(c, 400, message);
+    case 'forbidden':
+      return problem(c, 403, message);
     case 'not-found':
       return problem(c, 404, message);
     case 'file':

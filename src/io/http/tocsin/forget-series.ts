@@ -23,7 +23,7 @@ import { problem, refusalResponse } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
-import { withSignedInAuthor } from './identity.ts';
+import { forbidden, withSignedInAuthor } from './identity.ts';
 import { bodyProblem } from './posted-override.ts';
 import { globOf } from './watched.ts';
 
@@ -42,6 +42,13 @@ export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Pro
   const request = readRequest(withSignedInAuthor(c, modules, body.value));
   if (!request.ok) return problem(c, 400, `${request.message}; ${request.hint}`);
   const { alert, author } = request.value;
+  const denied = forbidden(
+    c,
+    modules,
+    'forgetSeries',
+    alert === undefined ? {} : { alerts: [alert] },
+  );
+  if (denied !== null) return denied;
   const [{ state }, now] = [node.view(), logTimeNow(node)];
   const tooEarly = ruleRefusal(state, 'forgettingByHand', 'forgetting series');
   if (tooEarly !== null) return problem(c, 409, tooEarly);

@@ -1,9 +1,12 @@
-/** Serves `/me` and `/access`, which tell a client who it is and what it may do. */
+/** Identifies the principal of a request. Also serves `/me` and `/access`, which tell a client who it is and what it may do. */
 
 import type { Context, Hono } from 'hono';
+import { mayAct, type Action, type Target } from '../../actions/may-act.ts';
 import type { AccessAnswer, MeAnswer } from '../../api/administration.ts';
 import { isObject } from '../../lib/text/json-values.ts';
+import { hasScope, type Principal } from '../../ports/principal.ts';
 import { SCOPES, type Scope } from '../../ports/sign-in.ts';
+import { refusedAction } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { personOf } from '../sign-in/users.ts';
@@ -23,13 +26,32 @@ export function identityRoutes(app: Hono<HttpEnv>, modules: Modules): void {
   });
 }
 
+/** Returns the principal of a request. A signed-in user is always the author; any other client names its `author`. */
+export function principalOf(c: Context<HttpEnv>, modules: Modules, author = ''): Principal {
+  const person = signedInPerson(c, modules);
+  const signedInName = person ?? c.get('signedIn')?.user.name;
+  return { actor: c.get('actor'), author: signedInName ?? author, person, scopes: c.get('scopes') };
+}
+
+/** Asks `mayAct` about the client. Returns null if the client may take the action, or else the response with 403. */
+export function forbidden(
+  c: Context<HttpEnv>,
+  modules: Modules,
+  action: Action,
+  target: Omit<Target, 'state'> = {},
+): Response | null {
+  const { state } = modules.node.view();
+  const denied = mayAct(principalOf(c, modules), action, { state, ...target });
+  return denied === null ? null : refusedAction(c, denied);
+}
+
 /**
  * Returns a request's body with the signed-in user as its `author`: the user's person, or else the user's name. The
  * body of any other client stays as it is.
  */
 export function withSignedInAuthor(c: Context<HttpEnv>, modules: Modules, body: unknown): unknown {
-  const author = signedInPerson(c, modules) ?? c.get('signedIn')?.user.name;
-  return author !== undefined && isObject(body) ? { ...body, author } : body;
+  if (c.get('signedIn') === undefined || !isObject(body)) return body;
+  return { ...body, author: principalOf(c, modules).author };
 }
 
 function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {
@@ -39,6 +61,5 @@ function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {
 
 /** Returns the client's scopes, including the scopes that `admin` implies. */
 function scopesOf(c: Context<HttpEnv>): readonly Scope[] {
-  const scopes = c.get('scopes');
-  return SCOPES.filter((scope) => scopes.includes(scope) || scopes.includes('admin'));
+  return SCOPES.filter((scope) => hasScope(c.get('scopes'), scope));
 }

@@ -1,17 +1,25 @@
-/** Serves `/pages`: pages a person, a schedule or an escalation policy by hand, and lists and closes these pages. */
+/**
+ * Serves `/pages`: pages a person, a schedule or an escalation policy by hand, and lists and closes these pages. Also
+ * serves `/alerts/close`, which closes such pages and the alerts of intakes.
+ */
 
 import type { Context, Hono } from 'hono';
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call/pages.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
+import { isFiring } from '../../../projections/views.ts';
+import { close } from '../../actions/close.ts';
 import {
+  closeRequestSchema,
   pageRequestSchema,
   PAGES_MAX,
   type OpenedPage,
   type PageRequest,
 } from '../../api/pages.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { counted } from '../../lib/text/counted.ts';
+import { firingAmong } from '../../queries/on-call/acks.ts';
 import {
   openPageRow,
   pageList,
@@ -20,15 +28,18 @@ import {
   targetProblem,
 } from '../../queries/on-call/pages.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { problem, refusalResponse } from '../body/answers.ts';
+import { problem, refusalResponse, refusedAction } from '../body/answers.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
-import { postClose } from './close.ts';
-import { withSignedInAuthor } from './identity.ts';
+import { readAlertRequest, selectNow } from './acks.ts';
+import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
 import { bodyProblem } from './posted-override.ts';
 
 const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
+
+/** The most alerts that one log entry closes. Even with the longest author, so many commands fit into an entry. */
+const CLOSED_PER_ENTRY = 500;
 
 export function pageByHandRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   const { node } = modules;
@@ -46,6 +57,8 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (!body.ok) return refusedBody(c, body);
   const posted = readPostedPage(withSignedInAuthor(c, modules, body.value));
   if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
+  const denied = forbidden(c, modules, 'page');
+  if (denied !== null) return denied;
   const { state } = node.view();
   const unknown = targetProblem(state, posted.value.to);
   if (unknown !== null) return problem(c, 400, unknown);
@@ -84,11 +97,31 @@ function readPostedPage(body: unknown): Parsed<PageRequest> {
   return good({ to, summary: summary.toWellFormed(), author: author.toWellFormed() });
 }
 
-async function deletePage(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
+async function deletePage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const key = c.req.param('fingerprint') ?? '';
-  const page = openPageRow(node.view().state, logTimeNow(node), key);
+  const target = selectNow(modules, [key]);
+  const page = openPageRow(target.state, target.now, key);
   if (page === null) return problem(c, 404, `no open page by hand has the fingerprint ${key}`);
-  const actor = c.get('actor');
-  const proposed = await node.propose([{ kind: 'closePage', fingerprint: key, actor }]);
+  const planned = await c.get('work').steps(close(principalOf(c, modules), target));
+  if (!planned.ok) return refusedAction(c, planned);
+  const proposed = await modules.node.propose(planned.commands);
   return proposed.ok ? c.json(page) : refusalResponse(c, proposed);
+}
+
+async function postClose(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const request = await readAlertRequest(c, modules, closeRequestSchema, isFiring);
+  if (request instanceof Response) return request;
+  const [{ principal, target }, work] = [request, c.get('work')];
+  const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
+  if (alerts.length === 0) return problem(c, 404, 'none of these alerts is firing');
+  const planned = await work.steps(close(principal, { ...target, alerts }));
+  if (!planned.ok) return refusedAction(c, planned);
+  const { answer, commands } = planned;
+  for (let done = 0; done < commands.length; done += CLOSED_PER_ENTRY) {
+    const proposed = await modules.node.propose(commands.slice(done, done + CLOSED_PER_ENTRY));
+    if (proposed.ok) continue;
+    const before = done === 0 ? '' : ` (already closed: ${counted(done, 'alert')} of this request)`;
+    return refusalResponse(c, { ...proposed, message: proposed.message + before });
+  }
+  return c.json(answer);
 }

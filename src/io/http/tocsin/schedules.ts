@@ -45,6 +45,7 @@ import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { calendarText } from './calendar.ts';
+import { forbidden } from './identity.ts';
 import { readInstant, readPostedOverride } from './posted-override.ts';
 
 export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
@@ -193,10 +194,12 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   const { node, random } = modules;
   const body = await jsonBody(c);
   if (!body.ok) return refusedBody(c, body);
+  const schedule = c.req.param('name') ?? '';
+  const denied = forbidden(c, modules, 'override', { schedule });
+  if (denied !== null) return denied;
   const { state } = node.view();
   const tooEarly = ruleRefusal(state, 'overrides', 'an override');
   if (tooEarly !== null) return problem(c, 409, tooEarly);
-  const schedule = c.req.param('name') ?? '';
   const [before] = rostersOf(modules, schedule);
   if (before === undefined) return noSchedule(c, modules, schedule);
   const { at, offsetMs } = node.time();
@@ -231,6 +234,8 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
 /** Cancels an override. This works even if its schedule is no longer in the configuration. */
 async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const [schedule, id] = [c.req.param('name') ?? '', c.req.param('id') ?? ''];
+  const denied = forbidden(c, modules, 'cancelOverride', { schedule });
+  if (denied !== null) return denied;
   if (!hasOverride(modules, schedule, id)) {
     if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
     return problem(c, 404, `the schedule "${schedule}" has no override ${JSON.stringify(id)}`);

@@ -1,0 +1,81 @@
+/**
+ * Decides whether a principal may take an action. Every action and every change of a definition asks here first,
+ * whether it comes from an API or from the answer to a notification. So a rule about who may do what belongs here.
+ */
+
+import { actorText, type AnswerChannel } from '../../commands/actor.ts';
+import type { State } from '../../projections/state.ts';
+import type { WantedChange } from '../ports/definitions.ts';
+import { hasScope, type Principal } from '../ports/principal.ts';
+import type { Scope } from '../ports/sign-in.ts';
+import { refusal, type Refusal } from './action.ts';
+
+/** All actions, each with the scope that it needs. The route of an action may need more, such as `admin` for a receiver. */
+const SCOPE_OF_ACTION = {
+  acknowledge: 'silence',
+  take: 'silence',
+  unacknowledge: 'silence',
+  escalate: 'silence',
+  close: 'silence',
+  page: 'silence',
+  silence: 'silence',
+  expireSilence: 'silence',
+  override: 'silence',
+  cancelOverride: 'silence',
+  createCalendarLink: 'silence',
+  revokeCalendarLink: 'silence',
+  forgetSeries: 'silence',
+  define: 'define',
+} as const satisfies Record<string, Scope>;
+
+export type Action = keyof typeof SCOPE_OF_ACTION;
+
+/** What an action would change. Each action sets the fields that apply to it. */
+export interface Target {
+  readonly state: State;
+  /** The fingerprints of alerts. */
+  readonly alerts?: readonly string[];
+  /** The name of a schedule. */
+  readonly schedule?: string;
+  readonly definitions?: readonly WantedChange[];
+  /** Present if the action is the answer to a notification. */
+  readonly answered?: AnsweredNotification;
+}
+
+interface AnsweredNotification {
+  readonly channel: AnswerChannel;
+  /** Whether the notification went to a person who is no longer in the configuration. */
+  readonly hasLeft: boolean;
+  /** Whether the integration that sent the notification has `known_people_only`. */
+  readonly isForKnownPeopleOnly: boolean;
+}
+
+export const RECIPIENT_HAS_LEFT = 'the recipient of this message is no longer in the configuration';
+
+/** Returns null if the principal may take the action, or else the refusal. */
+export function mayAct(principal: Principal, action: Action, target: Target): Refusal | null {
+  const reason = whyNot(principal, action, target);
+  return reason === null ? null : refusal('forbidden', reason);
+}
+
+function whyNot(
+  { actor, person, scopes }: Principal,
+  action: Action,
+  { answered }: Target,
+): string | null {
+  const scope = SCOPE_OF_ACTION[action];
+  if (!hasScope(scopes, scope))
+    return `${actorText(actor ?? null)} is not authorized: scope ${scope} is required`;
+  if (action === 'createCalendarLink' && !hasScope(scopes, 'read'))
+    return 'not authorized: a link reads a calendar, so scope read is required too';
+  if (answered?.hasLeft === true) return RECIPIENT_HAS_LEFT;
+  if (answered?.isForKnownPeopleOnly === true && person === null) {
+    const { channel } = answered;
+    const fix =
+      channel === 'slack' || channel === 'telegram'
+        ? `Ask an administrator to add your ${channel}_id, or use the web interface`
+        : 'Use the web interface';
+    return `only people in the configuration can answer here. ${fix}`;
+  }
+  return null;
+}
