@@ -2,6 +2,17 @@
 # To page your team without an edit of this file, start Tocsin and open http://127.0.0.1:9093/#/setup.
 # After an edit, run `tocsin check config tocsin.yml`. Then send the node SIGHUP, or restart it.
 
+# Enter each provider once. A person then needs only a phone number, a topic or a user key.
+# With the keys of Twilio, the setup offers SMS and calls. Uncomment `global:` and the keys that you need.
+#
+# global:
+#   twilio_account_sid: AC00000000000000000000000000000000
+#   twilio_auth_token_file: twilio-token.txt
+#   twilio_from: '+15005550006'              # your number at Twilio
+#   ntfy_api_url: https://ntfy.example.com/  # without it, pages go through the public ntfy.sh
+#   ntfy_token_file: ntfy-token.txt
+#   pushover_token_file: pushover-token.txt
+
 route:
   receiver: default
   group_by: [alertname]   # alerts with the same name share a notification

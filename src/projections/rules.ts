@@ -17,6 +17,10 @@ import { RULES_OF_10 } from './released-rules/version-10.ts';
 import type { RuleDefinition } from './rule-definition.ts';
 import type { State } from './state.ts';
 
+/** Matches the key of a provider in the text of a configuration, outside comments. The model does not keep `global`. */
+const PROVIDER_KEY =
+  /(?:^|^[^#\n]*[{,])[ \t]*["']?(?:twilio|ntfy|pushover)_(?:api_\w+|\w*(?:sid|token|token_file)|from)["']?[ \t]*:/m;
+
 export const RULES = {
   ...RULES_UP_TO_8,
   ...RULES_OF_9,
@@ -67,6 +71,12 @@ export const RULES = {
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */
   returnsEndDepartures: { since: 11 },
+  /** `global` can have providers. An older leader would read the people of the API again without their providers. */
+  providers: {
+    since: 11,
+    setting: 'a key of Twilio, ntfy or Pushover in global',
+    usedBy: ({ source }) => PROVIDER_KEY.test(source),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

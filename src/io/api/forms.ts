@@ -145,7 +145,23 @@ const startCommandSchema = z.object({
 
 export type StartCommand = z.infer<typeof startCommandSchema>;
 
+const answerProviderSchema = z
+  .object({
+    takesAnswers: z.boolean().describe('Whether such a channel may have `interactive: true`.'),
+  })
+  .nullable();
+
+const providersSchema = z.object({
+  sms: answerProviderSchema,
+  call: answerProviderSchema,
+  pushover: answerProviderSchema,
+  ntfy: z.object({ url: z.string().describe('The server, without credentials.') }).nullable(),
+});
+
 const progressSchema = setupSchema.extend(signsSchema.shape).extend({
+  providers: providersSchema.describe(
+    'For each kind of channel, its provider in `global`, or null. With a provider, a channel needs only its destination.',
+  ),
   reach: reachSchema.optional().describe('How other machines reach the node that answers.'),
   started: startCommandSchema
     .optional()

@@ -7,7 +7,8 @@
  */
 
 import { channelTraits } from '../../commands/config/channel-traits.ts';
-import { isFields, Scalar, type Value } from '../schema/tree.ts';
+import { PROVIDER_FIELDS } from '../schema/providers.ts';
+import { isFields, Scalar, scalarText, type Fields, type Value } from '../schema/tree.ts';
 import { SecretMasker } from './secret-masker.ts';
 import { ALERTMANAGER_SECTIONS } from './sections.ts';
 import { DELIVERY_KEYS } from './sections/receivers.ts';
@@ -27,8 +28,9 @@ const INTEGRATION_KEYS = [
   'socket_token_file',
 ];
 
-/** Returns whether a path ends in a key that Tocsin adds to a route, a receiver or an integration. */
+/** Returns whether a path ends in a key that Tocsin adds to `global`, a route, a receiver or an integration. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {
+  if (section === 'global') return Object.hasOwn(PROVIDER_FIELDS, keys[0] ?? '');
   if (section === 'receivers') {
     const [ofReceiver = '', ofIntegration = ''] = keys;
     const isOwnType = channelTraits(ofReceiver.replace(/_configs$/, ''))?.isTocsinOnly === true;
@@ -38,6 +40,14 @@ function isOwnKey([section, ...keys]: readonly string[]): boolean {
   }
   const isOfRoute = section === 'route' && keys.slice(0, -1).every((key) => key === 'routes');
   return isOfRoute && keys.at(-1) === 'escalation';
+}
+
+/** amtool requires a token in each Pushover integration. So an integration that inherits its token gets a mask. */
+function withPushoverToken(value: Fields, keys: readonly string[]): Fields {
+  const lacksToken =
+    keys.at(-1) === 'pushover_configs' &&
+    scalarText(value['token']) + scalarText(value['token_file']) === '';
+  return lacksToken ? { ...value, token: new Scalar(SECRET, true) } : value;
 }
 
 /** Returns the text for amtool, or the empty string if `source` is not a YAML map. */
@@ -80,7 +90,9 @@ class Writer {
     if (value === null) return ' null\n';
     if (value instanceof Scalar) return ` ${this.#scalar(value, keys, hidden)}\n`;
     if (isFields(value)) {
-      const theirs = Object.entries(value).filter(([key]) => !isOwnKey([...keys, key]));
+      const theirs = Object.entries(withPushoverToken(value, keys)).filter(
+        ([key]) => !isOwnKey([...keys, key]),
+      );
       const lines = theirs.map(([key, inner]) => {
         const path = [...keys, key];
         const text = this.after(inner, path, `${indent}  `, hidden || isSecret(path));

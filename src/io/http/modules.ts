@@ -14,7 +14,7 @@ import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import type { AppliedConfig, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import type { Network } from './server/client-address.ts';
-import type { FormField, FormKind } from '../ports/forms.ts';
+import type { FormField, FormKind, Providers } from '../ports/forms.ts';
 import type { History } from './history-port.ts';
 import type { HttpCounters } from './counters.ts';
 import type { ConnectionLimits } from './limits.ts';
@@ -104,7 +104,7 @@ export interface HttpModules {
   /** Converts the JSON of a definition to a YAML list item for its section of the file. */
   readonly definitionYaml: (json: string) => string;
   /** Returns the fields of the form for a kind of definition. */
-  readonly formOf: (kind: FormKind) => FormField;
+  readonly formOf: (kind: FormKind, providers: Providers) => FormField;
   readonly definitions: Definitions;
   /** Parses and validates the check of a preview, as a PUT of that check would. */
   readonly readPreviewed: (

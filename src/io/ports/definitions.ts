@@ -6,6 +6,7 @@
 import type { Definition, DefinitionKind } from '../../commands/config/definitions.ts';
 import type { DefinitionRefusal } from '../../projections/definitions/refusals.ts';
 import type { State } from '../../projections/state.ts';
+import type { Providers } from './forms.ts';
 import type { Proposed } from './ingest.ts';
 import type { Principal } from './principal.ts';
 
@@ -92,4 +93,6 @@ export interface Definitions {
   ): Promise<DefinitionsChanged | Declined<Own>>;
   /** Reads a draft as `change` would, and returns its model. It commits nothing. */
   validate(draft: WantedChange): Promise<ValidatedDraft>;
+  /** Returns the providers that the channels of a definition can use now. */
+  providers(): Promise<Providers>;
 }

@@ -13,6 +13,21 @@ export const FORM_KINDS = [
 
 export type FormKind = (typeof FORM_KINDS)[number];
 
+/** For each kind of channel, its provider in the section `global`, or null if `global` has no such provider. */
+export interface Providers {
+  readonly sms: AnswerProvider | null;
+  readonly call: AnswerProvider | null;
+  readonly pushover: AnswerProvider | null;
+  readonly ntfy: { readonly url: string } | null;
+}
+
+interface AnswerProvider {
+  /** Whether the provider's settings allow a channel to have `interactive: true`. */
+  readonly takesAnswers: boolean;
+}
+
+export const NO_PROVIDERS: Providers = { sms: null, call: null, pushover: null, ntfy: null };
+
 /** A value of the type `yaml` has no input field, and can be edited only as text. */
 export const FIELD_TYPES = [
   'text',

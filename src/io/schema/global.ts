@@ -1,6 +1,6 @@
 /**
  * The schema of the `global` section, which holds defaults for the settings of integrations. It has every key of
- * Alertmanager 0.34.
+ * Alertmanager 0.34, and the keys of `providers.ts`.
  */
 
 import type { z } from 'zod';
@@ -18,6 +18,7 @@ import {
   url,
 } from './fields.ts';
 import { httpConfig, tlsConfig } from './http-config.ts';
+import { checkProviders, PROVIDER_FIELDS } from './providers.ts';
 
 const someText = maybe(text(LIMITS.labelValue));
 const someUrl = maybe(url);
@@ -79,10 +80,12 @@ export const globalFields = fields({
   telegram_bot_token_file: someText,
   webex_api_url: someUrl,
   jira_api_url: someUrl,
+  ...PROVIDER_FIELDS,
 }).superRefine((given, context) => {
   for (const key of Object.keys(given)) {
     if (key.endsWith('_file')) exclusive(context, given, [key.slice(0, -'_file'.length), key]);
   }
+  checkProviders(given, context);
   const slackUrl = given.slack_api_url ?? given.slack_api_url_file ?? '';
   const slackToken = given.slack_app_token ?? given.slack_app_token_file ?? '';
   // Exception: existing files set `slack_api_url` to the app URL here and put tokens in the receivers, so that URL does

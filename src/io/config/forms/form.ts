@@ -6,16 +6,17 @@
  * proposals, and what a name refers to. A key without a hint is folded away, under its own name.
  */
 
-import type { FormField, FormKind, Hint } from '../../ports/forms.ts';
+import { NO_PROVIDERS, type FormField, type FormKind, type Hint } from '../../ports/forms.ts';
 import { DURATION } from '../../lib/time/durations.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import type { JsonSchema } from '../../schema/json-schema.ts';
 import { NAMES_FILE } from '../definitions/read.ts';
 import { formsBelow, formsOf } from '../definitions/tree.ts';
 import { COMMON_HINTS, HINTS } from './hints.ts';
+import { withProviderFields } from './provider-fields.ts';
 
-export function formOf(kind: FormKind): FormField {
-  return fieldOf(formsOf(kind), HINTS[kind], { isSecret: false });
+export function formOf(kind: FormKind, providers = NO_PROVIDERS): FormField {
+  return withProviderFields(fieldOf(formsOf(kind), HINTS[kind], { isSecret: false }), providers);
 }
 
 /** What a field inherits from the fields around it. */

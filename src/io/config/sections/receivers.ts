@@ -15,6 +15,7 @@ import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
+import { withProvider } from '../../schema/providers.ts';
 import { isFields, scalarText, type Fields, type Path, type Value } from '../../schema/tree.ts';
 import type { GlobalConfig } from './global.ts';
 import { withFilesIn } from '../../schema/http-config.ts';
@@ -292,9 +293,10 @@ interface StoredIntegration {
 }
 
 function readIntegration(
-  { path, schema, value }: Item,
+  { path, schema, value: written }: Item,
   { global, isPerson, reader }: Context,
 ): StoredIntegration | undefined {
+  const value = withProvider(schema.type, written, global.settings);
   const read = reader.read(
     schema.item,
     value,

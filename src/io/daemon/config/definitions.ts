@@ -37,6 +37,7 @@ import { withStoredSecrets } from '../../config/definitions/secrets.ts';
 import { withHashedKey } from '../../config/definitions/stored-keys.ts';
 import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
+import { providersIn } from '../../config/providers.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Principal } from '../../ports/principal.ts';
@@ -51,6 +52,7 @@ import type {
   ValidatedDraft,
   WantedChange,
 } from '../../ports/definitions.ts';
+import { NO_PROVIDERS, type Providers } from '../../ports/forms.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Random } from '../../ports/system.ts';
 import type { GlobalSettings } from '../../schema/global.ts';
@@ -120,6 +122,14 @@ export class DefinitionChanges implements Definitions {
     if (!prepared.ok) return prepared;
     const { model = {}, routes = [] } = prepared.changes[0]?.definition ?? {};
     return { ok: true, model, routes, warnings: prepared.warnings };
+  }
+
+  async providers(): Promise<Providers> {
+    const { globalOf, node } = this.#modules;
+    const { config } = node.view().state;
+    if (config === null) return NO_PROVIDERS;
+    // A member that cannot read `global` cannot save a channel either, and tells the client why at that time.
+    return globalOf(config.command.source).then(providersIn, () => NO_PROVIDERS);
   }
 
   async #untilDecided<Own>(

@@ -4,6 +4,7 @@ import type { Hono } from 'hono';
 import type { HttpEnv } from '../../http/env.ts';
 import type { HttpModules } from '../../http/modules.ts';
 import { pastRoutes } from '../../http/past-routes.ts';
+import { NO_PROVIDERS } from '../../ports/forms.ts';
 import { httpFormats } from '../http-formats.ts';
 import { realClock, realRandom } from '../process/system-ports.ts';
 import type { PastNode } from './past-node.ts';
@@ -31,6 +32,7 @@ export function pastRoutesOf(
     definitions: {
       change: () => Promise.resolve({ ...refused, code: 'failed' }),
       validate: () => Promise.resolve({ ...refused, code: 'failed' }),
+      providers: () => Promise.resolve(NO_PROVIDERS),
     },
     failedReloads: () => [],
     testReceiver: () => Promise.resolve(null),

@@ -16,11 +16,12 @@ import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
 
 export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
-  app.get('/forms/:kind', (c) => {
+  app.get('/forms/:kind', async (c) => {
     const kind = FORM_KINDS.find((each) => each === c.req.param('kind'));
     if (kind === undefined)
       return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
-    return c.json({ ...modules.formOf(kind), canRename: true } as object);
+    const form = modules.formOf(kind, await modules.definitions.providers());
+    return c.json({ ...form, canRename: true } as object);
   });
   app.post('/schedule-preview', (c) => postSchedulePreview(c, modules));
   app.post('/on-call-preview', (c) => postOnCallPreview(c, modules));
@@ -31,6 +32,7 @@ export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     return c.json({
       ...(await work.steps(setupOf(state, state.config))),
       ...(await work.steps(setupSigns(state))),
+      providers: await modules.definitions.providers(),
       reach: modules.reach?.(state.config.command.externalUrl ?? modules.externalUrl()),
       started: c.get('scopes').includes('admin') ? modules.started : undefined,
     });

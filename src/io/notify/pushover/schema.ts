@@ -10,6 +10,7 @@ import {
   templated,
   url,
 } from '../../schema/fields.ts';
+import { providerHint } from '../../schema/providers.ts';
 import {
   answerKeys,
   checkAnswerKeys,
@@ -58,7 +59,8 @@ export const pushoverSchema = integrationSchema({
     for (const key of ['user_key', 'token'] as const) {
       exclusive(context, given, [key, `${key}_file`]);
       if (isGiven(given[key], given[`${key}_file`])) continue;
-      refuse(context, [], `one of ${key} or ${key}_file must be configured`, `add ${key}: KEY`);
+      const hint = key === 'token' ? providerHint('pushover', key) : `add ${key}: KEY`;
+      refuse(context, [], `one of ${key} or ${key}_file must be configured`, hint);
     }
     checkAnswerKeys(given, context);
     const { interactive, priority = '2', token } = given;

@@ -1,6 +1,7 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
 import { exclusive, leaf, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
+import { isSmsSender, providerHint, twilioSid } from '../../schema/providers.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
   answerKeys,
@@ -25,11 +26,6 @@ function matching(pattern: RegExp, message: string, hint: string) {
   return maybe(leaf((value) => (pattern.test(value) ? good(value) : bad(message, hint))));
 }
 
-function sid(prefix: string) {
-  const pattern = new RegExp(`^${prefix}[0-9A-Za-z]{32}$`);
-  return matching(pattern, `must be ${prefix} and 32 characters`, "copy it from Twilio's console");
-}
-
 /** Why `interactive` cannot work with the other settings, and the fix. */
 type Obstacle = readonly [message: string, hint: string];
 
@@ -37,7 +33,7 @@ function obstacleToKeys(apiKey: string | undefined): Obstacle | null {
   if (apiKey === undefined) return null;
   return [
     "needs the account's auth token for a call, because Twilio signs each pressed key with that token",
-    'replace api_key_sid and its secret with auth_token or auth_token_file',
+    'replace api_key_sid and its secret with auth_token, or in global twilio_api_key_sid and its secret with twilio_auth_token',
   ];
 }
 
@@ -45,13 +41,13 @@ function obstacleToReplies(from: string, to: string): Obstacle | null {
   if (from === '') {
     return [
       'needs from, because Tocsin looks for replies at that number',
-      'add from: with one of the numbers of the messaging service',
+      'add from here, or twilio_from to global, with one of the numbers of the messaging service',
     ];
   }
   if (phoneNumber(from) === null && !/^\d{3,8}$/.test(from)) {
     return [
       'needs a phone number or a short code as from, because nobody can reply to a name',
-      'write your number at Twilio as from, with + and its country code',
+      'write your number at Twilio as from, or as twilio_from in global, with + and its country code',
     ];
   }
   if (!to.includes('{{')) return null;
@@ -67,15 +63,15 @@ export const twilioSchema = integrationSchema({
   sendResolved: false,
   keys: {
     api_url: maybe(url),
-    account_sid: sid('AC'),
+    account_sid: twilioSid('AC'),
     auth_token: secret(plainText),
     auth_token_file: plainText,
-    api_key_sid: sid('SK'),
+    api_key_sid: twilioSid('SK'),
     api_key_secret: secret(plainText),
     api_key_secret_file: plainText,
     type: matching(/^(?:sms|call)$/, 'must be sms or call', 'the default is sms'),
     from: plainText,
-    messaging_service_sid: sid('MG'),
+    messaging_service_sid: twilioSid('MG'),
     to: maybe(templated),
     message: maybe(templated),
     voice: matching(/^[\w.-]{1,100}$/, 'is not the name of a voice', 'such as Polly.Amy'),
@@ -85,11 +81,12 @@ export const twilioSchema = integrationSchema({
   defaults: { api_url: 'https://api.twilio.com/', type: 'sms' },
   check: (given, context) => {
     checkAnswerKeys(given, context);
-    const missing = (keys: string, example: string): void =>
-      refuse(context, [], `missing ${keys}`, `add ${example}`);
+    const missing = (keys: string, hint: string): void =>
+      refuse(context, [], `missing ${keys}`, hint);
     const { from = '', to = '' } = given;
     const isCall = given.type === 'call';
-    if (given.account_sid === undefined) missing('account_sid', 'account_sid: AC…');
+    if (given.account_sid === undefined)
+      missing('account_sid', providerHint('twilio', 'account_sid'));
     exclusive(context, given, [
       'auth_token',
       'auth_token_file',
@@ -99,20 +96,19 @@ export const twilioSchema = integrationSchema({
     if (isGiven(given.api_key_sid) !== isGiven(given.api_key_secret, given.api_key_secret_file)) {
       refuse(context, [], 'api_key_sid and api_key_secret come together', 'add the other one');
     } else if (!isGiven(given.api_key_sid, given.auth_token, given.auth_token_file)) {
-      missing('auth_token or auth_token_file', 'one of them, or api_key_sid with api_key_secret');
+      missing('auth_token or auth_token_file', providerHint('twilio', 'auth_token'));
     }
-    if (to === '') missing('to', "to: '+4915112345678'");
+    if (to === '') missing('to', "add to: '+4915112345678'");
     else if (!to.includes('{{') && phoneNumber(to) === null) {
       refuse(context, ['to'], 'is not a phone number', phoneNumberHint(to));
     }
     if (from === '' && (isCall || given.messaging_service_sid === undefined)) {
       missing(
-        isCall ? 'from' : 'from or messaging_service_sid',
-        'from: with your number at Twilio',
+        isCall ? 'from, which for a call must be a phone number' : 'from or messaging_service_sid',
+        providerHint('twilio', 'from'),
       );
     }
-    // An SMS can also come from a short code or a name.
-    if (from !== '' && phoneNumber(from) === null && (isCall || !/^[\w &+-]{1,11}$/.test(from))) {
+    if (from !== '' && (isCall ? phoneNumber(from) === null : !isSmsSender(from))) {
       refuse(context, ['from'], 'is not a phone number', phoneNumberHint(from));
     }
     if (given.interactive === true) {
