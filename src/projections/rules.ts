@@ -67,6 +67,13 @@ export const RULES = {
   },
   /** Alike alerts also agree in the labels that name their environment, such as `env` and `cluster`. */
   alikeEnvironments: { since: 11 },
+  /** A policy can have its own `ack_timeout`. An older member cannot decode such a policy. */
+  policyAckTimeouts: {
+    since: 11,
+    setting: 'ack_timeout of an escalation',
+    usedBy: ({ config }) =>
+      config.escalations?.some(({ ackTimeoutMs }) => ackTimeoutMs !== undefined) === true,
+  },
   /** An acknowledgement by the sender of an intake begins no hold. */
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */

@@ -87,6 +87,7 @@ const policy: fc.Arbitrary<EscalationPolicy> = fc.record(
     steps: list(fc.record({ notify: list(text), waitMs: fc.option(time) })),
     resumeWithinMs: time,
     ackHoldMs: time,
+    ackTimeoutMs: time,
     urgency: fc.constant('low'),
   },
   { requiredKeys: ['name', 'steps'] },

@@ -175,10 +175,23 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     ]);
   });
 
+  it('reads the ack_timeout of a policy, and names its change', () => {
+    const after = FILE.replace('  - name: wake\n', '$&    ack_timeout: 2h\n');
+    expect(configOf(after).escalations?.[0]?.ackTimeoutMs).toBe(7_200_000);
+    expect(changesBetween(accepted(FILE).command, accepted(after).command)).toEqual([
+      expect.stringMatching(/^escalation wake: ack_timeout .*2h$/),
+    ]);
+  });
+
   const MAIL = 'name: mail, ';
   const CHAT = "webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]";
   it.each([
     ['8h', '0s', '1:14: ack_timeout: must be at least 1s'],
+    [
+      '    steps:',
+      '    ack_timeout: 0s\n    steps:',
+      'escalations[0].ack_timeout: must be at least 1s',
+    ],
     ['after: 3m', 'after: 999ms', 'after: must be at least 1s'],
     ['shift: 1w', 'shift: 0s', 'rotations[1].shift: must be at least 1s'],
     ['wait: 10m', 'wait: 0', 'steps[0].wait: must be at least 1s'],

@@ -96,6 +96,15 @@ test('quiet messages count as no pages, in noise and in a what-if without the ho
   ]);
 });
 
+test('a what-if with an ack_timeout of the policy pages again for the acknowledged alert', async () => {
+  const desk = ack(deskWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'anabel').at('12:00');
+  const other = await fileWith(FILE.replace('ack_hold: 1h', '$&, ack_timeout: 10m'));
+  const { text } = await ask(replayCommand, await recorded(desk), '--what-if', other, '-o', 'json');
+  expect(whatIfSchema.parse(JSON.parse(text)).people).toMatchObject([
+    { name: 'anabel', a: 1, b: 2 },
+  ]);
+});
+
 test('a redacted export that begins during the hold names nobody, and holds the same alerts', async () => {
   const [own, out] = [await recorded(), path.join(await temporaryFolder(), 'export')];
   const from = ['--from', '2026-01-05T00:05:00Z'];

@@ -30,7 +30,7 @@ export const ackSchema = record(
     alerts: fingerprints,
     author: text(LIMITS.name),
     comment: text(ACK_COMMENT_MAX),
-    /** How long the acknowledgement lasts. Null means that `ack_timeout` of the configuration applies. */
+    /** How long the acknowledgement lasts. Null means that `ack_timeout` applies. */
     durationMs: optional(span),
     /**
      * A log index. Only alerts that began to fire before this index are acknowledged. So an old request cannot

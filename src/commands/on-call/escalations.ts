@@ -30,6 +30,8 @@ export const escalationPolicySchema = record(
     ackHoldMs: span,
     /** Absent for high urgency. */
     urgency: oneOf(['low']),
+    /** How long an acknowledgement without a duration lasts. If absent, the `ack_timeout` of the file applies. */
+    ackTimeoutMs: span,
   },
 );
 

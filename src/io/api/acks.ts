@@ -48,7 +48,9 @@ export const ackRequestSchema = z.object({
   duration: z
     .string()
     .optional()
-    .describe('How long the acknowledgement lasts, such as 2h. Default: `ack_timeout`.'),
+    .describe(
+      'How long the acknowledgement lasts, such as 2h. Default: the shortest `ack_timeout` among the policies of each alert.',
+    ),
   take: z
     .boolean()
     .optional()

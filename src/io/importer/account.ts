@@ -132,6 +132,8 @@ export interface Policy {
   /** How often the vendor takes all the steps before it gives up. Null if it never does. */
   readonly rounds: number | null;
   readonly urgency: 'high' | 'low';
+  /** The time after which the vendor pages again for an acknowledged alert. Absent if the vendor never does. */
+  readonly ackTimeoutMs?: number;
 }
 
 export interface Step {

@@ -17,13 +17,14 @@ export function optionalDuration(ms: number | null | undefined): string | undefi
 }
 
 export function policyKeys(policy: EscalationPolicy) {
-  const { ackHoldMs, name, resumeWithinMs, steps, urgency, ...unwritten } = policy;
+  const { ackHoldMs, ackTimeoutMs, name, resumeWithinMs, steps, urgency, ...unwritten } = policy;
   unwritten satisfies NoFields;
   return {
     name,
     steps: steps.map(stepKeys),
     resume_within: optionalDuration(resumeWithinMs),
     ack_hold: optionalDuration(ackHoldMs),
+    ack_timeout: optionalDuration(ackTimeoutMs),
     urgency,
   };
 }

@@ -12,10 +12,10 @@ import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import {
+  ackTimeoutMsOf,
   canAcknowledgeInDip,
   endAck,
   handBackInDip,
-  hasAckTimeout,
   isOccurrenceBefore,
   putAck,
   subjectOf,
@@ -29,18 +29,22 @@ const ALERTS_PER_YIELD = 256;
 /** Folds an `ack` command. Without `take`, it skips the alerts that another author has acknowledged by hand. */
 export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void> {
   const { actor, author, comment } = command;
-  const durationMs = command.durationMs ?? tx.config?.command.config.ackTimeoutMs;
-  const expiresAt = durationMs === undefined ? 0 : tx.at + durationMs;
   const outlastsDips = command.durationMs !== null && hasRule(tx, 'pauses');
-  const terms = { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
+  const termsFor = (alert: Alert): Ack => {
+    const durationMs = command.durationMs ?? ackTimeoutMsOf(tx, alert);
+    const expiresAt = durationMs === Infinity ? 0 : tx.at + durationMs;
+    return { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
+  };
   const takes = command.take === true && hasRule(tx, 'ackTakeOvers');
   const taken: Alert[] = [];
   const acks = new Map<string, Ack>();
-  for (const [i, fingerprint] of command.alerts.entries()) {
-    if (i % ALERTS_PER_YIELD === 0) yield;
+  for (const fingerprint of command.alerts) {
+    // Finding the timeout of one alert may try every route.
+    yield;
     const alert = tx.get('alerts', fingerprint);
     const before = tx.get('acks', fingerprint);
     if (canAcknowledgeInDip(alert, command.before, tx.at)) {
+      const terms = termsFor(alert);
       acknowledgeInDip(tx, fingerprint, alert, terms, actor ?? null);
       taken.push(alert);
       acks.set(fingerprint, terms);
@@ -52,8 +56,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     const isNew = before === undefined || isOfOther || before.isHeld === true;
     if (isNew) tx.acknowledgedAlerts.add(fingerprint);
     const ack = {
-      ...terms,
-      ...(command.durationMs === null && !hasAckTimeout(tx, alert) && { expiresAt: 0 }),
+      ...termsFor(alert),
       at: isNew ? tx.at : before.at,
       ...(before?.lastSteps && { lastSteps: before.lastSteps }),
       ...(isOfOther && takes && { takenFrom: before.author }),

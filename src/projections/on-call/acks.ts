@@ -19,7 +19,7 @@ import { LINK_KEY } from '../tables/secrets.ts';
 import type { Transaction } from '../transaction.ts';
 import type { AckEndCause } from '../transitions.ts';
 import { isExpectedToReturn, suspendedAck, withHandBack } from './dips.ts';
-import { canEscalate, directoryOf, hasPerson } from './directory.ts';
+import { canEscalate, directoryOf, escalatingRoutesOf, hasPerson, policyOf } from './directory.ts';
 import { scheduleExtraTick } from './pauses.ts';
 
 /**
@@ -35,11 +35,22 @@ export function canAcknowledgeInDip(
 }
 
 /**
- * Whether `ack_timeout` ends an acknowledgement of the alert. A page by hand is exempt, because no source reports that
- * its problem goes on: it keeps firing only because nobody has closed it.
+ * Returns how long an acknowledgement of the alert lasts if its author gives no duration, or Infinity if it lasts until
+ * the alert resolves. The shortest `ack_timeout` among the alert's policies counts.
+ *
+ * A page by hand has no timeout, because no source reports that its problem goes on: it keeps firing only because nobody
+ * has closed it.
  */
-export function hasAckTimeout(state: Pick<State, 'reducers'>, alert: Alert): boolean {
-  return alert.page === undefined || !hasRule(state, 'pagesStayAcknowledged');
+export function ackTimeoutMsOf(state: Pick<State, 'config' | 'reducers'>, alert: Alert): number {
+  if (state.config === null) return Infinity;
+  if (alert.page !== undefined && hasRule(state, 'pagesStayAcknowledged')) return Infinity;
+  const { config } = state.config.command;
+  const defaultMs = config.ackTimeoutMs ?? Infinity;
+  if (!directoryOf(config).hasPolicyAckTimeouts) return defaultMs;
+  const timeouts = escalatingRoutesOf(state, alert).map(
+    ({ route }) => policyOf(config, route.escalation)?.ackTimeoutMs ?? defaultMs,
+  );
+  return timeouts.length === 0 ? defaultMs : timeouts.reduce((a, b) => Math.min(a, b));
 }
 
 /** Records that a person has unacknowledged or escalated an alert during its dip, and ends its suspended acknowledgement. */

@@ -368,6 +368,15 @@ describe('a link', () => {
     );
   });
 
+  it("names the ack_timeout of the alert's policy in place of the timeout of the file", async () => {
+    const escalations = (MODEL.escalations ?? []).map((each) => ({ ...each, ackTimeoutMs: HOUR }));
+    const desk = await openDesk({}, { ...MODEL, escalations, ackTimeoutMs: 8 * HOUR });
+    desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
+    await push(desk, 'A');
+    desk.node.decide();
+    expect((await desk.get(linkOf(desk))).text).toContain('until it resolves, at most 1h<');
+  });
+
   it("renders the annotations of a check's alert", async () => {
     const checks = [check({ annotations: { summary: '{{ $labels.series }} is at {{ $value }}' } })];
     const desk = await openDesk({}, { ...MODEL, checks });

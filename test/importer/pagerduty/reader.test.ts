@@ -225,9 +225,26 @@ describe('the services of PagerDuty', () => {
     expect(notesAbout(example, 'disabled')).toEqual(['approximated: Old shop']);
   });
 
-  it('keep their timeout for resolving, and report their timeout for acknowledgements', () => {
+  it('keep their timeout for resolving', () => {
     expect(withId(example.intakes, 'PREPORTS/PREPORTSI0').closeAfterMs).toBe(240 * MINUTE);
-    expect(notesAbout(example, 'ack_timeout')).toContain('action: Checkout Prometheus: 30m');
+  });
+
+  it('give their policy the shortest of their timeouts for acknowledgements', async () => {
+    const services = [
+      service({ acknowledgement_timeout: 3600 }),
+      service({ acknowledgement_timeout: 600 }, { id: 'PT', name: 'Till' }),
+      service({}, { id: 'PU', name: 'Users' }),
+    ];
+
+    const account = await read({ services });
+
+    expect(withId(account.policies, 'PPAYMENTS').ackTimeoutMs).toBe(10 * MINUTE);
+    expect(withId(account.policies, 'PPLATFORM').ackTimeoutMs).toBeUndefined();
+    expect(notesAbout(account, 'ack_timeout')).toEqual([
+      'approximated: Shop: 10m',
+      'approximated: Users: 10m',
+    ]);
+    expect(JSON.stringify(converted(account))).toContain('"ack_timeout":"10m"');
   });
 
   it('report their grouping, their pauses and their own rules', async () => {

@@ -236,6 +236,11 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         help: 'For this long, an acknowledgement also covers new alerts of its group that have the same name, severity and environment. They cause only a quiet message. If this field is empty, each new alert pages.',
         proposal: '1h',
       },
+      ack_timeout: {
+        title: 'An acknowledgement lasts at most',
+        help: 'If the alert still fires after this time, it pages again. If this field is empty, the ack_timeout of the file applies. If the file has none, an acknowledgement lasts until the alert resolves.',
+        placeholder: 'e.g. 4h',
+      },
       resume_within: {
         title: 'Resume within',
         help: 'If the alerts resolve and fire again within this time, the escalation continues where it was.',

@@ -166,6 +166,7 @@ export const escalationFields = fields({
   name: anyName,
   urgency: urgencyField,
   ack_hold: maybe(periodOrZero('write for example 1h, or 0s to hold no alerts')),
+  ack_timeout: maybe(period),
   resume_within: maybe(periodOrZero('write for example 30m, or 0s to never resume')),
   steps: oneTo(
     STEPS_MAX,

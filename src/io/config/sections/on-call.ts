@@ -104,6 +104,7 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
     });
     const {
       ack_hold: ackHoldMs = 0,
+      ack_timeout: ackTimeoutMs,
       name,
       resume_within: resumeWithinMs,
       urgency,
@@ -117,6 +118,7 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
         ...(resumeWithinMs !== undefined && { resumeWithinMs }),
         ...(ackHoldMs > 0 && { ackHoldMs }),
         ...(urgency === 'low' && { urgency }),
+        ...(ackTimeoutMs !== undefined && { ackTimeoutMs }),
       },
     ];
   });

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { byAlertLabels } from '../../../projections/alerts/alert-order.ts';
-import { hasAckTimeout } from '../../../projections/on-call/acks.ts';
+import { ackTimeoutMsOf } from '../../../projections/on-call/acks.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -149,7 +149,7 @@ export function* ackPage({
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
     <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
-    ${hasForm ? form(timeoutOf(state, shownAlerts), author, canAcknowledge, own) : ''}
+    ${hasForm ? form(timeoutOf(state, shown), author, canAcknowledge, own) : ''}
     ${canTakeOver ? takeOverForm(index, author, names) : ''}
     ${otherActions(index, escalateLabel(next, author))}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
@@ -269,7 +269,7 @@ export function endedPage(
     ${outcomeLine(outcome)}
     <p>${text}</p>
     ${newerWarning(coverage)}
-    ${coverage.isPaused ? form(state.config?.command.config.ackTimeoutMs, coverage.author, true, undefined) : ''}`;
+    ${coverage.isPaused ? form(timeoutOf(state, coverage.inDip.slice(0, ALERTS_SHOWN)), coverage.author, true, undefined) : ''}`;
   return page(title, body);
 }
 
@@ -317,22 +317,16 @@ function endedTexts(coverage: Coverage, now: number): TitleAndText {
   return ['Nothing to acknowledge', ended + onReturn];
 }
 
-/** Returns how long an acknowledgement of the alerts lasts by default, or undefined if it lasts until they resolve. */
-function timeoutOf(state: State, alerts: readonly Alert[]): number | undefined {
-  const hasTimeout = alerts.some((each) => hasAckTimeout(state, each));
-  return hasTimeout ? state.config?.command.config.ackTimeoutMs : undefined;
+/** Returns the longest `ack_timeout` among the alerts, or Infinity if one of the alerts has no timeout. */
+function timeoutOf(state: State, alerts: readonly string[]): number {
+  return Math.max(0, ...alerts.map((each) => ackTimeoutMsOf(state, existing(state.alerts, each))));
 }
 
 /** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
-function form(
-  timeoutMs: number | undefined,
-  author: string,
-  hasOpen: boolean,
-  own: Ack | undefined,
-): Markup {
+function form(timeoutMs: number, author: string, hasOpen: boolean, own: Ack | undefined): Markup {
   // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
   // duration survives a dip.
-  const usual = `until it resolves${timeoutMs === undefined ? '' : `, at most ${durationText(timeoutMs)}`}`;
+  const usual = `until it resolves${timeoutMs === Infinity ? '' : `, at most ${durationText(timeoutMs)}`}`;
   return html`<form method="post">
     <button class="${hasOpen ? 'go' : ''}">
       ${hasOpen ? `Acknowledge as ${author}` : 'Change comment and duration'}

@@ -2,8 +2,11 @@
 
 import type { Context, Hono } from 'hono';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
+import { hasRule, type Rule } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../api/forms.ts';
 import { timeText } from '../../lib/time/time-text.ts';
+import type { FormField, FormKind } from '../../ports/forms.ts';
 import { shiftJson, shiftsBetween } from '../../queries/on-call/schedules.ts';
 import { setupSigns } from '../../queries/setup-signs.ts';
 import { setupOf } from '../../queries/setup.ts';
@@ -15,13 +18,27 @@ import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
 
+/** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
+const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
+  escalations: { ack_timeout: 'policyAckTimeouts' },
+};
+
+function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {
+  const fields = form.fields?.filter(({ key = '' }) => {
+    const rule = RULES_OF_KEYS[kind]?.[key];
+    return rule === undefined || hasRule(state, rule);
+  });
+  return { ...form, ...(fields && { fields }) };
+}
+
 export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
   app.get('/forms/:kind', async (c) => {
     const kind = FORM_KINDS.find((each) => each === c.req.param('kind'));
     if (kind === undefined)
       return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
     const form = modules.formOf(kind, await modules.definitions.providers());
-    return c.json({ ...form, canRename: true } as object);
+    const { state } = modules.node.view();
+    return c.json({ ...withAcceptedKeys(form, kind, state), canRename: true } as object);
   });
   app.post('/schedule-preview', (c) => postSchedulePreview(c, modules));
   app.post('/on-call-preview', (c) => postOnCallPreview(c, modules));

@@ -158,14 +158,14 @@ export class Policies {
     if (escalation.repeat?.resetRecipientStates)
       note(
         'approximated',
-        'Opsgenie withdraws an acknowledgement at each new round. In Tocsin, an acknowledgement lasts until ack_timeout, if you set that key.',
+        'Opsgenie withdraws an acknowledgement at each new round. In Tocsin, an acknowledgement lasts until ack_timeout, if you give the policy that key.',
       );
     const followed = new Set([...seen, escalation.id]);
     return escalation.rules.flatMap((rule) => {
       if (rule.condition === 'if-not-closed')
         note(
           'approximated',
-          'Opsgenie takes a step unless the alert is closed. In Tocsin, an acknowledgement prevents that step too. To page again for an acknowledged alert, set ack_timeout.',
+          'Opsgenie takes a step unless the alert is closed. In Tocsin, an acknowledgement prevents that step too. To page again for an acknowledged alert, give the policy an ack_timeout.',
         );
       else if (rule.condition !== 'if-not-acked' && rule.condition !== '')
         note(

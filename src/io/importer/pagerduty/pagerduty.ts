@@ -37,11 +37,15 @@ async function read(source: Source): Promise<Account> {
     ...schedules.flatMap(membersOf),
   ];
   const people = await readPeople(reading, users, new Set(paged.map(({ id }) => id)));
-  const intakes = await readIntakes(reading, await reportEventRules(reading));
+  const { ackTimeouts, intakes } = await readIntakes(reading, await reportEventRules(reading));
   const routed = new Set(intakes.flatMap(({ routes }) => routes.map(({ policy }) => policy)));
   const withLow = policies.flatMap((policy) =>
     routed.has(lowUrgencyId(policy.id)) ? [policy, withLowUrgency(reading, policy)] : [policy],
   );
+  const timed = withLow.map((policy) => {
+    const ackTimeoutMs = ackTimeouts.get(policy.id);
+    return ackTimeoutMs === undefined ? policy : { ...policy, ackTimeoutMs };
+  });
   const notes = distinctNotes(reading.notes);
-  return { people, schedules, policies: withLow, heartbeats: [], intakes, notes };
+  return { people, schedules, policies: timed, heartbeats: [], intakes, notes };
 }

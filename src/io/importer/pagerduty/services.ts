@@ -64,7 +64,13 @@ type Integration = z.infer<typeof integration>;
 const EVENTS_PATH = '/in/pagerduty/v2/enqueue';
 const WEBHOOK_PATH = '/in/webhook/KEY';
 
-export async function readIntakes(reading: api.Reading, rules: EventRules): Promise<Intake[]> {
+/** The acknowledgement timeout of each policy in milliseconds, by the id of the policy. */
+type AckTimeouts = ReadonlyMap<string, number>;
+
+export async function readIntakes(
+  reading: api.Reading,
+  rules: EventRules,
+): Promise<{ ackTimeouts: AckTimeouts; intakes: Intake[] }> {
   const list = { path: '/services', field: 'services', item: service };
   const listWith = (...included: string[]): Promise<Service[] | null> =>
     api.readList(reading, { ...list, query: { 'include[]': included } }, 'optional');
@@ -77,11 +83,26 @@ export async function readIntakes(reading: api.Reading, rules: EventRules): Prom
     reading.notes.push({ level: 'action', text, subject: null });
   }
   const noteOutgoing = await readOutgoing(reading);
+  const ackTimeouts = ackTimeoutsOf(services ?? []);
   const read = (each: Service): Promise<Intake[]> =>
-    readService(reading, each, rules, noteOutgoing);
-  return (
-    await reading.source.each('Reading the integrations of services', services ?? [], read)
-  ).flat();
+    readService(reading, each, rules, noteOutgoing, ackTimeouts);
+  const intakes = await reading.source.each(
+    'Reading the integrations of services',
+    services ?? [],
+    read,
+  );
+  return { ackTimeouts, intakes: intakes.flat() };
+}
+
+/** PagerDuty has a timeout for each service. A policy gets the shortest timeout of its services, so that no page is lost. */
+function ackTimeoutsOf(services: readonly Service[]): AckTimeouts {
+  const timeouts = new Map<string, number>();
+  for (const each of services) {
+    const ownMs = (each.acknowledgement_timeout ?? 0) * SECOND_MS;
+    for (const { policy } of ownMs > 0 ? routesOf(each) : [])
+      if (policy !== null) timeouts.set(policy, Math.min(ownMs, timeouts.get(policy) ?? Infinity));
+  }
+  return timeouts;
 }
 
 async function readService(
@@ -89,6 +110,7 @@ async function readService(
   of: Service,
   rules: EventRules,
   noteOutgoing: NoteOutgoing,
+  ackTimeouts: AckTimeouts,
 ): Promise<Intake[]> {
   const { source, notes } = reading;
   const { id, name } = api.named(of);
@@ -143,7 +165,7 @@ async function readService(
       const text = `The tools of these intakes do not send PagerDuty's Events API v2, so a new URL may not be enough to get their pages. Follow the advice beside each new URL below, and send a test alert.`;
       note('action', text);
     }
-    noteDifferences(of, note);
+    noteDifferences(of, note, ackTimeouts);
     noteFields(note, of);
     noteOutgoing([id, ...of.teams.map((team) => team.id)], note);
   }
@@ -254,7 +276,7 @@ function policyFor(policy: string, kind: Urgency, isMinor: boolean): string {
 }
 
 /** Reports the settings of a service that its intakes cannot carry over exactly. */
-function noteDifferences(of: Service, note: AddNote): void {
+function noteDifferences(of: Service, note: AddNote, ackTimeouts: AckTimeouts): void {
   const rule = of.incident_urgency_rule;
   if (rule?.type === 'use_support_hours' && supportHoursOf(of) === null) {
     const text = `At PagerDuty, the urgency of these services depends on support hours that the import could not read. Tocsin uses the higher urgency at all hours, so an alert may now wake somebody. To postpone pages to the support hours, give the intake's route "active_time_intervals".`;
@@ -268,9 +290,12 @@ function noteDifferences(of: Service, note: AddNote): void {
     const text = `PagerDuty raises the open incidents of these services to high urgency when the support hours begin. In Tocsin, these alerts get the urgency of a new alert in the support hours, which may be low.`;
     note('action', text);
   }
-  if (of.acknowledgement_timeout) {
-    const text = `PagerDuty pages again if an acknowledged incident of these services stays open for this long. Tocsin has one such timeout for all alerts, and none by default. Set "ack_timeout" in the configuration file.`;
-    note('action', text, durationText(of.acknowledgement_timeout * SECOND_MS));
+  const policyMs = Math.min(
+    ...routesOf(of).map(({ policy }) => ackTimeouts.get(policy ?? '') ?? Infinity),
+  );
+  if (policyMs < (of.acknowledgement_timeout || Infinity) * SECOND_MS) {
+    const text = `These services share their policy with a service that has a shorter acknowledgement timeout. In Tocsin, that timeout is the "ack_timeout" of the policy, so the acknowledged alerts of these services also page again after this time.`;
+    note('approximated', text, durationText(policyMs));
   }
   if (of.auto_resolve_timeout) {
     const text = `PagerDuty resolves the incidents of these services after a timeout. The timeout is now the intake's "close_after", which each repeated trigger restarts.`;

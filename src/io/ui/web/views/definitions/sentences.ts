@@ -114,7 +114,12 @@ export function turnsText(rotation: Definition): string {
 }
 
 /** Returns the sentences that follow the steps of a policy. */
-export function policyRemarks({ ack_hold, steps, urgency }: Definition): readonly string[] {
+export function policyRemarks({
+  ack_hold,
+  ack_timeout,
+  steps,
+  urgency,
+}: Definition): readonly string[] {
   const wait = lengthText(mapsOf(steps).at(-1)?.['wait']) || 'the repeat interval of the route';
   return [
     `Without an acknowledgement, it begins again after ${wait}.`,
@@ -122,6 +127,9 @@ export function policyRemarks({ ack_hold, steps, urgency }: Definition): readonl
     /[1-9]/.test(textOf(ack_hold))
       ? `An acknowledgement holds similar alerts for ${lengthText(ack_hold)}.`
       : '',
+    textOf(ack_timeout) === ''
+      ? ''
+      : `An acknowledged alert that still fires pages again after ${lengthText(ack_timeout)}.`,
   ].filter(Boolean);
 }
 

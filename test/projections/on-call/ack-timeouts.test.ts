@@ -1,0 +1,91 @@
+/** How long an acknowledgement lasts under the `ack_timeout` of policies and of the file. */
+
+import { expect, it } from 'vitest';
+import type { Config } from '../../../src/commands/config/config.ts';
+import { labelsFrom } from '../../../src/commands/labels.ts';
+import { heldBackBy } from '../../../src/io/daemon/config/versioned-settings.ts';
+import { configOf } from '../../../src/projections/match/routing.ts';
+import { get } from '../../../src/projections/store/table.ts';
+import { matchers } from '../../support/scenario-config.ts';
+import { Desk } from '../../support/scenario.ts';
+import { A, ack, deskOf, fingerprintOf, MINUTE, onCall, toPeople } from './desk.ts';
+
+/** The alert `A` gets one policy for each of `timeouts`, which are in minutes. Null is a policy without a timeout. */
+function timed(timeouts: readonly (number | null)[], ofFile?: number): Config {
+  const { escalation: _policy, ...root } = onCall().route;
+  const escalations = timeouts.map((minutes, i) => ({
+    name: `policy-${i}`,
+    steps: [{ notify: ['ben'], waitMs: 600 * MINUTE }],
+    ...(minutes !== null && { ackTimeoutMs: minutes * MINUTE }),
+  }));
+  const routes = escalations.map(({ name }) => ({
+    ...root,
+    matchers: matchers('alertname="A"', `without!="${name}"`),
+    escalation: name,
+    continue: true,
+  }));
+  const file = ofFile !== undefined && { ackTimeoutMs: ofFile * MINUTE };
+  return onCall({ escalations, route: { ...root, routes }, ...file });
+}
+
+function minutesLeft(desk: Desk, labels: object): number {
+  const { expiresAt = NaN } = get(desk.state.acks, fingerprintOf(labels)) ?? {};
+  return expiresAt === 0 ? Infinity : (expiresAt - desk.now) / MINUTE;
+}
+
+it.for([
+  [[20], undefined, 20],
+  [[20], 10, 20],
+  [[40, 20], 60, 20],
+  [[40, null], 30, 30],
+  [[40, null], undefined, 40],
+  [[null], undefined, Infinity],
+] as const)(
+  'under policies with %j and a file with %s, it lasts %d minutes',
+  ([own, ofFile, minutes]) => {
+    expect(minutesLeft(ack(deskOf(timed(own, ofFile)).push(A), A), A)).toBe(minutes);
+  },
+);
+
+it('gives each alert of one request its own timeout, and an alert without a policy the timeout of the file', () => {
+  const all = [A, { ...A, without: 'policy-0' }, { alertname: 'B' }];
+  const desk = deskOf(timed([20, 40], 60));
+  for (const each of all) desk.push(each);
+  const terms = { author: 'ana', comment: '', durationMs: null, before: 2 ** 40 };
+  desk.append({ kind: 'ack', alerts: all.map(fingerprintOf), ...terms });
+  expect(all.map((each) => minutesLeft(desk, each))).toEqual([20, 40, 60]);
+});
+
+it('pages again after the timeout, unless the author has given a longer duration', () => {
+  const pagesWith = (durationMs: number | null) =>
+    toPeople(
+      ack(
+        deskOf(timed([20]))
+          .push(A)
+          .at('1:00'),
+        A,
+        'ben',
+        durationMs,
+      )
+        .restarts()
+        .at('40:00'),
+    );
+  expect(pagesWith(null).map((line) => line.split(' |')[0])).toEqual(['0:00 ben', '21:00 ben']);
+  expect(pagesWith(60 * MINUTE)).toHaveLength(1);
+});
+
+it('does not end the acknowledgement of a page by hand', () => {
+  const desk = deskOf(timed([20]));
+  const labels = { alertname: 'TocsinPage', id: 'p1', to: 'policy-0' };
+  const page = { to: 'policy-0', summary: 'Help', author: 'ana' };
+  desk.append({ kind: 'page', labels: labelsFrom(Object.entries(labels)), ...page });
+  expect(minutesLeft(ack(desk, labels), labels)).toBe(Infinity);
+});
+
+it('is refused for a policy until the cluster has reducer version 11', () => {
+  const { command } = configOf(deskOf(timed([20])).state);
+  const refusalsAt = (reducers: number) =>
+    heldBackBy({ ...command, kind: 'config' }, new Desk({ config: onCall(), reducers }).state);
+  expect(refusalsAt(10)).toEqual([expect.stringContaining('ack_timeout of an escalation')]);
+  expect(refusalsAt(11)).toEqual([]);
+});
