@@ -7,6 +7,7 @@
  * log (docs/internals/adr/0005).
  */
 
+import { SUBSCRIPTIONS_MAX } from './kinds.ts';
 import { actorField } from '../actor.ts';
 import { conditionSchema } from './conditions.ts';
 import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
@@ -18,7 +19,7 @@ import { escalationPolicySchema, ESCALATIONS_MAX, URGENCIES } from '../on-call/e
 import { onCallScheduleSchema, SCHEDULES_MAX } from '../on-call/schedules.ts';
 import { matchersSchema, type Matcher } from '../matchers.ts';
 import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
-import { subscriptionSchema, SUBSCRIPTIONS_MAX } from './subscriptions.ts';
+import { subscriptionSchema } from './subscriptions.ts';
 import {
   MalformedCommand,
   flag,

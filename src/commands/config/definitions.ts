@@ -14,7 +14,14 @@ import { LIMITS } from '../limits.ts';
 import { matchersSchema, type Matcher } from '../matchers.ts';
 import { escalationPolicySchema } from '../on-call/escalations.ts';
 import { onCallScheduleSchema } from '../on-call/schedules.ts';
-import { subscriptionSchema, SUBSCRIPTIONS_MAX } from './subscriptions.ts';
+import {
+  DEFINITION_KINDS,
+  DEFINITIONS_MAX,
+  SUBSCRIPTIONS_MAX,
+  type DefinitionKind,
+  type ListName,
+} from './kinds.ts';
+import { subscriptionSchema } from './subscriptions.ts';
 import {
   flag,
   list,
@@ -31,51 +38,7 @@ import {
   type TypeOf,
 } from '../schema.ts';
 
-/** The kinds of definitions that the preview of a check may bring along, because the check may need them. */
-export const ASSUMED_KINDS = [
-  'receivers',
-  'time_intervals',
-  'people',
-  'schedules',
-  'escalations',
-] as const;
-
-export const DEFINITION_KINDS = [
-  'checks',
-  'heartbeats',
-  'monitors',
-  ...ASSUMED_KINDS,
-  'subscriptions',
-  'intakes',
-] as const;
-
-export type DefinitionKind = (typeof DEFINITION_KINDS)[number];
-
-export const ON_CALL_KINDS: readonly DefinitionKind[] = ['people', 'schedules', 'escalations'];
-
-/** Whether the items of a kind have integrations, and so depend on the section `global`. */
-export function hasIntegrations(kind: DefinitionKind): boolean {
-  return kind === 'receivers' || kind === 'people';
-}
-
-/** The kinds of definitions that have routes of their own. */
-export type RoutedKind = 'checks' | 'heartbeats' | 'intakes' | 'subscriptions';
-
-export function isRouted(kind: DefinitionKind): kind is RoutedKind {
-  return hasOwnAlerts(kind) || kind === 'subscriptions';
-}
-
-/** Whether the items of a kind raise alerts, and so have the key `routes`. */
-export function hasOwnAlerts(kind: DefinitionKind): kind is Exclude<RoutedKind, 'subscriptions'> {
-  return kind === 'checks' || kind === 'heartbeats' || kind === 'intakes';
-}
-
-/** The maximum number of definitions of one kind that the API owns. Subscriptions have a lower limit. */
-export const DEFINITIONS_MAX = 10_000;
-
-export function definitionsMaxOf(kind: DefinitionKind): number {
-  return kind === 'subscriptions' ? SUBSCRIPTIONS_MAX : DEFINITIONS_MAX;
-}
+export * from './kinds.ts';
 
 /** The maximum length of one definition as JSON, in characters. */
 export const DEFINITION_TEXT_MAX = 65_536;
@@ -139,38 +102,31 @@ const writtenRouteSchema: Schema<WrittenRoute> = recursive<WrittenRoute>(
  * The parsed form of one definition. Exactly one field is present. It has the name of the list in `Config` to which the
  * definition belongs.
  */
-const modelSchema = record(
-  {},
-  {
-    checks: checkSchema,
-    expressionChecks: expressionCheckSchema,
-    heartbeats: heartbeatSchema,
-    monitors: monitorSchema,
-    receivers: receiverSchema,
-    timeIntervals: timeIntervalSchema,
-    schedules: onCallScheduleSchema,
-    escalations: escalationPolicySchema,
-    subscriptions: subscriptionSchema,
-    intakes: intakeSchema,
-  },
-);
+const modelSchema = record({}, {
+  checks: checkSchema,
+  expressionChecks: expressionCheckSchema,
+  heartbeats: heartbeatSchema,
+  monitors: monitorSchema,
+  receivers: receiverSchema,
+  timeIntervals: timeIntervalSchema,
+  schedules: onCallScheduleSchema,
+  escalations: escalationPolicySchema,
+  subscriptions: subscriptionSchema,
+  intakes: intakeSchema,
+} satisfies Record<ListName, unknown>);
 
 export type Model = TypeOf<typeof modelSchema>;
-export type ListName = keyof Model;
 
-/** The lists of `Config` that hold the items of each kind. A person is a receiver with `isPerson`. */
-export const LISTS_OF: Readonly<Record<DefinitionKind, readonly ListName[]>> = {
-  checks: ['checks', 'expressionChecks'],
-  heartbeats: ['heartbeats'],
-  monitors: ['monitors'],
-  receivers: ['receivers'],
-  time_intervals: ['timeIntervals'],
-  people: ['receivers'],
-  schedules: ['schedules'],
-  escalations: ['escalations'],
-  subscriptions: ['subscriptions'],
-  intakes: ['intakes'],
+/** One function for each list, which takes an item of that list. */
+export type ByList = {
+  readonly [List in ListName]: (item: NonNullable<Model[List]>) => object;
 };
+
+/** Calls the function of `byList` that takes the item of `model`. */
+export function mapModel(model: Model, byList: ByList): object {
+  const [list] = Object.keys(model) as readonly ListName[];
+  return list === undefined ? {} : byList[list](model[list] as never);
+}
 
 const definitionSchema = record({
   /** The item as it was written, in JSON, with its secrets. */
@@ -218,10 +174,4 @@ export type Define = { readonly kind: 'define' } & WithOptional<typeof defineSch
 /** Returns the key of a definition in the state and in the audit, such as `checks/HighLoad`. */
 export function definitionKey(kind: DefinitionKind, ownName: string): string {
   return `${kind}/${ownName}`;
-}
-
-/** Returns the singular of a kind in words, such as `time interval` for `time_intervals`. */
-export function singular(kind: DefinitionKind): string {
-  if (kind === 'escalations') return 'policy';
-  return kind === 'people' ? 'person' : kind.slice(0, -1).replace('_', ' ');
 }

@@ -10,9 +10,6 @@
 import { LIMITS } from '../limits.ts';
 import { record, text } from '../schema.ts';
 
-/** The most subscriptions of the file, and the most subscriptions of the API. Every new alert is tested against them. */
-export const SUBSCRIPTIONS_MAX = 2_000;
-
 /** Returns the receiver that views show for a subscription that has only a policy. No configuration defines it. */
 export function receiverOfSubscription(name: string): string {
   return `(subscription ${name})`;

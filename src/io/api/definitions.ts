@@ -4,12 +4,7 @@
  */
 
 import { z } from 'zod';
-import {
-  DEFINITION_KINDS,
-  hasIntegrations,
-  ON_CALL_KINDS,
-  type DefinitionKind,
-} from '../../commands/config/definitions.ts';
+import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '../../commands/config/definitions.ts';
 import { unknownSchema } from './evaluations.ts';
 import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
 import { optionalTime } from './common-schemas.ts';
@@ -17,14 +12,12 @@ import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
 
-/**
- * Returns the paths at which the definitions of a kind are served, relative to the root of the API. The on-call kinds
- * have no short path, because `/schedules` and `/escalations` answer who is on call and what escalates. Subscriptions
- * have none either.
- */
+/** The kinds that are also served at `/KIND`. The path `/schedules`, by contrast, answers who is on call. */
+const WITH_SHORT_PATH = /^(?:checks|heartbeats|intakes|monitors|receivers|time_intervals)$/;
+
+/** Returns the paths at which the definitions of a kind are served, relative to the root of the API. */
 export function pathsOfKind(kind: DefinitionKind): readonly string[] {
-  const hasShortPath = !ON_CALL_KINDS.includes(kind) && kind !== 'subscriptions';
-  return [...(hasShortPath ? [`/${kind}`] : []), `/definitions/${kind}`];
+  return [...(WITH_SHORT_PATH.test(kind) ? [`/${kind}`] : []), `/definitions/${kind}`];
 }
 
 const unmatchedSchema = z.object({
@@ -261,13 +254,6 @@ const IF_MATCH = inHeader(
   'The version that the definition must have, as given by its `ETag`. Otherwise the response is 412.',
 );
 
-/**
- * Receivers, people and monitors need the scope `admin`, because they make members connect to an address that the client
- * chooses.
- */
-const scopeOf = (kind: DefinitionKind): Operation['scope'] =>
-  hasIntegrations(kind) || kind === 'monitors' ? 'admin' : 'define';
-
 const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] => [
   {
     method: 'GET',
@@ -290,7 +276,7 @@ const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] 
   {
     method: 'PUT',
     path: `${path}/{name}`,
-    scope: scopeOf(kind),
+    scope: KINDS[kind].scope,
     summary: 'Creates or replaces a definition that the API owns.',
     parameters: [
       NAME,
@@ -305,7 +291,7 @@ const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] 
   {
     method: 'DELETE',
     path: `${path}/{name}`,
-    scope: scopeOf(kind),
+    scope: KINDS[kind].scope,
     summary: 'Deletes a definition that the API owns.',
     parameters: [NAME, IF_MATCH],
     answer: json(doneSchema),
@@ -321,7 +307,7 @@ export const DEFINITION_OPERATIONS: readonly Operation[] = [
   ...DEFINITION_KINDS.map((kind): Operation => ({
     method: 'POST',
     path: `/definitions/${kind}/{name}/rename`,
-    scope: scopeOf(kind),
+    scope: KINDS[kind].scope,
     summary:
       'Renames a definition that the API owns, and its references. A reference that cannot follow causes 409 or a warning.',
     parameters: [NAME],

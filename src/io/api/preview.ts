@@ -3,6 +3,7 @@
  */
 
 import { z } from 'zod';
+import { REFERRED_KINDS, type ReferredKind } from '../../commands/config/definitions.ts';
 import { readingsSchema } from './history.ts';
 import { json, type Operation } from './operation.ts';
 import { labels, optionalTime, time } from './common-schemas.ts';
@@ -19,17 +20,14 @@ const lacking = z
   .describe(
     'Definitions to assume, if the routes of the check name a definition that does not exist yet.',
   );
+const assumed = Object.fromEntries(REFERRED_KINDS.map((kind) => [kind, lacking]));
 
 export const previewRequestSchema = z.strictObject({
   check: item.describe('One item of the section `checks`. It replaces a check of the same name.'),
   from: point.describe('A point of the log: an index, a time, or an age such as -12h.'),
   to: point.nullish().describe('Default: now.'),
   plot: z.boolean().optional().describe('With true, the answer has `plot`.'),
-  receivers: lacking,
-  time_intervals: lacking,
-  people: lacking,
-  schedules: lacking,
-  escalations: lacking,
+  ...(assumed as Record<ReferredKind, typeof lacking>),
 });
 
 export const previewSchema = z.object({

@@ -1,15 +1,11 @@
 /** Declares the description of a form, which is derived from the configuration's schemas for the web interface. */
 
-export const FORM_KINDS = [
-  'receivers',
-  'people',
-  'heartbeats',
-  'intakes',
-  'schedules',
-  'escalations',
-  'time_intervals',
-  'subscriptions',
-] as const;
+import { DEFINITION_KINDS, type DefinitionKind } from '../../commands/config/definitions.ts';
+
+/** Checks have an editor of their own, and monitors are edited as text. */
+export const FORM_KINDS = DEFINITION_KINDS.filter(
+  (kind) => kind !== 'checks' && kind !== 'monitors',
+);
 
 export type FormKind = (typeof FORM_KINDS)[number];
 
@@ -73,7 +69,7 @@ export interface FormField {
   /** The values of a choice. */
   readonly options?: readonly string[];
   /** The kinds of definitions that a name may refer to. */
-  readonly refersTo?: readonly FormKind[];
+  readonly refersTo?: readonly DefinitionKind[];
   /** Sets of keys of a group, of which only one set may be used. */
   readonly variants?: readonly { readonly title: string; readonly keys: readonly string[] }[];
   /** The field for each item of a list or map. */
@@ -83,7 +79,7 @@ export interface FormField {
 }
 
 type Wording = 'title' | 'help' | 'placeholder' | 'noun';
-type Behaviour = 'proposal' | 'options' | 'refersTo' | 'variants' | 'canGenerate' | 'isMultiline';
+type Behaviour = 'proposal' | 'options' | 'variants' | 'canGenerate' | 'isMultiline';
 
 /** What a form adds to the field that it derives from a key's schema. The hint of a list or map applies to its items too. */
 export interface Hint extends Pick<FormField, Wording | Behaviour> {

@@ -9,7 +9,7 @@
 import {
   definitionKey,
   isRouted,
-  LISTS_OF,
+  KINDS,
   ON_CALL_KINDS,
   type Define,
   type DefinitionChange,
@@ -48,15 +48,6 @@ import { definitionsOf } from './claims.ts';
  * the commit, so it must have far fewer requests than this in flight.
  */
 export const DEFINE_REQUESTS_KEPT = 256;
-
-/** The kinds of definitions that only produce or route readings and alerts. They cannot change a shift or a shift notice. */
-const SOURCE_KINDS: readonly DefinitionKind[] = [
-  'checks',
-  'heartbeats',
-  'intakes',
-  'monitors',
-  'subscriptions',
-];
 
 const AUDITED = {
   created: 'createDefinition',
@@ -106,7 +97,8 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
     yield* reroute(tx, rerouted);
   yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   if (namesOf('monitors').size > 0) yield* reloadPolls(tx);
-  if (changes.some(({ kind }) => !SOURCE_KINDS.includes(kind)))
+  // The other kinds cannot change a shift or a shift notice.
+  if (changes.some(({ kind }) => KINDS[kind].role === 'is referred to'))
     yield* reloadWatches(tx, last.command.config, pairing);
   for (const name of namesOf('escalations')) tx.changedPolicies.add(name);
   for (const name of namesOf('schedules')) tx.changedSchedules.add(name);
@@ -188,7 +180,7 @@ function* changedConfig(
   const isSame = all.length === before.routes.length && all.every((x, i) => x === before.routes[i]);
   const merged = withLists(config, changedLists(config, changes));
   const hasOtherCounts = changes.some(({ kind }) =>
-    LISTS_OF[kind].some((list) => LATER_LISTS.includes(list)),
+    KINDS[kind].lists.some((list) => LATER_LISTS.includes(list)),
   );
   const defined = {
     ofFile: hasOtherCounts ? countsOf(fileConfigOf(config), merged) : before.ofFile,

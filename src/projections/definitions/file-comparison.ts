@@ -6,7 +6,7 @@
  */
 
 import type { ApplyConfig, Config, Receiver, Route } from '../../commands/config/config.ts';
-import { isRouted, LISTS_OF, type ListName } from '../../commands/config/definitions.ts';
+import { isRouted, KINDS, type ListName } from '../../commands/config/definitions.ts';
 import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import type { Heartbeat } from '../../commands/input/heartbeats.ts';
 import type { Labels } from '../../commands/labels.ts';
@@ -64,7 +64,7 @@ export function* fileComparison(
     routeMeaning(route, route.labels, route.routes.map(ofDefined));
   return ({ kind, name, routes }) => {
     const meaningIn = (items: ItemsByName): readonly object[] =>
-      LISTS_OF[kind].flatMap((list) =>
+      KINDS[kind].lists.flatMap((list) =>
         (items.get(`${list}/${name}`) ?? []).map((item) => meaningOf(list, item)),
       );
     if (!isSameData(meaningIn(ofApi), meaningIn(ofFile))) return false;

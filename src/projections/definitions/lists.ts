@@ -7,7 +7,7 @@
 
 import type { ApplyConfig, Config } from '../../commands/config/config.ts';
 import {
-  LISTS_OF,
+  KINDS,
   type DefinitionChange,
   type DefinitionKind,
   type ListName,
@@ -22,14 +22,19 @@ interface Named {
 
 type Lists = Readonly<Record<ListName, readonly Named[]>>;
 
-export const LIST_NAMES: readonly ListName[] = [...new Set(Object.values(LISTS_OF).flat())];
-/** Released states have no count for these lists in `Defined.ofFile`, and their hashes must stay the same. */
-export const LATER_LISTS: readonly ListName[] = [
-  'schedules',
-  'escalations',
-  'subscriptions',
-  'intakes',
+export const LIST_NAMES: readonly ListName[] = [
+  ...new Set(Object.values(KINDS).flatMap(({ lists }) => lists)),
 ];
+/** The lists that always have a count in `Defined.ofFile`. Another list here would change the hashes of released states. */
+const FIRST_LISTS = [
+  'checks',
+  'expressionChecks',
+  'heartbeats',
+  'monitors',
+  'receivers',
+  'timeIntervals',
+];
+export const LATER_LISTS = LIST_NAMES.filter((list) => !FIRST_LISTS.includes(list));
 /** The lists that are omitted from a configuration when they are empty. */
 const OPTIONAL_LISTS: readonly ListName[] = ['expressionChecks', 'heartbeats', ...LATER_LISTS];
 
@@ -53,7 +58,7 @@ export function isOfKind(kind: DefinitionKind, { isPerson = false }: Named): boo
 
 /** Returns the items of a kind that the API owns. */
 export function definedOfKind(config: MergedConfig, kind: DefinitionKind): readonly Named[] {
-  return LISTS_OF[kind]
+  return KINDS[kind].lists
     .flatMap((list) => definedIn(config, list))
     .filter((item) => isOfKind(kind, item));
 }
@@ -108,7 +113,7 @@ export function fileCommandOf({ command }: Pick<AppliedConfig, 'command'>): Appl
 
 const itemsByList = new WeakMap<readonly Named[], ReadonlyMap<string, Named>>();
 
-function itemNamed(config: Config, list: ListName, name: string): Named | undefined {
+export function itemNamed(config: Config, list: ListName, name: string): Named | undefined {
   const items = itemsIn(config, list);
   const byName = itemsByList.get(items) ?? new Map(items.map((each) => [each.name, each]));
   itemsByList.set(items, byName);
@@ -117,7 +122,7 @@ function itemNamed(config: Config, list: ListName, name: string): Named | undefi
 
 /** Whether the configuration has an item of this kind and name. */
 export function hasItem(config: Config, kind: DefinitionKind, name: string): boolean {
-  return LISTS_OF[kind].some((list) => {
+  return KINDS[kind].lists.some((list) => {
     const item = itemNamed(config, list, name);
     return item !== undefined && isOfKind(kind, item);
   });
@@ -125,7 +130,7 @@ export function hasItem(config: Config, kind: DefinitionKind, name: string): boo
 
 /** Whether the file has a definition of this kind and name. Receivers and people count as one kind. */
 export function isInFile(file: Config, kind: DefinitionKind, name: string): boolean {
-  return LISTS_OF[kind].some((list) => itemNamed(file, list, name) !== undefined);
+  return KINDS[kind].lists.some((list) => itemNamed(file, list, name) !== undefined);
 }
 
 /**
@@ -137,7 +142,7 @@ export function changedLists(config: Config, changes: readonly DefinitionChange[
   for (const list of LIST_NAMES) {
     const wanted = new Map<string, Named | undefined>();
     for (const { definition, kind, name } of changes) {
-      if (LISTS_OF[kind].includes(list)) wanted.set(name, definition?.model[list]);
+      if (KINDS[kind].lists.includes(list)) wanted.set(name, definition?.model[list]);
     }
     if (wanted.size === 0) continue;
     const before = itemsIn(config, list);

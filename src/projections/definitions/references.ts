@@ -7,15 +7,13 @@ import type { Config } from '../../commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
+  NOTIFIED_KINDS,
   singular,
   type Definition,
   type DefinitionKind,
   type WrittenRoute,
 } from '../../commands/config/definitions.ts';
 import { hasItem } from './lists.ts';
-
-/** The kinds that a step of an escalation can notify. They share one namespace. */
-export const NOTIFIED_KINDS: readonly DefinitionKind[] = ['receivers', 'people', 'schedules'];
 
 /** Stands in place of the kind in the use of an escalation step, because a step names any of {@link NOTIFIED_KINDS}. */
 const NOTIFIED = 'notified';
@@ -25,7 +23,7 @@ export interface DefinitionName {
   readonly name: string;
 }
 
-/** Returns the uses of a definition, without duplicates. */
+/** Returns the uses of a definition, without duplicates. The state stores them, so a change needs a fold rule. */
 export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>): readonly string[] {
   const intervalsOf = (timed: Pick<WrittenRoute, 'activeIntervals' | 'muteIntervals'>): string[] =>
     [...timed.muteIntervals, ...timed.activeIntervals].map((each) => `time_intervals/${each}`);

@@ -9,11 +9,12 @@
 
 import type { Config } from '../../commands/config/config.ts';
 import {
+  DEFINITION_KINDS,
   definitionKey,
-  definitionsMaxOf,
+  DEFINITIONS_MAX,
   hasIntegrations,
-  isRouted,
-  LISTS_OF,
+  KINDS,
+  NOTIFIED_KINDS,
   singular,
   type Define,
   type DefinitionChange,
@@ -39,7 +40,6 @@ import {
 import {
   keysOfUse,
   kindOfNamesake,
-  NOTIFIED_KINDS,
   referenceTestOf,
   titleOf,
   titleOfUse,
@@ -194,17 +194,18 @@ function refusalIfTooMany(
   changes: readonly DefinitionChange[],
 ): DefinitionRefusal | null {
   const countIn = (config: Config, kind: DefinitionKind): number =>
-    LISTS_OF[kind].reduce((sum, list) => {
+    KINDS[kind].lists.reduce((sum, list) => {
       const items = itemsIn(config, list);
       return (
         sum + (hasIntegrations(kind) ? items.filter((each) => isOfKind(kind, each)) : items).length
       );
     }, 0);
+  const maxOf = (kind: DefinitionKind): number => KINDS[kind].max ?? DEFINITIONS_MAX;
   const full = [...new Set(changes.map(({ kind }) => kind))].find(
-    (kind) => countIn(after, kind) - countIn(file, kind) > definitionsMaxOf(kind),
+    (kind) => countIn(after, kind) - countIn(file, kind) > maxOf(kind),
   );
   if (full === undefined) return null;
-  const message = `the API owns at most ${definitionsMaxOf(full)} ${full.replace('_', ' ')}: delete some, or move them into the file with tocsin definition export`;
+  const message = `the API owns at most ${maxOf(full)} ${full.replace('_', ' ')}: delete some, or move them into the file with tocsin definition export`;
   return { code: 'limit', message };
 }
 
@@ -216,7 +217,7 @@ function* refusalIfInUse(
   const deleted = new Set(
     changes
       .filter((each) => each.definition === null)
-      .filter(({ kind }) => !isRouted(kind) && kind !== 'monitors')
+      .filter(({ kind }) => KINDS[kind].role === 'is referred to')
       .map(({ kind, name }) => definitionKey(kind, name)),
   );
   if (deleted.size === 0) return null;
@@ -289,11 +290,9 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<strin
  * file now has.
  */
 export function withRemaining(file: Config, applied: MergedConfig): Config {
-  const pairs = Object.entries(LISTS_OF).flatMap(([kind, lists]) =>
-    lists.map((list) => {
-      const own = definedIn(applied, list).filter(
-        ({ name }) => !isInFile(file, kind as DefinitionKind, name),
-      );
+  const pairs = DEFINITION_KINDS.flatMap((kind) =>
+    KINDS[kind].lists.map((list) => {
+      const own = definedIn(applied, list).filter(({ name }) => !isInFile(file, kind, name));
       const ofFile = file[list] ?? [];
       return [list, own.length === 0 ? ofFile : [...ofFile, ...own]] as const;
     }),

@@ -9,8 +9,12 @@
 
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
-import { definitionKey } from '../../../commands/config/definitions.ts';
-import { NOTIFIED_KINDS } from '../../../projections/definitions/references.ts';
+import {
+  DEFINITION_KINDS,
+  definitionKey,
+  KINDS,
+  NOTIFIED_KINDS,
+} from '../../../commands/config/definitions.ts';
 import { doneSchema, pathsOfKind, type DefinitionKind } from '../../api/definitions.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { jsonOf } from '../../config/files/json.ts';
@@ -29,22 +33,9 @@ import {
   type FileItem,
 } from './definition-file.ts';
 
-/**
- * The order in which kinds are applied. A definition refers only to earlier kinds, except that a receiver may name
- * another receiver as its fallback.
- */
-const KINDS_IN_ORDER: readonly DefinitionKind[] = [
-  'time_intervals',
-  'receivers',
-  'people',
-  'schedules',
-  'escalations',
-  'subscriptions',
-  'monitors',
-  'checks',
-  'heartbeats',
-  'intakes',
-];
+const KINDS_IN_ORDER = DEFINITION_KINDS.toSorted(
+  (a, b) => KINDS[a].applyOrder - KINDS[b].applyOrder,
+);
 
 const storedSchema = z.object({
   name: z.string(),

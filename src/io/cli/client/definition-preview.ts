@@ -21,7 +21,7 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import { readDefinitionFile } from './definition-file.ts';
-import { ASSUMED_KINDS } from '../../../commands/config/definitions.ts';
+import { REFERRED_KINDS } from '../../../commands/config/definitions.ts';
 
 export interface PreviewFlags extends NodeFlags {
   readonly from: string;
@@ -53,7 +53,7 @@ export async function previewDefinitions(
     return printFailure({ exit: EXIT.refused, message }, io);
   }
   // Leave out the kinds that the file does not have, because a node of an earlier release refuses unknown keys.
-  const assumed = ASSUMED_KINDS.filter((kind) => itemsOf(kind).length > 0).map(
+  const assumed = REFERRED_KINDS.filter((kind) => itemsOf(kind).length > 0).map(
     (kind) => [kind, itemsOf(kind).map(({ definition }) => definition)] as const,
   );
   const { from, to } = flags;

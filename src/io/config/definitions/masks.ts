@@ -3,9 +3,9 @@
  * definitions. It is only a warning, because earlier releases accepted such files.
  */
 
-import type { DefinitionKind } from '../../../commands/config/definitions.ts';
+import { DEFINITION_KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import { isFields, Scalar, type Path, type Value } from '../../schema/tree.ts';
-import { isMasked } from './written.ts';
+import { hasSecrets, isMasked } from './written.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { SECRET } from '../redact.ts';
@@ -20,7 +20,7 @@ const MESSAGE = `${SECRET} only stands for a hidden secret`;
 const HINT = 'write the real value here';
 
 export function warnOfMasks(reader: Reader): readonly MaskedSecret[] {
-  return (['heartbeats', 'intakes', 'monitors', 'receivers', 'people'] as const).flatMap((kind) =>
+  return DEFINITION_KINDS.filter(hasSecrets).flatMap((kind) =>
     reader.items(reader.sections[kind], [kind]).flatMap(([item, at]) => {
       const name = isFields(item) && item['name'] instanceof Scalar ? item['name'].text : '';
       return masksIn(kind, item, []).map((below) => {

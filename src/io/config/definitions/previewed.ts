@@ -4,8 +4,8 @@
  */
 
 import {
-  ASSUMED_KINDS,
   definitionKey,
+  REFERRED_KINDS,
   singular,
   type DefinitionChange,
   type DefinitionKind,
@@ -36,7 +36,7 @@ export function readPreviewed(
   { applied, classicNames }: DefinitionContext,
 ): ReadPreviewed {
   const { check } = written;
-  const assumed = ASSUMED_KINDS.flatMap((kind) =>
+  const assumed = REFERRED_KINDS.flatMap((kind) =>
     (written[kind] ?? []).map((item) => ({ kind, name: nameOf(item), item })),
   );
   const context = { applied, classicNames, coming: comingOf(assumed) };

@@ -5,11 +5,12 @@
  * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
+import { isOfKind, itemsIn } from '../../../projections/definitions/lists.ts';
 import type { ApplyConfig, Config, Receiver } from '../../../commands/config/config.ts';
 import {
-  DEFINITION_TEXT_MAX,
   defineSchema,
-  hasOwnAlerts,
+  DEFINITION_TEXT_MAX,
+  KINDS,
   OWN_ROUTES_MAX,
   singular,
   type Definition,
@@ -42,7 +43,7 @@ import { readIntakes } from '../sections/intakes.ts';
 import { readIntervals } from '../sections/intervals.ts';
 import { Keys, type KeyedKind } from '../sections/keys.ts';
 import { readMonitors } from '../sections/monitors.ts';
-import { Names, type NameKind } from '../sections/names.ts';
+import { Names } from '../sections/names.ts';
 import { readEscalations, readSchedules } from '../sections/on-call.ts';
 import { readReceivers } from '../sections/receivers.ts';
 import { readWrittenRoutes } from '../sections/routes.ts';
@@ -145,7 +146,7 @@ export function readDefinition(
     const hint = 'receivers, people and schedules share one set of names';
     reader.problem([kind, 0, 'name'], `a ${singular(namesake)} "${name}" exists already`, hint);
   }
-  const hasRoutes = hasOwnAlerts(kind);
+  const hasRoutes = KINDS[kind].role === 'raises alerts';
   const routes = hasRoutes
     ? readRoutes(reader, names, item, [kind, 0, 'routes'])
     : subscriptions.map(({ route }) => route);
@@ -327,24 +328,10 @@ function readRoutes(
   return [];
 }
 
-function namesOutside(kind: NameKind, { applied, coming = {} }: DefinitionContext): string[] {
-  const { escalations = [], receivers, schedules = [], timeIntervals } = applied.config;
-  const namesOf = (items: readonly { readonly name: string }[]): string[] =>
-    items.map(({ name }) => name);
-  switch (kind) {
-    case 'receiver':
-      return namesOf(receivers.filter((each) => !each.isPerson)).concat(coming.receivers ?? []);
-    case 'person':
-      return namesOf(receivers.filter((each) => each.isPerson)).concat(coming.people ?? []);
-    case 'schedule':
-      return namesOf(schedules).concat(coming.schedules ?? []);
-    case 'escalation':
-      return namesOf(escalations).concat(coming.escalations ?? []);
-    case 'subscription':
-      return [];
-    case 'time interval':
-      return namesOf(timeIntervals).concat(coming.time_intervals ?? []);
-  }
+function namesOutside(kind: DefinitionKind, { applied, coming }: DefinitionContext): string[] {
+  const items = KINDS[kind].lists.flatMap((list) => itemsIn(applied.config, list));
+  const names = items.filter((item) => isOfKind(kind, item)).map(({ name }) => name);
+  return names.concat(coming?.[kind] ?? []);
 }
 
 /**

@@ -3,16 +3,15 @@
  * have the key. Requests are matched by the hash alone.
  */
 
-import type { DefinitionKind } from '../../../commands/config/definitions.ts';
+import { KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
 import { storedKeyOf } from '../../lib/key-hash.ts';
 import { jsonObject } from '../../lib/text/json-values.ts';
 import { scalarText } from '../../schema/tree.ts';
-import { KEYED_KINDS } from '../sections/keys.ts';
 import { treeOf } from './tree.ts';
 
 /** Returns the JSON `text` of a definition with the hash in place of the key. A text without a key is unchanged. */
 export function withHashedKey(kind: DefinitionKind, text: string): string {
-  const item = KEYED_KINDS.some((each) => each === kind) ? jsonObject(text) : null;
+  const item = KINDS[kind].secrets === 'key' ? jsonObject(text) : null;
   const key = scalarText(treeOf(item?.['key'] ?? null));
   if (key === '') return text;
   // If an annotation quotes the key, the key is stored anyway. The API then needs the key, to mask it in the annotation.

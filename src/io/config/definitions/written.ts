@@ -6,7 +6,11 @@
  * expects one, or if it would print exactly as it was written. So no label or token is altered.
  */
 
-import { hasIntegrations, type DefinitionKind } from '../../../commands/config/definitions.ts';
+import {
+  DEFINITION_KINDS,
+  KINDS,
+  type DefinitionKind,
+} from '../../../commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '../../../commands/labels.ts';
 import { isObject } from '../../lib/text/json-values.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
@@ -43,17 +47,10 @@ export function writtenDefinitions(source: string): WrittenDefinitions {
       return { name, json, plainKey: section === 'checks' ? plainKeyOf(item) : null };
     });
   };
+  const byKind = Object.fromEntries(DEFINITION_KINDS.map((kind) => [kind, of(kind)]));
   return {
-    checks: of('checks'),
-    heartbeats: of('heartbeats'),
-    intakes: of('intakes'),
-    monitors: of('monitors'),
-    receivers: of('receivers'),
+    ...(byKind as WrittenDefinitions),
     time_intervals: [...of('mute_time_intervals'), ...of('time_intervals')],
-    people: of('people'),
-    schedules: of('schedules'),
-    escalations: of('escalations'),
-    subscriptions: of('subscriptions'),
   };
 }
 
@@ -69,8 +66,8 @@ export function shownDefinition(kind: DefinitionKind, text: string, tagKey?: str
  * Returns whether a kind of definition can have secrets. The other kinds are never masked: their strings
  * appear in alerts or views anyway, and a masked item could not be copied into the file.
  */
-function hasSecrets(kind: DefinitionKind): boolean {
-  return ['heartbeats', 'intakes', 'monitors'].includes(kind) || hasIntegrations(kind);
+export function hasSecrets(kind: DefinitionKind): boolean {
+  return KINDS[kind].secrets !== 'none';
 }
 
 /** Keys whose values are never masked, because other definitions or alerts show them anyway. */

@@ -2,10 +2,11 @@
  * Derives the form for a kind of definition from the JSON Schema of its section, so that a new key or integration has a
  * field without further code.
  *
- * The schema gives the keys, their types and the secrets. Hints add what a schema does not know: wording, order,
- * proposals, and what a name refers to. A key without a hint is folded away, under its own name.
+ * The schema gives the keys, their types and the secrets. Hints add what a schema does not know: wording, order
+ * and proposals. A key without a hint is folded away, under its own name.
  */
 
+import { kindsNamedAt } from '../../../commands/config/definitions.ts';
 import { NO_PROVIDERS, type FormField, type FormKind, type Hint } from '../../ports/forms.ts';
 import { DURATION } from '../../lib/time/durations.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
@@ -16,11 +17,15 @@ import { COMMON_HINTS, HINTS } from './hints.ts';
 import { withProviderFields } from './provider-fields.ts';
 
 export function formOf(kind: FormKind, providers = NO_PROVIDERS): FormField {
-  return withProviderFields(fieldOf(formsOf(kind), HINTS[kind], { isSecret: false }), providers);
+  const form = fieldOf(formsOf(kind), HINTS[kind], { kind, path: [], isSecret: false });
+  return withProviderFields(form, providers);
 }
 
 /** What a field inherits from the fields around it. */
 interface Surroundings {
+  readonly kind: FormKind;
+  /** The keys that lead to the field. */
+  readonly path: readonly string[];
   readonly isSecret: boolean;
   /** The default of each key, if the field is an integration or a list of integrations. */
   readonly defaults?: Readonly<Record<string, unknown>> | undefined;
@@ -36,15 +41,18 @@ function fieldOf(forms: readonly JsonSchema[], hint: Hint, around: Surroundings)
   if (type === 'group') return { ...words, type, fields: fieldsOf(form, hint, around) };
   if (type === 'list' || type === 'map') {
     const { help: _help, proposal: _proposal, title: _title, ...ofItem } = hint;
-    const { options: _options, placeholder: _placeholder, refersTo: _refersTo, ...ofAll } = words;
+    const { options: _options, placeholder: _placeholder, ...ofAll } = words;
     const below = formsBelow([form], type === 'list' ? null : '');
     return { ...ofAll, type, item: fieldOf(below, ofItem, { ...around, isSecret }) };
   }
   const options = hint.options ?? form.enum?.filter((each) => typeof each === 'string');
-  const canShare = hint.refersTo !== undefined && others.some((each) => typeOf(each) === 'list');
+  const refersTo = kindsNamedAt(around.kind, around.path.join('.'));
+  const isName = refersTo.length > 0;
+  const canShare = isName && others.some((each) => typeOf(each) === 'list');
   return {
     ...words,
-    type: hinted ?? (hint.refersTo ? 'name' : options ? 'choice' : type),
+    type: hinted ?? (isName ? 'name' : options ? 'choice' : type),
+    ...(isName && { refersTo }),
     ...(options && { options }),
     ...(isSecret && { isSecret }),
     ...(canShare && { canShare }),
@@ -85,6 +93,8 @@ function fieldsOf(form: JsonSchema, hint: Hint, around: Surroundings): readonly 
     };
     const isSecret = around.isSecret || properties[key]?.writeOnly === true;
     const field = fieldOf(formsBelow([form], key), own ?? COMMON_HINTS[key] ?? {}, {
+      kind: around.kind,
+      path: [...around.path, key],
       isSecret,
       defaults,
     });

@@ -20,7 +20,6 @@ const DELIVERY: Readonly<Record<string, Hint | null>> = {
   fallback: {
     title: 'Fallback',
     help: 'Is notified if a channel does not deliver in time.',
-    refersTo: ['receivers'],
     isFolded: true,
   },
   deliver_within: {
@@ -46,7 +45,7 @@ const DELIVERY: Readonly<Record<string, Hint | null>> = {
   },
 };
 
-const INTERVAL: Hint = { refersTo: ['time_intervals'], noun: 'time interval', isFolded: true };
+const INTERVAL: Hint = { noun: 'time interval', isFolded: true };
 const LIKE_ROOT: Hint = { placeholder: 'as the root route', isFolded: true };
 const ZONE: Hint = { title: 'Time zone', type: 'zone', placeholder: 'UTC' };
 
@@ -194,7 +193,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
             title: 'On call together with the rotation before it',
             help: 'The people of both rotations are paged. The rotations stay together when you move them.',
           },
-          people: { title: 'People, in turn', noun: 'person', refersTo: ['people'] },
+          people: { title: 'People, in turn', noun: 'person' },
           start: { title: 'First shift begins', type: 'local-time' },
           shift: { title: 'Each shift lasts', proposal: '1w' },
           end: { title: 'Rotation ends', type: 'local-time', isFolded: true },
@@ -218,11 +217,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         noun: 'step',
         help: 'Until somebody acknowledges, each step is followed by the next. After the last step, the first begins again.',
         keys: {
-          notify: {
-            title: 'Notify',
-            noun: 'recipient',
-            refersTo: ['schedules', 'people', 'receivers'],
-          },
+          notify: { title: 'Notify', noun: 'recipient' },
           wait: { title: 'Then wait', proposal: '10m' },
         },
       },
@@ -254,12 +249,10 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       matchers: { title: 'Alerts with these labels', type: 'matchers' },
       escalation: {
         title: 'Page through this policy',
-        refersTo: ['escalations'],
         help: 'The policy pages people until somebody acknowledges.',
       },
       receiver: {
         title: 'Notify this receiver',
-        refersTo: ['receivers'],
         help: "For example, the team's chat. Choose a policy, a receiver, or both.",
       },
       name: { title: 'Name', placeholder: 'e.g. production' },

@@ -42,7 +42,7 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   const given = reader.read(deliveryFailuresFields, reader.sections[SECTION], [SECTION]);
   if (given === undefined) return config;
   const { after = AFTER_MS, receiver, severity } = given;
-  names.require(['receiver'], receiver, [SECTION, 'receiver']);
+  names.require(['receivers'], receiver, [SECTION, 'receiver']);
   const integrations = config.receivers.find((each) => each.name === receiver)?.integrations ?? [];
   if (integrations.length > 0 && integrations.every(isForward)) {
     const message = `"${receiver}" only forwards, so it cannot report that its own target is down`;

@@ -36,7 +36,7 @@ export function withDeliveryKeys(
     if ((value[key] ?? null) === null || (value[other] ?? null) !== null) continue;
     reader.problem([...path, key], `needs ${other}`, `add ${other}: ${example}`);
   }
-  if (fallback !== undefined) names.require(['receiver'], fallback, [...path, 'fallback']);
+  if (fallback !== undefined) names.require(['receivers'], fallback, [...path, 'fallback']);
   const keyed = receiver.integrations.find(isKeyedByGroup);
   if (digest !== undefined && keyed !== undefined) {
     const what = `${keyed.type}_configs${keyed.type === 'slack' ? ' with update_message' : ''}`;

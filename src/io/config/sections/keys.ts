@@ -1,16 +1,23 @@
 /** Validates the secret keys of heartbeats and intakes. No problem or warning ever quotes a key. */
 
-import { singular } from '../../../commands/config/definitions.ts';
+import {
+  DEFINITION_KINDS,
+  KINDS,
+  singular,
+  type KindWith,
+} from '../../../commands/config/definitions.ts';
 import { KEY_LENGTH_MIN } from '../../../commands/input/heartbeats.ts';
 import { hashInStoredKey, keyHashOf } from '../../lib/key-hash.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
-/** The sections whose items have a key. */
-export const KEYED_KINDS = ['heartbeats', 'intakes'] as const;
+export type KeyedKind = KindWith<{ secrets: 'key' }>;
 
-export type KeyedKind = (typeof KEYED_KINDS)[number];
+/** The sections whose items have a key. */
+export const KEYED_KINDS = DEFINITION_KINDS.filter(
+  (kind): kind is KeyedKind => KINDS[kind].secrets === 'key',
+);
 
 const KEY_LENGTH = { min: KEY_LENGTH_MIN, max: 256 };
 export const KEY_HINT = 'use the output of uuidgen';

@@ -2,6 +2,7 @@
  * Reads `schedules`, `escalations` and `ack_timeout`. If the file omits one of these keys, the model omits its field.
  */
 
+import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import type { Config } from '../../../commands/config/config.ts';
 import { ESCALATIONS_MAX, type EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import {
@@ -15,7 +16,7 @@ import type { Path, Value } from '../../schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { SchedulePosition } from '../schedule-gaps.ts';
-import { NOTIFIED, type Names } from './names.ts';
+import type { Names } from './names.ts';
 import { escalationFields, period, scheduleFields } from './on-call-fields.ts';
 
 export function readOnCall(
@@ -56,7 +57,7 @@ export function readSchedules(
       const people = rotation.people.map((turn, i) => readTurn(names, turn, [...at, 'people', i]));
       for (const key of ['mute_time_intervals', 'active_time_intervals'] as const) {
         for (const [i, interval] of (rotation[key] ?? []).entries()) {
-          names.require(['time interval'], interval, [...at, key, i]);
+          names.require(['time_intervals'], interval, [...at, key, i]);
         }
       }
       return {
@@ -83,22 +84,22 @@ export function readSchedules(
 /** Validates the names of a turn. A list of one person becomes that person's name, because both mean the same. */
 function readTurn(names: Names, turn: Turn, path: Path): Turn {
   if (typeof turn === 'string') {
-    names.require(['person'], turn, path);
+    names.require(['people'], turn, path);
     return turn;
   }
-  for (const [i, person] of turn.entries()) names.require(['person'], person, [...path, i]);
+  for (const [i, person] of turn.entries()) names.require(['people'], person, [...path, i]);
   return turn.length === 1 ? (turn[0] ?? turn) : turn;
 }
 
 export function readEscalations(reader: Reader, names: Names): readonly EscalationPolicy[] {
-  names.requireUnique(['escalation']);
+  names.requireUnique(['escalations']);
   return itemsOf(reader, 'escalations', ESCALATIONS_MAX).flatMap(([value, path]) => {
     const given = reader.read(escalationFields, value, path);
     if (given === undefined) return [];
     const { steps: givenSteps, ...keys } = given;
     const steps = givenSteps.map(({ notify, wait = null }, position) => {
       for (const [i, name] of notify.entries()) {
-        names.require(NOTIFIED, name, [...path, 'steps', position, 'notify', i]);
+        names.require(NOTIFIED_KINDS, name, [...path, 'steps', position, 'notify', i]);
       }
       return { notify, waitMs: wait };
     });

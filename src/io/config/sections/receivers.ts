@@ -7,6 +7,7 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
+import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config/config.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -31,7 +32,7 @@ import {
   takesNotices,
 } from '../../../projections/notifications/notices.ts';
 import { serves } from '../../../projections/on-call/urgency.ts';
-import { NOTIFIED, type Names } from './names.ts';
+import type { Names } from './names.ts';
 import { period, deliveryFields, shiftNoticeField, urgencyField } from './on-call-fields.ts';
 import {
   refuseFallbackCycles,
@@ -126,7 +127,7 @@ export function readReceivers(
       reader.problem(path, `there are over ${RECEIVERS_MAX} receivers and people`);
     }
   }
-  names.requireUnique(NOTIFIED);
+  names.requireUnique(NOTIFIED_KINDS);
   refuseSharedIdentities(reader, placed);
   refuseFallbackCycles(reader, placed);
   warnOfEmptyFallbacks(reader, placed);

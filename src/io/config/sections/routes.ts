@@ -255,11 +255,11 @@ export function checkRouteSettings(reader: Reader, names: Names, given: Given, p
     const name = given[key] ?? '';
     const meansOff = key === 'escalation' && /^(?:none|no|off|false)$/i.test(name);
     const hint = meansOff ? SWITCH_OFF_HINT : undefined;
-    if (name !== '') names.require([key], name, [...path, key], hint);
+    if (name !== '') names.require([`${key}s`], name, [...path, key], hint);
   }
   for (const key of ['mute_time_intervals', 'active_time_intervals'] as const) {
     for (const [i, interval] of (given[key] ?? []).entries()) {
-      names.require(['time interval'], interval, [...path, key, i]);
+      names.require(['time_intervals'], interval, [...path, key, i]);
     }
   }
   const groupBy = given.group_by ?? [];

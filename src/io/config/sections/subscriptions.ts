@@ -1,12 +1,10 @@
 /** Reads the section `subscriptions`. Each subscription becomes one route that is tried beside the routing tree. */
 
+import { SUBSCRIPTIONS_MAX } from '../../../commands/config/kinds.ts';
 import type { Config, Route } from '../../../commands/config/config.ts';
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import { routeOfSubscription } from '../../../commands/config/route-inheritance.ts';
-import {
-  SUBSCRIPTION_NAME_MAX,
-  SUBSCRIPTIONS_MAX,
-} from '../../../commands/config/subscriptions.ts';
+import { SUBSCRIPTION_NAME_MAX } from '../../../commands/config/subscriptions.ts';
 import { fields, name } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { LabelFields } from '../label-fields.ts';
@@ -38,7 +36,7 @@ export function readSubscriptions(reader: Reader, names: Names): readonly Writte
     );
     return [];
   }
-  names.requireUnique(['subscription']);
+  names.requireUnique(['subscriptions']);
   const schema = subscriptionFields(reader.labels);
   return items.flatMap(([value, path]) => {
     const given = reader.read(schema, value, path);

@@ -12,7 +12,7 @@ import { auditText } from '../../../commands/cluster/admin.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
-  LISTS_OF,
+  KINDS,
   type DefinitionChange,
   type Model,
 } from '../../../commands/config/definitions.ts';
@@ -41,7 +41,7 @@ type OldDefinition = readonly [key: string, row: DefinitionRow, model: Model];
 export function definitionsToCarry({ config, definitions }: State): readonly OldDefinition[] {
   const all = new Map<string, OldDefinition>();
   for (const kind of DEFINITION_KINDS) {
-    for (const list of LISTS_OF[kind]) {
+    for (const list of KINDS[kind].lists) {
       for (const item of config === null ? [] : definedIn(config.command.config, list)) {
         const key = definitionKey(kind, item.name);
         const row = get(definitions, key);

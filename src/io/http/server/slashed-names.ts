@@ -4,7 +4,7 @@
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { DEFINITION_KINDS, LISTS_OF } from '../../../commands/config/definitions.ts';
+import { DEFINITION_KINDS, KINDS } from '../../../commands/config/definitions.ts';
 import { itemsIn } from '../../../projections/definitions/lists.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { OPERATIONS } from '../../api/operations.ts';
@@ -18,7 +18,7 @@ const NAMED_ROUTES = OPERATIONS.filter(({ path }) => path.includes('{name}'))
     const [before = '', after = ''] = path.split('{name}');
     const kind = DEFINITION_KINDS.find((each) => before.endsWith(`/${each}/`));
     const rest = new RegExp(`^(.+)(${after.replaceAll(/\{\w+\}/g, '[^/]+')})$`);
-    return { method, before, rest, lists: kind === undefined ? [] : LISTS_OF[kind] };
+    return { method, before, rest, lists: kind === undefined ? [] : KINDS[kind].lists };
   });
 
 /** Returns the function that escapes the slashes of the name in a path. It returns any other path as it is. */

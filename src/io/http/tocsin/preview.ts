@@ -12,7 +12,7 @@ import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { askHistory } from '../history.ts';
-import { ASSUMED_KINDS } from '../../../commands/config/definitions.ts';
+import { REFERRED_KINDS } from '../../../commands/config/definitions.ts';
 
 /** The maximum number of JSON values in the body, as many as the longest definition can have. */
 const VALUES_MAX = 65_536;
@@ -22,7 +22,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
   from: 'a point of the log, such as "-12h" or "2026-01-05T03:00:00Z"',
   to: 'a point of the log, such as "-1h" or "now"',
   plot: 'true or false',
-  ...Object.fromEntries(ASSUMED_KINDS.map((kind) => [kind, 'a list of JSON objects'])),
+  ...Object.fromEntries(REFERRED_KINDS.map((kind) => [kind, 'a list of JSON objects'])),
 };
 
 export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

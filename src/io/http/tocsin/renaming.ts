@@ -5,7 +5,11 @@
  * reference. With separate requests, a running escalation would take the new name for somebody else, and page again.
  */
 
-import { definitionKey, type DefinitionKind } from '../../../commands/config/definitions.ts';
+import {
+  definitionKey,
+  kindsNamedAt,
+  type DefinitionKind,
+} from '../../../commands/config/definitions.ts';
 import { quotedLabelText, type Matcher } from '../../../commands/matchers.ts';
 import { hasItem } from '../../../projections/definitions/lists.ts';
 import { keysOfUse, titleOf } from '../../../projections/definitions/references.ts';
@@ -27,17 +31,7 @@ import type { HttpModules } from '../modules.ts';
 /** The most definitions that may refer to a renamed definition, because planning their changes blocks the event loop. */
 const REFERRERS_MAX = 2_000;
 
-/**
- * For each kind, matches the keys of other definitions whose whole value can be its name. The keys are joined by dots,
- * without the positions in lists.
- */
-const NAME_KEYS: Partial<Record<DefinitionKind, RegExp>> = {
-  receivers: /^(?:(?:routes\.)*receiver|fallback|steps\.notify)$/,
-  people: /^(?:rotations\.people|steps\.notify)$/,
-  schedules: /^steps\.notify$/,
-  escalations: /^(?:routes\.)*escalation$/,
-  time_intervals: /^(?:(?:routes|rotations)\.)*(?:mute|active)_time_intervals$/,
-};
+/** These patterns match the path of a key in a definition: the keys joined by dots, without the positions in lists. */
 const PATTERN_KEYS = /^(?:series(?:\.\w+)?|exclude)$/;
 const MATCHER_KEYS = /^(?:routes\.)*matchers$/;
 /** Matches the keys below a route's `match`, and captures the name of the label. */
@@ -88,7 +82,7 @@ export function* planRename(
     const isUser = each.uses.some((use) => use.endsWith(from) && keysOfUse(use).includes(key));
     if (each !== row && !isUser && ownPatterns === undefined && ownLabels.length === 0) continue;
     const value = withTexts(JSON.parse(each.text), '', (text, path) => {
-      if (NAME_KEYS[kind]?.test(path) === true) return text === from ? to : text;
+      if (text === from && kindsNamedAt(each.kind, path).includes(kind)) return to;
       if (PATTERN_KEYS.test(path)) return ownPatterns?.get(text) ?? text;
       if (MATCHER_KEYS.test(path)) return followedMatchers(text, ownLabels, situation);
       const label = MATCH_KEYS.exec(path)?.[1];

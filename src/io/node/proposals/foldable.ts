@@ -12,7 +12,7 @@ import type { Config, Route } from '../../../commands/config/config.ts';
 import {
   definitionKey,
   isRouted,
-  LISTS_OF,
+  KINDS,
   OWN_ROUTES_MAX,
   type DefinitionChange,
   type WrittenRoute,
@@ -82,7 +82,7 @@ function requireDefinitions(changes: readonly DefinitionChange[]): void {
 function problemOfDefinition({ definition, kind, name }: DefinitionChange): string | null {
   if (definition === null) return null;
   const { model, routes } = definition;
-  const own = LISTS_OF[kind].flatMap((list) => model[list] ?? []);
+  const own = KINDS[kind].lists.flatMap((list) => model[list] ?? []);
   if (Object.keys(model).length !== 1 || own[0]?.name !== name) {
     return 'needs exactly one model, of its kind and with its name';
   }

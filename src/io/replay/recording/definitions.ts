@@ -5,22 +5,16 @@
 import {
   DEFINITION_KINDS,
   definitionKey,
-  LISTS_OF,
+  KINDS,
   type Definition,
   type DefinitionChange,
   type Model,
 } from '../../../commands/config/definitions.ts';
-import { definedOfKind, itemsIn } from '../../../projections/definitions/lists.ts';
+import { definedOfKind, itemNamed } from '../../../projections/definitions/lists.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 
 export type WithDefinitions = Pick<State, 'config' | 'definitions'>;
-
-interface Named {
-  readonly name: string;
-}
-
-const byName = new WeakMap<readonly Named[], ReadonlyMap<string, Named>>();
 
 /** Returns the definition of this kind and name, or null if the API does not own that name. */
 export function definitionIn(
@@ -29,11 +23,9 @@ export function definitionIn(
 ): Definition | null {
   const row = get(definitions, definitionKey(kind, name));
   if (row === undefined || config === null) return null;
-  const pairs = LISTS_OF[kind].flatMap((list) => {
-    const items = itemsIn(config.command.config, list);
-    const known = byName.get(items) ?? new Map(items.map((each) => [each.name, each]));
-    byName.set(items, known);
-    return known.has(name) ? [[list, known.get(name)]] : [];
+  const pairs = KINDS[kind].lists.flatMap((list) => {
+    const item = itemNamed(config.command.config, list, name);
+    return item === undefined ? [] : [[list, item]];
   });
   const { attachment, routes, text } = row;
   return { text, attachment, routes, model: Object.fromEntries(pairs) as Model };

@@ -1,6 +1,6 @@
 /** Selects the changes of definitions that belong in the history of an alert. */
 
-import { singular } from '../../../commands/config/definitions.ts';
+import { DEFINITION_KINDS, KINDS, singular } from '../../../commands/config/definitions.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
@@ -13,7 +13,9 @@ import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
 
 /** The kinds of definitions that produce alerts or readings. No route refers to them. */
-export const SOURCE_KINDS: readonly string[] = ['checks', 'heartbeats', 'intakes', 'monitors'];
+export const SOURCE_KINDS = DEFINITION_KINDS.filter(
+  (kind) => KINDS[kind].role === 'raises alerts' || KINDS[kind].role === 'produces readings',
+);
 
 /**
  * Returns the line for a changed definition. Returns null unless the definition is the alert's source, or is

@@ -3,23 +3,21 @@
  * instead of lines of the file.
  */
 
-import type {
-  Condition,
-  Config,
-  Monitor,
-  Route,
-  StateLimits,
-} from '../../../commands/config/config.ts';
+import type { Condition, Config, Route, StateLimits } from '../../../commands/config/config.ts';
 import {
+  KINDS,
+  mapModel,
   singular,
+  type ByList,
   type Definition,
   type DefinitionChange,
+  type DefinitionKind,
   type WrittenRoute,
 } from '../../../commands/config/definitions.ts';
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { fileConfigOf } from '../../../projections/definitions/lists.ts';
+import { fileConfigOf, isOfKind, itemsIn } from '../../../projections/definitions/lists.ts';
 import { indexRules, type ConfiguredRule } from '../../../projections/prometheus/definitions.ts';
 import { shardText } from '../../../projections/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
@@ -55,30 +53,29 @@ export function changesBetween(before: Applied, after: Applied): readonly string
 /** Like {@link changesBetween}. Comparing thousands of receivers takes too long for one turn of a node. */
 export function* changesInSteps(before: Applied, after: Applied): Sentences {
   const [a, b] = [fileConfigOf(before.config), fileConfigOf(after.config)];
+  const changesIn = (kind: DefinitionKind, what = singular(kind)): Sentences => {
+    const comparedIn = (config: Config) =>
+      KINDS[kind].lists.flatMap((list) =>
+        itemsIn(config, list)
+          .filter((item) => isOfKind(kind, item))
+          .map((item) => mapModel({ [list]: item }, COMPARED) as Named),
+      );
+    return namedChanges(what, comparedIn(a), comparedIn(b));
+  };
   const changes: ByField = {
     checks: yield* checkChanges(allChecks(a), allChecks(b)),
     // A reload can turn one kind of check into the other, so both are compared together.
     expressionChecks: [],
-    heartbeats: yield* namedChanges('heartbeat', heartbeatsIn(a), heartbeatsIn(b)),
-    intakes: yield* namedChanges('intake', intakesIn(a), intakesIn(b)),
-    monitors: [
-      ...(yield* namedChanges(
-        'monitor',
-        a.monitors.map(withoutRules),
-        b.monitors.map(withoutRules),
-      )),
-      ...(yield* ruleChanges(a, b)),
-    ],
+    heartbeats: yield* changesIn('heartbeats'),
+    intakes: yield* changesIn('intakes'),
+    monitors: [...(yield* changesIn('monitors')), ...(yield* ruleChanges(a, b))],
     route: yield* routeChanges('default route', treeOf(a), treeOf(b)),
     subscriptions: yield* namedChanges('subscription', subscriptionsIn(a), subscriptionsIn(b)),
-    receivers: [
-      ...(yield* namedChanges('receiver', receiversIn(a, false), receiversIn(b, false))),
-      ...(yield* namedChanges('person', receiversIn(a, true), receiversIn(b, true))),
-    ],
-    schedules: yield* namedChanges('schedule', schedulesIn(a), schedulesIn(b)),
-    escalations: yield* namedChanges('escalation', escalationsIn(a), escalationsIn(b)),
+    receivers: [...(yield* changesIn('receivers')), ...(yield* changesIn('people'))],
+    schedules: yield* changesIn('schedules'),
+    escalations: yield* changesIn('escalations', 'escalation'),
     ackTimeoutMs: fieldChanges('acknowledgements', ackTimeoutOf(a), ackTimeoutOf(b)),
-    timeIntervals: yield* namedChanges('time interval', a.timeIntervals, b.timeIntervals),
+    timeIntervals: yield* changesIn('time_intervals'),
     inhibitRules: yield* countedChanges('inhibition rule', a.inhibitRules, b.inhibitRules),
     resolveTimeoutMs: fieldChanges('global', globalOf(a), globalOf(b)),
     limits: fieldChanges('limits', limitsOf(before), limitsOf(after)),
@@ -114,27 +111,9 @@ export function definitionChanges(
     return fieldChanges(what, old ?? {}, now ?? {});
   }
   return [
-    ...fieldChanges(what, fieldsOf(before), fieldsOf(after)),
+    ...fieldChanges(what, mapModel(before.model, COMPARED), mapModel(after.model, COMPARED)),
     ...runToCompletion(childChanges(`${what}: route `, before.routes, after.routes)),
   ];
-}
-
-function fieldsOf({ model }: Definition): object {
-  const { checks, expressionChecks, heartbeats, monitors, receivers, timeIntervals } = model;
-  const { escalations, intakes, schedules } = model;
-  const check = checks ?? expressionChecks;
-  if (check !== undefined) return keysOf(check);
-  const [keys] = [
-    ...heartbeatsIn({ heartbeats: heartbeats === undefined ? [] : [heartbeats] }),
-    ...intakesIn({ intakes: intakes === undefined ? [] : [intakes] }),
-    ...receiversIn(
-      { receivers: receivers === undefined ? [] : [receivers] },
-      receivers?.isPerson === true,
-    ),
-    ...schedulesIn({ schedules: schedules === undefined ? [] : [schedules] }),
-    ...escalationsIn({ escalations: escalations === undefined ? [] : [escalations] }),
-  ];
-  return keys ?? monitors ?? timeIntervals ?? {};
 }
 
 /** Returns a string that is equal for two configurations exactly if they differ at most in the path of their file. */
@@ -151,60 +130,45 @@ export function contentOf(applied: Applied): string {
   return textOf(content) ?? '';
 }
 
-/** Returns the heartbeats with their fields named after the keys of the file. */
-function heartbeatsIn({ heartbeats = [] }: Pick<Config, 'heartbeats'>): readonly Named[] {
-  return heartbeats.map(({ cron, intervalMs, keyHash, ...rest }) => ({
+/** For the items of each list, the fields that are compared. They are named after the keys of the file. */
+const COMPARED: ByList = {
+  checks: keysOf,
+  expressionChecks: keysOf,
+  heartbeats: ({ cron, intervalMs, keyHash, ...rest }) => ({
     ...rest,
     ...(cron === null ? { intervalMs } : { cron: cron.expression, location: cron.zone }),
     key: keyHash,
-  }));
-}
+  }),
+  intakes: ({ keyHash, ...rest }) => ({ ...rest, key: keyHash }),
+  monitors: ({ ruleGroups: _ruleGroups, ...rest }) => rest,
+  receivers: (receiver) => {
+    const { integrations, labels = [] } = receiver;
+    const { digest, ...keys } = receiverKeys(receiver);
+    const parts = digest && [`${digest.limit} per ${digest.per}`, ...(digest.except ?? [])];
+    return { integrations, labels, ...keys, digest: parts?.join(' except ') };
+  },
+  schedules: (schedule) => {
+    const { gaps, ...keys } = scheduleKeys(schedule);
+    return { ...keys, ...gaps };
+  },
+  escalations: (policy) => {
+    const keys = policyKeys(policy);
+    return { ...keys, steps: `[${keys.steps.map(stepText).join('; ')}]` };
+  },
+  timeIntervals: (interval) => interval,
+  subscriptions: (subscription) => subscription,
+};
 
-function intakesIn({ intakes = [] }: Pick<Config, 'intakes'>): readonly Named[] {
-  return intakes.map(({ keyHash, ...rest }) => ({ ...rest, key: keyHash }));
-}
-
-function receiversIn(
-  { receivers }: Pick<Config, 'receivers'>,
-  arePeople: boolean,
-): readonly Named[] {
-  return receivers
-    .filter(({ isPerson = false }) => isPerson === arePeople)
-    .map((receiver) => {
-      const { digest, ...keys } = receiverKeys(receiver);
-      return {
-        integrations: receiver.integrations,
-        labels: receiver.labels ?? [],
-        ...keys,
-        digest:
-          digest &&
-          [`${digest.limit} per ${digest.per}`, ...(digest.except ?? [])].join(' except '),
-      };
-    });
-}
-
-function schedulesIn({ schedules = [] }: Pick<Config, 'schedules'>): readonly Named[] {
-  return schedules.map(scheduleKeys).map(({ gaps, ...keys }) => ({ ...keys, ...gaps }));
-}
-
-function escalationsIn({ escalations = [] }: Pick<Config, 'escalations'>): readonly Named[] {
-  return escalations.map(policyKeys).map((keys) => {
-    const steps = keys.steps.map(({ notify, ...others }) => {
-      const settings = Object.entries(others).flatMap(([key, value]) =>
-        value === undefined ? [] : [`${key} ${valueText(key, value)}`],
-      );
-      return [...notify, ...settings].join(', ');
-    });
-    return { ...keys, steps: `[${steps.join('; ')}]` };
-  });
+/** Returns a step of a policy as text, such as `ana, ben, wait 5m`. */
+function stepText({ notify, ...others }: { readonly notify: readonly string[] }): string {
+  const settings = Object.entries(others).filter(([, value]) => value !== undefined);
+  return [...notify, ...settings.map(([key, value]) => `${key} ${valueText(key, value)}`)].join(
+    ', ',
+  );
 }
 
 function ackTimeoutOf({ ackTimeoutMs }: Config): object {
   return { ackTimeoutMs };
-}
-
-function withoutRules({ ruleGroups: _ruleGroups, ...monitor }: Monitor): Named {
-  return monitor;
 }
 
 function* ruleChanges(before: Config, after: Config): Sentences {
@@ -415,9 +379,6 @@ function wholeText(condition: Condition): string {
 
 type AnyRoute = Route | WrittenRoute;
 
-/**
- * Compares two routes and their children. A route has no name, so `route` identifies it by its position in the tree.
- */
 /** Returns the root route without the routes of subscriptions. */
 function treeOf({ route }: Config): AnyRoute {
   return { ...route, routes: route.routes.filter((each) => each.subscription === undefined) };
@@ -433,6 +394,7 @@ function readableRoute({ matchers, ...route }: AnyRoute): object {
   return { ...route, matchers: matchers.map(matcherText).join(' ') || 'none' };
 }
 
+/** Compares two routes and their children. A route has no name, so `route` gives its position in the tree. */
 function* routeChanges(route: string, before: AnyRoute, after: AnyRoute): Sentences {
   const parent = route === 'default route' ? 'route ' : `${route}.`;
   return [

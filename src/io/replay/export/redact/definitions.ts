@@ -9,6 +9,7 @@ import { stringify } from 'yaml';
 import type { Config } from '../../../../commands/config/config.ts';
 import {
   definitionKey,
+  mapModel,
   singular,
   type Definition,
   type DefinitionChange,
@@ -102,6 +103,19 @@ function nameIn(kind: DefinitionKind, name: string, { names }: Context): string 
 
 function definitionWith(kind: DefinitionKind, old: Definition, context: Context): Definition {
   const routes = old.routes.map((route) => redactRoute(route, context));
+  const item = mapModel(old.model, {
+    checks: (model) => checkOf(model, context),
+    expressionChecks: (model) => checkOf(model, context),
+    heartbeats: (model) => heartbeatOf(model, context),
+    intakes: (model) => intakeOf(model, context),
+    receivers: (model) => receiverOf(model, context),
+    schedules: (model) => scheduleOf(model, context),
+    escalations: (model) => policyOf(model, context),
+    timeIntervals: (model) => intervalOf(model, context),
+    // The keys of a subscription are in its route, and monitors are left out.
+    subscriptions: () => ({}),
+    monitors: () => ({}),
+  });
   if (old.model.subscriptions !== undefined) {
     const name = nameIn(kind, old.model.subscriptions.name, context);
     const keys = { name, ...routes.map(routeKeys)[0], continue: undefined, routes: undefined };
@@ -112,21 +126,9 @@ function definitionWith(kind: DefinitionKind, old: Definition, context: Context)
       routes,
     };
   }
-  const item = itemOf(old.model, context);
   const written = routes.length === 0 ? item : { ...item, routes: routes.map(routeKeys) };
   const model = modelOf(kind, item, old.model, context);
   return { text: JSON.stringify(written), attachment: '', model, routes };
-}
-
-function itemOf(model: Model, context: Context): object {
-  const check = model.checks ?? model.expressionChecks;
-  if (check !== undefined) return checkOf(check, context);
-  if (model.heartbeats !== undefined) return heartbeatOf(model.heartbeats, context);
-  if (model.intakes !== undefined) return intakeOf(model.intakes, context);
-  if (model.receivers !== undefined) return receiverOf(model.receivers, context);
-  if (model.schedules !== undefined) return scheduleOf(model.schedules, context);
-  if (model.escalations !== undefined) return policyOf(model.escalations, context);
-  return model.timeIntervals === undefined ? {} : intervalOf(model.timeIntervals, context);
 }
 
 /** No pseudonym has a space, so no redacted item has this name. */

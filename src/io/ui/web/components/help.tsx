@@ -17,7 +17,7 @@ export interface Place {
 }
 
 /** The place that explains each kind of definition, for `<Help {...HELP_OF_KIND[kind]} />`. */
-export const HELP_OF_KIND: Readonly<Record<DefinitionKind | 'subscriptions', Place>> = {
+export const HELP_OF_KIND: Readonly<Record<DefinitionKind, Place>> = {
   checks: { page: 'checks' },
   heartbeats: { page: 'heartbeats' },
   intakes: { page: 'intakes' },

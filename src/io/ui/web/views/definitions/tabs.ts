@@ -1,6 +1,7 @@
 /** The tabs of the views that have several. */
 
 import { watchedLink } from '../../core/attention.ts';
+import { ALL_KINDS, viewOfTab } from '../../core/places.ts';
 import { linkTo } from '../../core/router.ts';
 import { KINDS } from './kinds.ts';
 
@@ -16,20 +17,19 @@ function tabOf(name: string, title: string): Tab {
   return { name, title, link: watchedLink(name) };
 }
 
-function tabsOf(...kinds: readonly (keyof typeof KINDS)[]): readonly Tab[] {
+function tabsOf(view: string): readonly Tab[] {
+  const kinds = ALL_KINDS.filter((kind) => viewOfTab(kind) === view);
   return kinds.map((kind) => tabOf(kind, KINDS[kind].title));
 }
 
+const ROUTING: Tab = { name: 'routing', title: 'Routing', link: linkTo(['routing']) };
+
 /** The tabs by the title of their view. */
 export const TABS: Readonly<Record<'Checks' | 'On call' | 'Notifications', readonly Tab[]>> = {
-  Checks: [
-    ...tabsOf('checks', 'heartbeats', 'intakes', 'monitors'),
-    tabOf('rules', 'Rules'),
-    tabOf('series', 'Series'),
-  ],
+  Checks: [...tabsOf('checks'), tabOf('rules', 'Rules'), tabOf('series', 'Series')],
   'On call': [
     { name: 'now', title: 'Now', heading: 'On call', link: linkTo(['on-call']) },
-    ...tabsOf('people', 'schedules', 'escalations', 'subscriptions'),
+    ...tabsOf('on-call'),
   ],
   Notifications: [
     {
@@ -38,8 +38,6 @@ export const TABS: Readonly<Record<'Checks' | 'On call' | 'Notifications', reado
       heading: 'Notifications',
       link: linkTo(['notifications']),
     },
-    ...tabsOf('receivers'),
-    { name: 'routing', title: 'Routing', link: linkTo(['routing']) },
-    ...tabsOf('time_intervals'),
+    ...tabsOf('notifications').toSpliced(1, 0, ROUTING),
   ],
 };

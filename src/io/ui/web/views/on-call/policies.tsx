@@ -8,7 +8,7 @@ import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { useData } from '../../core/data.ts';
 import { filterText } from '../../core/filters.ts';
-import { NOUNS } from '../../core/nouns.ts';
+import { nounOf } from '../../core/nouns.ts';
 import { recipientsOf } from '../../core/recipients.ts';
 import { linkTo } from '../../core/router.ts';
 import { editLink } from '../definitions/kinds.ts';
@@ -57,7 +57,7 @@ export function Policies({ query }: TabProps) {
       const kind = route.isOfIntake ? 'intakes' : isHeartbeat ? 'heartbeats' : 'checks';
       return (
         <>
-          the {NOUNS[kind]} <NameLink kind={kind} name={ownRouteOf} />
+          the {nounOf(kind)} <NameLink kind={kind} name={ownRouteOf} />
         </>
       );
     }

@@ -15,7 +15,7 @@ import { counted } from '../../core/counted.ts';
 import { closing, openDialog } from '../../core/dialogs.ts';
 import { filtersText } from '../../core/filters.ts';
 import { pastPoint } from '../../core/past.ts';
-import { viewOfTab } from '../../core/places.ts';
+import { ALL_KINDS, viewOfTab } from '../../core/places.ts';
 import { read } from '../../core/request.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { theme, zone } from '../../core/settings.ts';
@@ -25,8 +25,6 @@ import { editLink, KINDS } from '../definitions/kinds.ts';
 import { TABS } from '../definitions/tabs.ts';
 import type { Entry, Group } from './search.ts';
 import { SYNONYMS } from './synonyms.ts';
-
-const ALL_KINDS = Object.keys(KINDS) as readonly DefinitionKind[];
 
 /** The views and their tabs. */
 export const PLACES: readonly Entry[] = VIEWS.flatMap(({ name, tab, title }) => {

@@ -7,7 +7,7 @@ import type { Editing } from './editing.ts';
 const OF_ALERTS =
   'Its alerts get the new name too, so a firing alert notifies again; it keeps its acknowledgement. Subscriptions for the name follow. If a silence or the configuration file has the name, or another source shares it, saving says what to change first.';
 
-const CONSEQUENCES: Readonly<Partial<Record<DefinitionKind, string>>> = {
+const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
   checks: OF_ALERTS,
   heartbeats: OF_ALERTS,
   intakes: `Its key and its URLs stay the same. ${OF_ALERTS}`,

@@ -2,7 +2,7 @@
 
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
 import { messageOf } from '../../../core/data.ts';
-import { NOUNS } from '../../../core/nouns.ts';
+import { nounOf } from '../../../core/nouns.ts';
 import { fetchResponse, RequestError } from '../../../core/request.ts';
 import type { Definition } from '../words.ts';
 
@@ -61,7 +61,10 @@ export async function readItem(
 /** Rejects if `name` cannot be the new name of a definition of this kind. */
 export async function requireFreeName(kind: DefinitionKind, name: string): Promise<void> {
   if ((await readItem(kind, name)) === null) return;
-  throw new RequestError(400, `name: a ${NOUNS[kind]} with this name exists. Choose another name.`);
+  throw new RequestError(
+    400,
+    `name: a ${nounOf(kind)} with this name exists. Choose another name.`,
+  );
 }
 
 /**

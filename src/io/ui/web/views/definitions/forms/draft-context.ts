@@ -2,7 +2,8 @@
 
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { FormField, FormKind } from '../../../../../api/forms.ts';
+import type { DefinitionKind } from '../../../../../api/definitions.ts';
+import type { FormField } from '../../../../../api/forms.ts';
 import type { Editing } from '../editor/editing.ts';
 import type { Definition } from '../words.ts';
 import { isWithin, type Fault } from './faults.ts';
@@ -12,7 +13,7 @@ export interface Draft {
   readonly editing: Editing;
   readonly faults: readonly Fault[];
   /** The names of the definitions of each kind. A kind is absent until its names are loaded. */
-  readonly names: Readonly<Partial<Record<FormKind, readonly string[]>>>;
+  readonly names: Readonly<Partial<Record<DefinitionKind, readonly string[]>>>;
   readonly isReadOnly: boolean;
 }
 

@@ -4,6 +4,7 @@
  * command that pings, or the alert that a body would give.
  */
 
+import { REFERRED_KINDS, type DefinitionKind } from '../../../../../../commands/config/kinds.ts';
 import type { DefinitionItem, IntakeStatus } from '../../../../../api/definitions.ts';
 import type { FormField, FormKind } from '../../../../../api/forms.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
@@ -204,23 +205,21 @@ function Trial({ editing }: { readonly editing: Editing }) {
   );
 }
 
-function referredKinds({ fields = [], item, refersTo = [] }: FormField): readonly FormKind[] {
+function referredKinds({ fields = [], item, refersTo = [] }: FormField): readonly DefinitionKind[] {
   return [...refersTo, ...[...fields, ...(item ? [item] : [])].flatMap(referredKinds)];
 }
 
 /** Loads the names of the kinds that `form` refers to, and keeps them up to date. */
 function useNames(form: FormField): Draft['names'] {
   const wanted = referredKinds(form);
-  return {
-    ...useNamesOf('receivers', wanted),
-    ...useNamesOf('people', wanted),
-    ...useNamesOf('schedules', wanted),
-    ...useNamesOf('escalations', wanted),
-    ...useNamesOf('time_intervals', wanted),
-  };
+  // The list of kinds is constant, so every render calls the same hooks.
+  return Object.assign(
+    {},
+    ...REFERRED_KINDS.map((kind) => useNamesOf(kind, wanted)),
+  ) as Draft['names'];
 }
 
-function useNamesOf(kind: FormKind, wanted: readonly FormKind[]): Draft['names'] {
+function useNamesOf(kind: DefinitionKind, wanted: readonly DefinitionKind[]): Draft['names'] {
   const path = wanted.includes(kind) ? `tocsin/v1/definitions/${kind}` : null;
   const { value } = useData<readonly DefinitionItem[]>(path, ['config']);
   return value === null ? {} : { [kind]: value.map(({ name }) => name).sort() };
