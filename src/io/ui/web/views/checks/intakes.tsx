@@ -2,6 +2,7 @@
 
 import { useEffect } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
+import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
@@ -21,7 +22,7 @@ import {
 } from '../definitions/intakes/words.ts';
 import { editLink } from '../definitions/kinds.ts';
 import { DefinitionText, Owner } from '../definitions/list/definition.tsx';
-import { countPhrase, Entry, Fact, Listing, type TabProps } from '../definitions/list/listing.tsx';
+import { countPhrase, Entry, Listing, type TabProps } from '../definitions/list/listing.tsx';
 import { usePolledData } from './data.ts';
 
 type Intake = DefinitionItem<'intakes'>;

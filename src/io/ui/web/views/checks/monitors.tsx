@@ -1,6 +1,7 @@
 /** The list of monitors. It shows the result of each monitor's last poll, and which members run it. */
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
+import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
@@ -8,7 +9,7 @@ import { linkTo } from '../../core/router.ts';
 import { seriesLink } from './check-state.tsx';
 import { usePolledData } from './data.ts';
 import { DefinitionText, Owner } from '../definitions/list/definition.tsx';
-import { Entry, Fact, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
+import { Entry, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
 import { targetOf } from '../definitions/words.ts';
 
 type Monitor = DefinitionItem<'monitors'>;

@@ -11,6 +11,7 @@ import type {
 import { Value } from '../../components/checks/evaluation.tsx';
 import { Fires } from '../../components/checks/fires.tsx';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';
+import { Fact } from '../../components/fact.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -19,7 +20,7 @@ import { counted } from '../../core/counted.ts';
 import { spanText } from '../../core/time.ts';
 import { usePolledData } from './data.ts';
 import { alertsLink } from '../definitions/list/definition.tsx';
-import { Entry, Fact, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
+import { Entry, Listing, countPhrase, type TabProps } from '../definitions/list/listing.tsx';
 
 interface Row {
   /** A unique id: the name of the rule, followed by a number if an earlier rule has the same name. */

@@ -5,6 +5,7 @@
 
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Button } from '../../components/button.tsx';
+import { Fact } from '../../components/fact.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -188,20 +189,5 @@ function You() {
         </Button>
       )}
     </Fact>
-  );
-}
-
-function Fact({
-  name,
-  children,
-}: {
-  readonly name: string;
-  readonly children: preact.ComponentChildren;
-}) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
-    </div>
   );
 }

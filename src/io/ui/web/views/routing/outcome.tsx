@@ -6,6 +6,7 @@ import type {
   RoutingAnswer,
   TakenRoute,
 } from '../../../../api/routing.ts';
+import { Fact } from '../../components/fact.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { recipientsOf } from '../../core/recipients.ts';
@@ -44,73 +45,52 @@ function Taken({ route, routing }: TakenProps) {
   return (
     <dl class="facts">
       {isMuted && (
-        <div>
-          <dt>Muted</dt>
-          <dd>
-            <Mark tone="warn" icon="silences">
-              nobody is notified now
-            </Mark>
-            {route.mutedBy.map((cause) => (
-              <p key={cause.kind + cause.subject}>
-                <Cause {...cause} />
-              </p>
-            ))}
-          </dd>
-        </div>
+        <Fact name="Muted">
+          <Mark tone="warn" icon="silences">
+            nobody is notified now
+          </Mark>
+          {route.mutedBy.map((cause) => (
+            <p key={cause.kind + cause.subject}>
+              <Cause {...cause} />
+            </p>
+          ))}
+        </Fact>
       )}
       {route.subscription !== undefined && (
-        <div>
-          <dt>Subscription</dt>
-          <dd>
-            <SubscriptionLink name={route.subscription} />
-          </dd>
-        </div>
+        <Fact name="Subscription">
+          <SubscriptionLink name={route.subscription} />
+        </Fact>
       )}
       {hasReceiver(route) && (
-        <div>
-          <dt>Receiver</dt>
-          <dd>
-            <Recipient name={route.receiver} routing={routing} hasTypes />
-          </dd>
-        </div>
+        <Fact name="Receiver">
+          <Recipient name={route.receiver} routing={routing} hasTypes />
+        </Fact>
       )}
       {policy && (
-        <div>
-          <dt>Policy</dt>
-          <dd>
-            <bdi>{policy.name}</bdi>, until somebody acknowledges
-            <Steps policy={policy} routing={routing} />
-          </dd>
-        </div>
+        <Fact name="Policy">
+          <bdi>{policy.name}</bdi>, until somebody acknowledges
+          <Steps policy={policy} routing={routing} />
+        </Fact>
       )}
-      <div>
-        <dt>When</dt>
-        <dd>
-          {route.groupWaitMs === 0 ? 'At once' : `After ${spanText(route.groupWaitMs)}`} in a new
-          group, and within {spanText(route.groupIntervalMs)} in an existing group.
-          {hasReceiver(route) &&
-            ` The receiver is reminded every ${spanText(route.repeatIntervalMs)}.`}
-        </dd>
-      </div>
-      <div>
-        <dt>Group</dt>
-        <dd>
-          {Object.keys(route.group).length > 0 ? <Labels labels={route.group} /> : 'No labels'}
-        </dd>
-      </div>
-      <div>
-        <dt>Route</dt>
-        <dd>
-          <Matchers route={{ ...route, matchers: matchersAlong(route, routing) }} />
-          {route.ownRouteOf !== null && (
-            <p class="soft small">
-              This is an own route of {route.isOfIntake && 'the intake '}
-              <bdi>{route.ownRouteOf}</bdi>. A pushed alert with the same labels would use only the
-              routing tree.
-            </p>
-          )}
-        </dd>
-      </div>
+      <Fact name="When">
+        {route.groupWaitMs === 0 ? 'At once' : `After ${spanText(route.groupWaitMs)}`} in a new
+        group, and within {spanText(route.groupIntervalMs)} in an existing group.
+        {hasReceiver(route) &&
+          ` The receiver is reminded every ${spanText(route.repeatIntervalMs)}.`}
+      </Fact>
+      <Fact name="Group">
+        {Object.keys(route.group).length > 0 ? <Labels labels={route.group} /> : 'No labels'}
+      </Fact>
+      <Fact name="Route">
+        <Matchers route={{ ...route, matchers: matchersAlong(route, routing) }} />
+        {route.ownRouteOf !== null && (
+          <p class="soft small">
+            This is an own route of {route.isOfIntake && 'the intake '}
+            <bdi>{route.ownRouteOf}</bdi>. A pushed alert with the same labels would use only the
+            routing tree.
+          </p>
+        )}
+      </Fact>
     </dl>
   );
 }

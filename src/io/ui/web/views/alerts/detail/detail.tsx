@@ -4,6 +4,7 @@ import type { AlertDetails } from '../../../../../api/alert-details.ts';
 import { unreachedSentence } from '../../../../../lib/text/failure-text.ts';
 import type { ExplanationAnswer } from '../../../../../api/notifications.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
+import { Fact } from '../../../components/fact.tsx';
 import { closePage, escalate } from '../../../components/notifications/escalate.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
@@ -101,59 +102,40 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         </div>
         <dl class="facts">
           {ack !== null && (
-            <div>
-              <dt>{ack.held ? 'held' : 'acknowledged'}</dt>
-              <dd>
-                {ack.held &&
-                  'Nobody has acknowledged this alert. A similar alert was acknowledged '}
-                by <bdi>{ack.author}</bdi>
-                {!ack.held && (
-                  <>
-                    {' '}
-                    <Time at={ack.at} />
-                  </>
-                )}
-                , <AckTerms {...ack} />
-              </dd>
-            </div>
+            <Fact name={ack.held ? 'held' : 'acknowledged'}>
+              {ack.held && 'Nobody has acknowledged this alert. A similar alert was acknowledged '}
+              by <bdi>{ack.author}</bdi>
+              {!ack.held && (
+                <>
+                  {' '}
+                  <Time at={ack.at} />
+                </>
+              )}
+              , <AckTerms {...ack} />
+            </Fact>
           )}
           {details?.escalation?.notifying !== undefined && (
-            <div>
-              <dt>low urgency</dt>
-              <dd>
-                Quiet messages go to{' '}
-                <bdi>{details.escalation.notifying.join(', ') || 'nobody'}</bdi>.
-                {details.escalation.paging?.length === 0 && ' Nobody is paged.'}
-              </dd>
-            </div>
+            <Fact name="low urgency">
+              Quiet messages go to <bdi>{details.escalation.notifying.join(', ') || 'nobody'}</bdi>.
+              {details.escalation.paging?.length === 0 && ' Nobody is paged.'}
+            </Fact>
           )}
-          {stale !== undefined && (
-            <div>
-              <dt>stale</dt>
-              <dd>{inPageZone(stale)}</dd>
-            </div>
-          )}
+          {stale !== undefined && <Fact name="stale">{inPageZone(stale)}</Fact>}
           {noDataSince && (
-            <div>
-              <dt>no data</dt>
-              <dd>
-                since <Time at={noDataSince} as="exact" /> <span class="soft">(</span>
-                <Time at={noDataSince} />
-                <span class="soft">)</span>
-              </dd>
-            </div>
+            <Fact name="no data">
+              since <Time at={noDataSince} as="exact" /> <span class="soft">(</span>
+              <Time at={noDataSince} />
+              <span class="soft">)</span>
+            </Fact>
           )}
           <Annotations annotations={annotations} />
           {origin !== null && <OriginFacts origin={origin} />}
-          <div>
-            <dt>since</dt>
-            <dd>
-              <Time at={since} as="exact" />{' '}
-              <span class="soft age">
-                (<Time at={since} />)
-              </span>
-            </dd>
-          </div>
+          <Fact name="since">
+            <Time at={since} as="exact" />{' '}
+            <span class="soft age">
+              (<Time at={since} />)
+            </span>
+          </Fact>
         </dl>
       </section>
       <div class="reasons">
@@ -171,12 +153,9 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
       </div>
       <section class="more">
         <dl class="facts">
-          <div>
-            <dt>labels</dt>
-            <dd>
-              <Labels labels={labels} />
-            </dd>
-          </div>
+          <Fact name="labels">
+            <Labels labels={labels} />
+          </Fact>
         </dl>
         <History fingerprint={fingerprint} />
       </section>

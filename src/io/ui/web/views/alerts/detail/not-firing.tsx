@@ -5,6 +5,7 @@
 
 import type { ExplanationAnswer } from '../../../../../api/notifications.ts';
 import type { Story } from '../../../../../api/stories.ts';
+import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';
@@ -68,12 +69,9 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
         <dl class="facts">
           <Annotations annotations={last?.annotations ?? {}} />
           {story !== undefined && <LastFiring {...story} />}
-          <div>
-            <dt>labels</dt>
-            <dd>
-              <Labels labels={labels} />
-            </dd>
-          </div>
+          <Fact name="labels">
+            <Labels labels={labels} />
+          </Fact>
         </dl>
       )}
       <details class="history" open>
@@ -93,19 +91,13 @@ function LastFiring({ lastFiredAt, lines }: Story) {
   const names = [...new Set(notified.map(({ receiver }) => receiver))];
   return (
     <>
-      <div>
-        <dt>last fired</dt>
-        <dd>
-          <Time at={lastFiredAt} as="exact" />
-        </dd>
-      </div>
+      <Fact name="last fired">
+        <Time at={lastFiredAt} as="exact" />
+      </Fact>
       {names.length > 0 && (
-        <div>
-          <dt>notified</dt>
-          <dd>
-            <bdi>{names.join(', ')}</bdi>
-          </dd>
-        </div>
+        <Fact name="notified">
+          <bdi>{names.join(', ')}</bdi>
+        </Fact>
       )}
     </>
   );

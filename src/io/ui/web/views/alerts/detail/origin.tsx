@@ -6,6 +6,7 @@ import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { ExplainedAlert, PendingAlert } from '../../../../../api/notifications.ts';
 import { Evaluation, Value } from '../../../components/checks/evaluation.tsx';
 import { Fires } from '../../../components/checks/fires.tsx';
+import { Fact } from '../../../components/fact.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { watchedLink } from '../../../core/attention.ts';
 import { useData } from '../../../core/data.ts';
@@ -21,54 +22,35 @@ export type Origin = NonNullable<ExplainedAlert['origin']> | PendingAlert;
 export function OriginFacts({ origin }: { readonly origin: Origin }) {
   const { check, evaluation, kind = 'check' } = origin;
   if (kind === 'sender' || kind === 'schedule') {
-    return (
-      <div>
-        <dt>{kind}</dt>
-        <dd>{'state' in origin ? check : origin.text}</dd>
-      </div>
-    );
+    return <Fact name={kind}>{'state' in origin ? check : origin.text}</Fact>;
   }
   const noun = kind === 'expression' ? 'check' : kind;
   const name = evaluation?.name ?? origin.series;
   const instance = name === '' ? {} : { q: name, open: name };
   return (
     <>
-      <div>
-        <dt>{noun}</dt>
-        <dd>
-          <a
-            href={
-              noun === 'check'
-                ? linkTo(['checks', check], instance)
-                : watchedLink(`${noun}s`, check)
-            }
-          >
-            <bdi>{check}</bdi>
-          </a>
-        </dd>
-      </div>
+      <Fact name={noun}>
+        <a
+          href={
+            noun === 'check' ? linkTo(['checks', check], instance) : watchedLink(`${noun}s`, check)
+          }
+        >
+          <bdi>{check}</bdi>
+        </a>
+      </Fact>
       {kind === 'heartbeat' && pastPoint === null && <LastPing name={check} />}
       {kind === 'intake' && !('state' in origin) && origin.text !== undefined && (
-        <div>
-          <dt>state</dt>
-          <dd>
-            <bdi>{inPageZone(origin.text)}.</bdi>
-          </dd>
-        </div>
+        <Fact name="state">
+          <bdi>{inPageZone(origin.text)}.</bdi>
+        </Fact>
       )}
       {kind === 'rule' && !('state' in origin) && origin.text !== undefined && (
-        <div>
-          <dt>result</dt>
-          <dd>{origin.text}</dd>
-        </div>
+        <Fact name="result">{origin.text}</Fact>
       )}
       {hasValue(origin) && (
-        <div>
-          <dt>value</dt>
-          <dd>
-            <Value of={(evaluation ?? origin).value} />
-          </dd>
-        </div>
+        <Fact name="value">
+          <Value of={(evaluation ?? origin).value} />
+        </Fact>
       )}
     </>
   );
@@ -88,12 +70,7 @@ function LastPing({ name }: { readonly name: string }) {
   ]);
   if (value === null) return null;
   const { lastPingAt } = value.status;
-  return (
-    <div>
-      <dt>last ping</dt>
-      <dd>{lastPingAt === null ? 'never' : <Time at={lastPingAt} />}</dd>
-    </div>
-  );
+  return <Fact name="last ping">{lastPingAt === null ? 'never' : <Time at={lastPingAt} />}</Fact>;
 }
 
 interface OriginValuesProps {

@@ -3,6 +3,7 @@
 import { useId, useState } from 'preact/hooks';
 import type { IntakePreview, LastBodyAnswer } from '../../../../../api/intakes.ts';
 import { Button } from '../../../components/button.tsx';
+import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
@@ -182,33 +183,24 @@ function Event({ action, annotations, hasNewId, id, labels }: IntakePreview['eve
         </Mark>
       )}
       <dl class="facts">
-        <div>
-          <dt>ID</dt>
-          <dd>
-            {hasNewId ? (
-              <strong>
-                None, so each such body opens another alert, and the tool cannot close it.
-              </strong>
-            ) : (
-              <bdi>{id}</bdi>
-            )}
-          </dd>
-        </div>
+        <Fact name="ID">
+          {hasNewId ? (
+            <strong>
+              None, so each such body opens another alert, and the tool cannot close it.
+            </strong>
+          ) : (
+            <bdi>{id}</bdi>
+          )}
+        </Fact>
         {texts.map((name) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              <bdi>{annotations[name]}</bdi>
-            </dd>
-          </div>
+          <Fact key={name} name={name}>
+            <bdi>{annotations[name]}</bdi>
+          </Fact>
         ))}
         {action === 'trigger' && (
-          <div>
-            <dt>labels</dt>
-            <dd>
-              <Labels labels={labels} without={['intake_id']} />
-            </dd>
-          </div>
+          <Fact name="labels">
+            <Labels labels={labels} without={['intake_id']} />
+          </Fact>
         )}
       </dl>
     </div>

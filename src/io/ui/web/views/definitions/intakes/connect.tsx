@@ -7,6 +7,7 @@ import type { Reach } from '../../../../../api/forms.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
+import { Fact } from '../../../components/fact.tsx';
 import { Help } from '../../../components/help.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
@@ -108,12 +109,9 @@ export function Connect({ intake, loopbackHelp, reach, tool: given }: ConnectPro
       {isValid ? (
         <dl class="settings">
           {tool.settings(url, made?.key ?? 'KEY').map(([title, text]) => (
-            <div key={title}>
-              <dt>{title}</dt>
-              <dd>
-                <Command name={`the text for “${title}”`} text={text} />
-              </dd>
-            </div>
+            <Fact key={title} name={title}>
+              <Command name={`the text for “${title}”`} text={text} />
+            </Fact>
           ))}
         </dl>
       ) : (

@@ -274,18 +274,3 @@ export function Entry({ children, id, isBad = false, isOnly = false, line }: Ent
     </ListItem>
   );
 }
-
-export function Fact({
-  name,
-  children,
-}: {
-  readonly name: string;
-  readonly children: ComponentChildren;
-}) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
-    </div>
-  );
-}
