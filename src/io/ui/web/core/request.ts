@@ -7,6 +7,7 @@ import { signal } from '@preact/signals';
 import { serverUrl } from './address.ts';
 import { authorization, credentials, noteEndedSession, refuse } from './credentials.ts';
 import { pastPoint, atInstant, earliest, readsHistory, shownAt } from './past.ts';
+import { capitalized } from './plain-text.ts';
 
 /** A request fails if it is not answered within this time. The member may be unreachable. */
 const TIMEOUT_MS = 15_000;
@@ -161,6 +162,6 @@ function asksToSignIn({ status, type }: Response, method = 'GET'): boolean {
 }
 
 function sentence(text: string): string {
-  const first = text.charAt(0).toUpperCase() + text.slice(1);
+  const first = capitalized(text);
   return /[.!?]$/.test(first) ? first : `${first}.`;
 }

@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import { pastPoint, earliest, pastUrl, shownAt, travel } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
+import { submitWith } from '../../core/submit.ts';
 import { inputText } from '../../core/time-input.ts';
 import { dateTimeText, spanText, zoneName } from '../../core/time.ts';
 import { Button } from '../button.tsx';
@@ -75,13 +76,7 @@ export function TravelDialog({ onClose }: { readonly onClose: () => void }) {
   ];
   return (
     <Dialog title="Look at the past" onClose={onClose}>
-      <form
-        class="travel"
-        onSubmit={(event) => {
-          event.preventDefault();
-          travel(at);
-        }}
-      >
+      <form class="travel" onSubmit={submitWith(() => travel(at))}>
         <p class="soft">
           Every view shows what was known at that instant. The time is part of the page's address,
           so you can send the address to others.

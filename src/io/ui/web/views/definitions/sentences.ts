@@ -1,6 +1,7 @@
 /** Describes receivers, people, schedules, policies and time intervals in words. No function here returns a secret. */
 
 import { channelTraits } from '../../../../../commands/config/channel-traits.ts';
+import { capitalized } from '../../core/plain-text.ts';
 import { isMap, textOf, type Definition } from './words.ts';
 
 export function mapsOf(value: unknown): readonly Definition[] {
@@ -37,10 +38,6 @@ export function durationWords(text: string): string {
 /** Spells out the value of a key that holds a duration. A value that is no plain duration is returned as it is. */
 export function lengthText(value: unknown): string {
   return durationWords(textOf(value)) || textOf(value);
-}
-
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** The keys that say where a channel leads. A URL or the topic of ntfy is not among them, because it grants access. */

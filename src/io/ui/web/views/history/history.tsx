@@ -8,6 +8,7 @@ import { Time } from '../../components/time/time.tsx';
 import { TimeField } from '../../components/time/time-field.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
+import { submitWith } from '../../core/submit.ts';
 import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
@@ -106,10 +107,7 @@ export function History({ query }: Route) {
         </div>
         <form
           class="search"
-          onSubmit={(event) => {
-            event.preventDefault();
-            setQuery({ filter: search.current?.value.trim() ?? '' });
-          }}
+          onSubmit={submitWith(() => setQuery({ filter: search.current?.value.trim() ?? '' }))}
         >
           <Icon name="search" />
           <FilterField field={search} filter={filter} />
@@ -205,10 +203,7 @@ function OwnTimes({ query }: Query) {
   return (
     <form
       class="bar own-times"
-      onSubmit={(event) => {
-        event.preventDefault();
-        setQuery({ from: iso(from), to: iso(to) });
-      }}
+      onSubmit={submitWith(() => setQuery({ from: iso(from), to: iso(to) }))}
     >
       <label class="field">
         <span>From</span>

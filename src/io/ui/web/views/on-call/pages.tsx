@@ -15,6 +15,7 @@ import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
+import { submitWith } from '../../core/submit.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
@@ -71,13 +72,7 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
   };
   return (
     <Dialog title="Page somebody" onClose={onClose}>
-      <form
-        class="travel"
-        onSubmit={(event) => {
-          event.preventDefault();
-          withAuthor(page);
-        }}
-      >
+      <form class="travel" onSubmit={submitWith(() => withAuthor(page))}>
         <label class="field">
           <span>Whom</span>
           <select

@@ -8,6 +8,7 @@ import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
+import { submitWith } from '../../core/submit.ts';
 import { isLocalUrl } from '../definitions/node-url.ts';
 import { named, type Cluster } from './cluster.ts';
 import { androidLink, PUBLIC_SERVER, randomTopic, serverOf, webLink, type Topic } from './ntfy.ts';
@@ -63,13 +64,7 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
     onAdded(name);
   };
   return (
-    <form
-      class="flow"
-      onSubmit={(event) => {
-        event.preventDefault();
-        run(add);
-      }}
-    >
+    <form class="flow" onSubmit={submitWith(() => run(add))}>
       <div class="abreast">
         <TextField label={words.name} value={typedName} onInput={setName} />
         <TextField
@@ -281,13 +276,7 @@ function Correction({ cluster, onClose, person }: CorrectionProps) {
     onClose(name);
   };
   return (
-    <form
-      class="flow"
-      onSubmit={(event) => {
-        event.preventDefault();
-        run(() => save().finally(cluster.refresh));
-      }}
-    >
+    <form class="flow" onSubmit={submitWith(() => run(() => save().finally(cluster.refresh)))}>
       <div class="abreast">
         <TextField label="Name" value={typedName} onInput={setName} />
         <TextField label="ntfy server" value={typedServer} onInput={setServer} />

@@ -14,6 +14,7 @@ import { serverUrl } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
+import { submitWith } from '../../core/submit.ts';
 import { writeItem } from '../definitions/editor/requests.ts';
 import { randomKey } from '../definitions/forms/values.ts';
 import { isLocalUrl, likelyUrl, shellWord } from '../definitions/node-url.ts';
@@ -236,13 +237,7 @@ function CronJob({ progress }: SourceProps) {
   const newest = all.toSorted((a, b) => b.version - a.version).slice(0, 3);
   return (
     <>
-      <form
-        class="flow"
-        onSubmit={(event) => {
-          event.preventDefault();
-          run(add);
-        }}
-      >
+      <form class="flow" onSubmit={submitWith(() => run(add))}>
         <p>
           The job calls a URL when it ends. If it fails, or is over {rhythm.late} late, its
           heartbeat fires a critical alert.

@@ -10,6 +10,7 @@ import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { go, linkTo } from '../../core/router.ts';
+import { submitWith } from '../../core/submit.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { named, onCallText, untestedText, type Cluster } from './cluster.ts';
 import { useRunningShifts } from './on-call-now.ts';
@@ -165,13 +166,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           </Button>
         ))}
       </div>
-      <form
-        class="flow"
-        onSubmit={(event) => {
-          event.preventDefault();
-          run(save);
-        }}
-      >
+      <form class="flow" onSubmit={submitWith(() => run(save))}>
         <div class="abreast narrow">
           {people.length > 1 && (
             <>

@@ -17,6 +17,7 @@ import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { author } from '../../../core/settings.ts';
+import { submitWith } from '../../../core/submit.ts';
 import './acks.css';
 import { acksOf, actionFor, unacked } from './acks.tsx';
 import type { Row } from '../list/rows.ts';
@@ -122,13 +123,7 @@ function AckForm(props: AckFormProps) {
       title={own ? 'Your acknowledgement' : `Acknowledge ${counted(alerts.length, 'alert')}`}
       onClose={props.onClose}
     >
-      <form
-        class="travel"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void submit();
-        }}
-      >
+      <form class="travel" onSubmit={submitWith(submit)}>
         <label class="field">
           <span>Comment</span>
           <input {...bound('comment')} autofocus />

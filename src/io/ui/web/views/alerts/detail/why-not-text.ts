@@ -2,6 +2,7 @@
 
 import type { ListedPolicy } from '../../../../../api/routing.ts';
 import type { Story } from '../../../../../api/stories.ts';
+import { capitalized } from '../../../core/plain-text.ts';
 
 type Answer = NonNullable<Story['whyNot']>;
 
@@ -35,7 +36,7 @@ export function whyNotSentences(
 ): readonly string[] {
   const plain = plainText(kind, text);
   if (kind === 'notified') return [`${plain.replace(/^the receiver/, () => receiver)}.`];
-  if (kind === 'not known') return [`${plain.charAt(0).toUpperCase()}${plain.slice(1)}.`];
+  if (kind === 'not known') return [`${capitalized(plain)}.`];
   const subject = `${receiver} was not ${isPerson ? 'paged' : 'notified'}`;
   if (isPerson && kind === 'no route' && policies.length === 0)
     return [`${subject}: this alert has no policy, and ${plain.replace(/^.*?; the alert /, '')}.`];

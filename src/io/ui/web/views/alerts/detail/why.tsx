@@ -21,6 +21,7 @@ import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { useData, type Data } from '../../../core/data.ts';
 import { channelName, integrationName, receiverText } from '../../../core/integrations.ts';
+import { capitalized } from '../../../core/plain-text.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { AckTerms } from '../actions/acks.tsx';
@@ -279,7 +280,7 @@ function RunStep(run: Run & { readonly namesReceiver?: boolean }) {
   const words = isUndelivered(lastResult) ? 'reached nobody' : outcome;
   return (
     <Step icon={icon} tone={tone} at={first.decidedAt}>
-      <strong>{REASON_WORDS[first.reason] ?? capital(bareReasonText(first))}</strong>
+      <strong>{REASON_WORDS[first.reason] ?? capitalized(bareReasonText(first))}</strong>
       <OnCall {...run} /> {namesReceiver && first.onCall ? 'to' : 'by'}{' '}
       <bdi>{namesReceiver ? integrationName(integration) : channelName(integration)}</bdi>: {words}
       {tries > count && ` after ${tries} tries`}
@@ -480,8 +481,4 @@ function Step({ icon, tone = 'calm', at, isNext = false, children }: StepProps) 
       <p class="when">{at && <Time at={at} />}</p>
     </li>
   );
-}
-
-function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

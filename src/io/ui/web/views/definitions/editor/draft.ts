@@ -4,6 +4,7 @@
  * An edit changes only the keys that it concerns, so keys that have no field in the form are preserved.
  */
 
+import { capitalized } from '../../../core/plain-text.ts';
 import { isMap, type Definition } from '../words.ts';
 
 export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;
@@ -157,7 +158,7 @@ export function suggestedName(check: Definition): string {
   const words = parts.slice(-3).flatMap((part) => part.match(/[\p{L}\p{N}]+/gu) ?? []);
   if (words.length === 0)
     return path === '' ? '' : `Series${ENDINGS[conditionOf(check) ?? 'above']}`;
-  const name = words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('');
+  const name = words.map(capitalized).join('');
   return name.slice(0, 80) + ENDINGS[conditionOf(check) ?? 'above'];
 }
 

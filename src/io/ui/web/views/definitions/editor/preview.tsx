@@ -11,6 +11,7 @@ import { Problem } from '../../../components/notices.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
+import { capitalized } from '../../../core/plain-text.ts';
 import { keepsUnit } from '../../../core/thresholds.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
 import { isMap, type Definition } from '../words.ts';
@@ -154,7 +155,7 @@ function namesKey(warning: string): boolean {
 
 function warningText(warning: string): string {
   const text = inPageZone(warning);
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+  return `${capitalized(text)}.`;
 }
 
 function Outcome({ alerts, notifications }: PreviewAnswer) {

@@ -3,6 +3,8 @@
  * problems.
  */
 
+import { capitalized } from '../../../core/plain-text.ts';
+
 export interface KeyProblem {
   /** The top-level key of the definition that the problem concerns, or '' if the message names none. */
   readonly key: string;
@@ -59,6 +61,6 @@ export function withoutBrackets(message: string): string {
 
 export function sentence(text: string): string {
   // A key, such as `api_url`, keeps its spelling at the start of a sentence.
-  const first = /^\w*_/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  const first = /^\w*_/.test(text) ? text : capitalized(text);
   return /[.?]$/.test(first) ? first : `${first}.`;
 }

@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { FormField } from '../../../../../api/forms.ts';
 import { Button } from '../../../components/button.tsx';
+import { capitalized } from '../../../core/plain-text.ts';
 import { NotifyField } from '../editor/notify-field.tsx';
 import { IntakeNotify } from '../intakes/intake-notify.tsx';
 import { isMap, keysText, type Definition } from '../words.ts';
@@ -185,10 +186,6 @@ function Fold({ children, fields, hasOwnFaults, path, title }: FoldProps) {
       {isOpen && <div class="stack">{children}</div>}
     </details>
   );
-}
-
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** The most turns that a rotation shows at first. An imported rotation can have hundreds, which would hide the rest of the form. */
