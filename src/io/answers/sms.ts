@@ -9,6 +9,7 @@ import { ANSWERS_MAX } from '../../projections/answers/answers.ts';
 import { destinationOfNumber, hasDestination } from '../../projections/answers/interactive.ts';
 import { linkKeyOf } from '../../projections/on-call/acks.ts';
 import type { State } from '../../projections/state.ts';
+import { addToList } from '../../projections/store/collections.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Message, TakenAnswer } from '../../projections/tables/on-call/answers.ts';
@@ -120,10 +121,7 @@ function* refusalsBySender({ answers }: State): Steps<Refusals> {
   const bySender = new Map<string, NonNullable<TakenAnswer['refusal']>[]>();
   for (const [, { refusal }] of entries(answers)) {
     yield;
-    if (refusal === undefined) continue;
-    const list = bySender.get(refusal.sender) ?? [];
-    list.push(refusal);
-    bySender.set(refusal.sender, list);
+    if (refusal !== undefined) addToList(bySender, refusal.sender, refusal);
   }
   refusalsOfTable.set(answers, bySender);
   return bySender;

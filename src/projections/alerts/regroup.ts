@@ -12,6 +12,7 @@
 
 import type { Config } from '../../commands/config/config.ts';
 import { LIMITS } from '../../commands/limits.ts';
+import { isSameList } from '../store/collections.ts';
 import { joinGroup } from './groups.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
 import { LargeMap } from '../store/large-map.ts';
@@ -74,8 +75,7 @@ export function* regroup(
       keys.set(identity.key, true);
       return joinGroup(tx, node, fingerprint, ungrouped, identity);
     });
-    const isSame =
-      joined.length === alert.groups.length && joined.every((key, i) => key === alert.groups[i]);
+    const isSame = isSameList(joined, alert.groups);
     // `joined` has no duplicates, because each key begins with the position of its route. Write the row even if it is
     // unchanged, because the order of writes determines the order of the next scan in this entry.
     tx.put('alerts', fingerprint, isSame ? alert : { ...alert, groups: joined });

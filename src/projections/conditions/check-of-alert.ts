@@ -6,6 +6,7 @@
 import type { Check, Config } from '../../commands/config/config.ts';
 import type { ExpressionCheck } from '../../commands/config/expression-checks.ts';
 import { labelValue, sameLabels, withLabel, type Labels } from '../../commands/labels.ts';
+import { addToList } from '../store/collections.ts';
 import { namedPattern } from './input-patterns.ts';
 
 export type AnyCheck = Check | ExpressionCheck;
@@ -47,11 +48,7 @@ function checksByName(config: Config): ReadonlyMap<string, Namesakes> {
   const known = byConfig.get(config);
   if (known !== undefined) return known;
   const byName = new Map<string, Namesakes>();
-  for (const check of allChecks(config)) {
-    const namesakes = byName.get(check.name) ?? [];
-    namesakes.push([check, capturesOf(check)]);
-    byName.set(check.name, namesakes);
-  }
+  for (const check of allChecks(config)) addToList(byName, check.name, [check, capturesOf(check)]);
   byConfig.set(config, byName);
   return byName;
 }

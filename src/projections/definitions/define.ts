@@ -26,6 +26,7 @@ import { forgetFailures } from '../notifications/failures.ts';
 import { NOTHING_CHANGED } from '../reload/pairing.ts';
 import { followRenames } from '../reload/renames.ts';
 import type { State } from '../state.ts';
+import { isSameList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Defined, DefinedRoute, MergedConfig } from '../tables/config.ts';
 import { reloadWatches } from '../on-call/schedules/watches.ts';
@@ -177,7 +178,7 @@ function* changedConfig(
     const own = { kind, name, routes, removed: isAlike ? (old?.removed ?? []) : had };
     all[position < 0 ? all.length : position] = own;
   }
-  const isSame = all.length === before.routes.length && all.every((x, i) => x === before.routes[i]);
+  const isSame = isSameList(all, before.routes);
   const merged = withLists(config, changedLists(config, changes));
   const hasOtherCounts = changes.some(({ kind }) =>
     KINDS[kind].lists.some((list) => LATER_LISTS.includes(list)),

@@ -20,6 +20,7 @@ import { usesOnCall, withDeparted } from '../on-call/group-parts.ts';
 import { RELOAD } from '../reload/merges.ts';
 import { moveDips } from '../reload/rerouted-dips.ts';
 import { moveNotified } from '../reload/rerouted.ts';
+import { addToList } from '../store/collections.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
@@ -79,9 +80,7 @@ export function* moveAlerts(tx: Transaction, alerts: ReadonlySet<string>): Steps
       return joinGroup(tx, node, fingerprint, alert, identity);
     });
     for (const key of alert.groups.filter((each) => !groups.includes(each))) {
-      const list = leaving.get(key) ?? [];
-      list.push(fingerprint);
-      leaving.set(key, list);
+      addToList(leaving, key, fingerprint);
     }
     tx.put('alerts', fingerprint, { ...alert, groups });
     yield* endDepartures(tx, fingerprint);

@@ -9,6 +9,7 @@
 import { RE2JS, RE2Set } from 're2js';
 import { LIMITS } from '../../commands/limits.ts';
 import type { Matcher } from '../../commands/matchers.ts';
+import { isSameList } from '../store/collections.ts';
 
 /** Returns why a regular expression is refused, or null if it is valid and within the limits. */
 export function regexpFault(regexp: string): string | null {
@@ -285,7 +286,7 @@ function countInstructions(compiled: RE2JS): number {
     const before = executed;
     for (const thread of threads) follow(thread, time, next);
     if (executed > LIMITS.regexSteps) return executed;
-    if (sameThreads(threads, next))
+    if (isSameList(threads, next))
       return executed + (LIMITS.matchedText - time) * (executed - before);
     threads = next;
   }
@@ -330,8 +331,4 @@ function looksFar(compiled: RE2JS): boolean {
     if (!readsAt(pc) || !after(pc, true).has(pc)) return false;
     return ![...after(pc, false)].some((next) => instructions[next]?.op === MATCH);
   });
-}
-
-function sameThreads(a: readonly number[], b: readonly number[]): boolean {
-  return a.length === b.length && a.every((thread, i) => thread === b[i]);
 }

@@ -5,6 +5,7 @@
 
 import { definitionKey } from '../../commands/config/definitions.ts';
 import type { Labels } from '../../commands/labels.ts';
+import { isSameList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import { INDEXED_MIN, indexOf, type ChildIndex } from './child-index.ts';
 import { nodesOfOwner, type DefinedNodes } from './defined-nodes.ts';
@@ -31,8 +32,7 @@ export function* subscriptionsOf(
   // The index returns its candidates in the order of their positions, so the list has that order too.
   const nodes = ofFile.concat(ofApi.toSorted((a, b) => a.index - b.index));
   const latest = latestByRoot.get(root);
-  if (latest?.nodes.length === nodes.length && nodes.every((node, i) => node === latest.nodes[i]))
-    return latest;
+  if (latest !== undefined && isSameList(latest.nodes, nodes)) return latest;
   const candidates = nodes.length < INDEXED_MIN ? () => nodes : yield* indexOf(nodes);
   latestByRoot.set(root, { nodes, candidates });
   return { nodes, candidates };

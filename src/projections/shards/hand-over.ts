@@ -14,6 +14,7 @@ import {
 import { instanceKey } from '../conditions/instance-rows.ts';
 import { owns, shardOf } from '../match/ownership.ts';
 import type { Alert, State } from '../state.ts';
+import { groupBy } from '../store/collections.ts';
 import { rowAt } from '../store/pages.ts';
 import { get } from '../store/table.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
@@ -88,12 +89,8 @@ function seriesOfInstance(state: State, { labels, origin }: Alert): string | und
 function namedByName({
   all,
 }: ExpressionChecks): ReadonlyMap<string, readonly CompiledExpressionCheck[]> {
-  const byName = new Map<string, readonly CompiledExpressionCheck[]>();
-  for (const compiled of all) {
-    const { isNamed, name } = compiled.check;
-    if (isNamed) byName.set(name, [...(byName.get(name) ?? []), compiled]);
-  }
-  return byName;
+  const named = all.filter(({ check }) => check.isNamed);
+  return groupBy(named, ({ check }) => check.name);
 }
 
 function timesToFire(state: Configured, config: Config): ReadonlyMap<string, number> {

@@ -15,6 +15,7 @@ import type { Aggregate, Formula, Term } from '../conditions/formula.ts';
 import { addPairs } from '../conditions/held-times.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
 import { applyOperator, decidesAlone } from '../conditions/operators.ts';
+import { isSameList } from '../store/collections.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { LevelAlert } from '../tables/conditions.ts';
 import { endOfWait, RETURN_MS } from '../time/gaps.ts';
@@ -219,9 +220,7 @@ export class StepEvaluation implements Evaluation {
   heldAfter(keepsLasted: boolean): readonly number[] {
     const before = this.#context.instance.held;
     const after = this.#held.concat(keepsLasted ? this.#lasted : []);
-    return before.length === after.length && before.every((each, i) => each === after[i])
-      ? before
-      : after;
+    return isSameList(before, after) ? before : after;
   }
 
   fork(): StepEvaluation {

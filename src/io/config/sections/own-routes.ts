@@ -11,6 +11,7 @@ import { parentOfIntakeRoutes } from '../../../commands/config/route-inheritance
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
 import type { Path, Value } from '../../schema/tree.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { RouteTree } from './routes.ts';
@@ -39,11 +40,7 @@ export function withOwnRoutes(
   sources: readonly AlertSource[],
   intakes: readonly IntakeRoutes[],
 ): Route {
-  const byName = new Map<string, AlertSource[]>();
-  for (const source of sources) {
-    const name = labelValue(source.labels, 'alertname');
-    byName.set(name, [...(byName.get(name) ?? []), source]);
-  }
+  const byName = groupBy(sources, ({ labels }) => labelValue(labels, 'alertname'));
   const ofSources = sources.flatMap((source) =>
     tree.readChildren(source.routes, [...source.path, 'routes'], tree.root, (route) => {
       const namesakes = byName.get(labelValue(source.labels, 'alertname')) ?? [];

@@ -1,8 +1,8 @@
 /** Says who is on call at each instant of a range, by the vendor's shifts or by a definition, and compares the two. */
 
 import { DEFINITION_TEXT_MAX } from '../../../commands/config/definitions.ts';
-import { hasSamePeople } from '../../../projections/on-call/schedules/schedules.ts';
 import { partsOf } from '../../../projections/on-call/schedules/shifts.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import { readConfig } from '../../config/read.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import type { Period } from '../account.ts';
@@ -74,7 +74,7 @@ const ROOM_FOR_NAMES = 4_096;
 
 function append(coverage: Stretch[], stretch: Stretch): void {
   const last = coverage.at(-1);
-  if (last === undefined || !hasSamePeople(last.people, stretch.people)) coverage.push(stretch);
+  if (last === undefined || !isSameList(last.people, stretch.people)) coverage.push(stretch);
   else coverage[coverage.length - 1] = { ...last, to: stretch.to };
 }
 
@@ -91,7 +91,7 @@ export function* differences(vendor: Coverage, tocsin: Coverage): Generator<Diff
     const [theirs, ours] = [vendor[i], tocsin[j]];
     if (theirs === undefined || ours === undefined) return;
     const [from, to] = [Math.max(theirs.from, ours.from), Math.min(theirs.to, ours.to)];
-    if (!hasSamePeople(theirs.people, ours.people)) {
+    if (!isSameList(theirs.people, ours.people)) {
       yield { at: from, from, to, vendor: theirs.people, tocsin: ours.people };
     }
     if (theirs.to === to) i++;

@@ -7,6 +7,7 @@
  */
 
 import { MalformedCommand } from '../../../commands/schema.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import type { Message } from '../../../raft/types.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Channel, FrameProblem, Transport } from '../../ports/transport.ts';
@@ -71,9 +72,7 @@ export class Peers {
         continue;
       }
       if (message.type === 'appendReply' && this.#repeatsLastReply(message)) continue;
-      const others = urgent.get(to);
-      if (others === undefined) urgent.set(to, [message]);
-      else others.push(message);
+      addToList(urgent, to, message);
     }
     for (const [to, together] of urgent) {
       this.send(to, { kind: 'raft', messages: together }, 'control');

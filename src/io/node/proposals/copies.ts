@@ -20,6 +20,7 @@ import { isNearEnd } from '../../../projections/alerts/pushed-ends.ts';
 import { isRefreshOf } from '../../../projections/alerts/refreshes.ts';
 import { isDone } from '../../../projections/cluster/requests.ts';
 import type { Alert, State } from '../../../projections/state.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import { get } from '../../../projections/store/table.ts';
 
 /** An identical push within this time is a copy. A later push is a repetition, and renews `updatedAt`. */
@@ -91,8 +92,7 @@ export class EntryPushes {
    */
   accepted(commands: readonly Command[]): readonly Command[] {
     const kept = commands.flatMap((command) => this.#accepted(command) ?? []);
-    const isSame = kept.length === commands.length && kept.every((each, i) => each === commands[i]);
-    return isSame ? commands : kept;
+    return isSameList(kept, commands) ? commands : kept;
   }
 
   /**

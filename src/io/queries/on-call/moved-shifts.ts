@@ -12,7 +12,6 @@ import {
 } from '../../../commands/on-call/schedules.ts';
 import {
   examineRotations,
-  hasSamePeople,
   latestLocalTime,
   peopleOfRotations,
   shiftNumber,
@@ -23,6 +22,7 @@ import {
   pairingOf,
   type Pairing,
 } from '../../../projections/reload/pairing.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { MovedShift } from '../../api/forms.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
@@ -81,7 +81,7 @@ function* compareSchedules(
       newName(renames.receivers, person),
     );
     const to = schedule ? [...peopleOfRotations(after, schedule, now, localTimeIn)] : [];
-    if (from.length === 0 || hasSamePeople(from.toSorted(), to.toSorted())) continue;
+    if (from.length === 0 || isSameList(from.toSorted(), to.toSorted())) continue;
     // The shift cannot stay with a person whom the change removes.
     const hint = from.every((person) => receivers.has(person))
       ? ` (hint: to leave the shift with ${peopleText(from)}, ${remedyFor(before, former, schedule, now)})`

@@ -4,10 +4,10 @@ import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts'
 import { configOf } from '../../../projections/match/routing.ts';
 import { directoryOf, hasPerson } from '../../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { hasSamePeople } from '../../../projections/on-call/schedules/schedules.ts';
 import { targetsOf } from '../../../projections/on-call/step-targets.ts';
 import { newName, pairingOf } from '../../../projections/reload/pairing.ts';
 import type { State } from '../../../projections/state.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { NAMED_MAX, peopleText } from './moved-shifts.ts';
@@ -27,7 +27,7 @@ export function* movedStepWarnings(
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
   const { policies } = directoryOf(edited);
   const isKept = (policy: EscalationPolicy): boolean =>
-    hasSamePeople(firstNames(policy), firstNames(policies.get(policy.name)));
+    isSameList(firstNames(policy), firstNames(policies.get(policy.name)));
   const changed = (former.escalations ?? []).filter((policy) => !isKept(policy));
   // Recognizing renames is expensive, so it is done only if the names of a first step differ.
   if (changed.length === 0) return [];
@@ -40,7 +40,7 @@ export function* movedStepWarnings(
     const names = firstNames(old).map((name) =>
       newName(renames.schedules, newName(renames.receivers, name)),
     );
-    if (policy === undefined || hasSamePeople(names, firstNames(policy))) continue;
+    if (policy === undefined || isSameList(names, firstNames(policy))) continue;
     const from = pagedBefore(old)
       .filter((name) => hasPerson(before, name))
       .map((name) => newName(renames.receivers, name));

@@ -4,10 +4,7 @@ import type { Config } from '../../../commands/config/config.ts';
 import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
 import { isPersonIn } from '../../../projections/on-call/directory.ts';
-import {
-  hasSamePeople,
-  isOverrideInEffect,
-} from '../../../projections/on-call/schedules/schedules.ts';
+import { isOverrideInEffect } from '../../../projections/on-call/schedules/schedules.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
@@ -17,6 +14,7 @@ import {
   type Roster,
   type Shift,
 } from '../../../projections/on-call/schedules/shifts.ts';
+import { isSameList } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Override } from '../../../projections/tables/on-call/overrides.ts';
 import type {
@@ -123,7 +121,7 @@ function* dutyFrom(roster: Roster, from: number, to: number): Steps<Duty> {
   let parts = 0;
   for (const part of partsOf(roster, from, to)) {
     first ??= part;
-    if (!hasSamePeople(part.people, first.people) || ++parts > SEARCHED_PARTS_MAX) {
+    if (!isSameList(part.people, first.people) || ++parts > SEARCHED_PARTS_MAX) {
       until = part.startsAt;
       break;
     }

@@ -5,10 +5,11 @@
 
 import { configOf } from '../../match/routing.ts';
 import type { AlertingState } from '../../state.ts';
+import { isSameList } from '../../store/collections.ts';
 import type { LocalTime, LocalTimeIn } from '../../suppressors/muting.ts';
 import { directoryOf } from '../directory.ts';
 import { overridesOf } from './overrides.ts';
-import { hasSamePeople, peopleOnCall } from './schedules.ts';
+import { peopleOnCall } from './schedules.ts';
 import { partsOf } from './shifts.ts';
 
 /**
@@ -85,7 +86,7 @@ export class OnCallNow {
     const roster = { config, schedule, overrides: overridesOf(this.#state, name), localTimeIn };
     let [until, count] = [clock + 1, 0];
     for (const { endsAt, people } of partsOf(roster, clock, clock + LOOK_AHEAD_MS)) {
-      if (!hasSamePeople(people, this.people(name))) break;
+      if (!isSameList(people, this.people(name))) break;
       until = endsAt;
       if (++count === PARTS_MAX) break;
     }

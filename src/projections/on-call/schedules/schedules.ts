@@ -73,11 +73,6 @@ export function peopleOfShift({ people }: Rotation, number: number): readonly st
   return peopleOfTurn(people[number % people.length] ?? []);
 }
 
-/** Whether two lists have the same people in the same order. */
-export function hasSamePeople(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((person, i) => person === b[i]);
-}
-
 /** What the rotations of a schedule give at one instant. */
 export interface ExaminedRotations {
   /** The people of the first chain that has anybody, in the order of its rotations, without duplicates. */

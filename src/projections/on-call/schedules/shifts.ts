@@ -8,6 +8,7 @@
 
 import type { Config, IntervalPart } from '../../../commands/config/config.ts';
 import type { OnCallSchedule, Rotation } from '../../../commands/on-call/schedules.ts';
+import { isSameList } from '../../store/collections.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';
@@ -15,7 +16,6 @@ import {
   clockChange,
   examineRotations,
   firstInstantAtLocalTime,
-  hasSamePeople,
   isOverrideInEffect,
   latestLocalTime,
   peopleOfShift,
@@ -116,7 +116,7 @@ export function* partsOf(roster: Roster, from: number, to: number): Generator<Sh
 
 /** Whether two adjacent parts belong to one shift. */
 export function isSameShift(a: Shift, b: Shift): boolean {
-  return hasSamePeople(a.people, b.people) && a.override === b.override;
+  return isSameList(a.people, b.people) && a.override === b.override;
 }
 
 /** Returns the part of a shift that runs from `at` to the next instant at which the people on call can change. */
@@ -172,7 +172,7 @@ function nextHandOver(rotation: Rotation, shown: number): number {
   const { people, shiftMs, start } = rotation;
   const now = shiftNumber(rotation, shown);
   for (let next = now + 1; next < now + people.length; next++) {
-    if (!hasSamePeople(peopleOfShift(rotation, next), peopleOfShift(rotation, now)))
+    if (!isSameList(peopleOfShift(rotation, next), peopleOfShift(rotation, now)))
       return start + next * shiftMs;
   }
   return Infinity;
