@@ -213,3 +213,8 @@ export type RevokeCalendarLink = { readonly kind: 'revokeCalendarLink' } & WithO
   typeof revokeCalendarLinkSchema,
   'actor'
 >;
+
+/** Returns the names of all time intervals that a rotation uses. */
+export function intervalNames({ activeIntervals, muteIntervals }: Rotation): readonly string[] {
+  return [...activeIntervals, ...muteIntervals];
+}

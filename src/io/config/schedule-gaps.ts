@@ -8,6 +8,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Config } from '../../commands/config/config.ts';
 import {
+  intervalNames,
   isEmptyTurn,
   withNamelessPerson,
   type OnCallSchedule,
@@ -123,7 +124,7 @@ function intervalsIn(
   { timeIntervals }: Config,
   { rotations }: OnCallSchedule,
 ): Config['timeIntervals'] {
-  const named = new Set(rotations.flatMap(intervalsOf));
+  const named = new Set(rotations.flatMap(intervalNames));
   return timeIntervals.filter(({ name }) => named.has(name));
 }
 
@@ -192,7 +193,7 @@ class GapSearch {
    * it has somebody until that instant.
    */
   #nextChange({ timeIntervals }: Config, rotation: Rotation, zone: string, at: number): number {
-    const names = intervalsOf(rotation);
+    const names = intervalNames(rotation);
     const end = Math.min(rotation.end ?? Infinity, this.#nextEmptyTurn(rotation, zone, at));
     const dayBeforeEnd = end - DAY_MS;
     if (names.length === 0 && at < dayBeforeEnd) return dayBeforeEnd;
@@ -235,10 +236,6 @@ class GapSearch {
     }
     return high * MINUTE_MS;
   }
-}
-
-function intervalsOf({ activeIntervals, muteIntervals }: Rotation): readonly string[] {
-  return [...activeIntervals, ...muteIntervals];
 }
 
 /** Formats an instant as a local time, as the file would have it, followed by UTC. */

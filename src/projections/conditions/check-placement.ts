@@ -44,6 +44,7 @@ export function isElsewhere(shard: Shard | undefined, pattern: string): boolean 
   return isLiteral ? !owns(shard, path) : !shard.of.includes(shard.name);
 }
 
-function pathOf(pattern: string): string {
+/** Returns the path of a series pattern, without its tags. */
+export function pathOf(pattern: string): string {
   return pattern.split(';', 1)[0] ?? '';
 }

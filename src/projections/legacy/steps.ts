@@ -37,16 +37,15 @@ export class Positions {
   /** The times of all older points at which some series could be held. */
   readonly #earlierTimes = new Set<number>();
   readonly #now: number;
-  /** The positions of the series that all instances of the check share. */
+  /** The positions of the series that all instances of the check share. Null if there are no such series. */
   readonly #shared: Positions | null;
   /** Null if there are shared series, because {@link sharedKey} does not cover these waits. */
   readonly #stragglers: Stragglers | null;
 
   constructor(now: number, shared: Positions | null, inputs: readonly InputPattern[] = []) {
-    const hasShared = shared !== null && shared.#stepsByNewest.size > 0;
-    this.#stragglers = hasShared ? null : new Stragglers(now, inputs);
+    this.#shared = shared !== null && shared.#stepsByNewest.size > 0 ? shared : null;
+    this.#stragglers = this.#shared === null ? new Stragglers(now, inputs) : null;
     this.#now = now;
-    this.#shared = shared;
   }
 
   *addAll(all: Iterable<readonly [id: number, samples: Samples]>): Steps<void> {
@@ -130,8 +129,7 @@ export class Positions {
    * step. Nor does it apply with shared series, because {@link sharedKey} compares only equal times.
    */
   #awaitedStepNear(time: number, next: number): number | undefined {
-    const hasShared = this.#shared !== null && this.#shared.#stepsByNewest.size > 0;
-    if (hasShared || next - time <= 2 * SECOND_MS) return undefined;
+    if (this.#shared !== null || next - time <= 2 * SECOND_MS) return undefined;
     return this.#stepsByNewest.get(time - SECOND_MS) ?? this.#stepsByNewest.get(time + SECOND_MS);
   }
 

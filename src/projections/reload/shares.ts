@@ -8,7 +8,7 @@
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import type { Group, LastNotified, UncertainDelivery } from '../state.ts';
-import { addToList } from '../store/collections.ts';
+import { addToList, mapValues } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Transaction } from '../transaction.ts';
 import { owedSteps, withDoubts } from './notified.ts';
@@ -101,13 +101,6 @@ function listsOf(tx: Transaction, group: Group): readonly (readonly string[])[] 
   };
   copyOf(tx, withAlertsOf(group, collect), collect);
   return lists;
-}
-
-function mapValues<From, To>(
-  record: Readonly<Record<string, From>> = {},
-  map: (value: From) => To,
-): Record<string, To> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
 }
 
 function withAlertsOf(group: Group, part: Part): Group {

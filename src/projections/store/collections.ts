@@ -1,4 +1,4 @@
-/** Groups and compares lists. Node.js 20 has no `Map.groupBy`. */
+/** Groups and compares lists, and converts the values of records. Node.js 20 has no `Map.groupBy`. */
 
 import type { Steps } from './steps.ts';
 
@@ -40,4 +40,12 @@ export function uniqueBy<Item>(items: readonly Item[], keyOf: (item: Item) => st
 /** Whether two lists have identical items in the same order. */
 export function isSameList<Item>(a: readonly Item[], b: readonly Item[]): boolean {
   return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));
+}
+
+/** Returns a record with the same keys, and with each value converted. A missing record counts as empty. */
+export function mapValues<From, To>(
+  record: Readonly<Record<string, From>> = {},
+  convert: (value: From) => To,
+): Record<string, To> {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, convert(value)]));
 }

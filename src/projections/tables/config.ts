@@ -121,6 +121,7 @@ function namesOf(all: readonly { readonly name: string }[]): string {
   return all.map(({ name }) => name).join(', ');
 }
 
-function routeCount(route: Route): number {
+/** Counts a route and all routes below it. */
+export function routeCount(route: Route): number {
   return route.routes.reduce((count, child) => count + routeCount(child), 1);
 }

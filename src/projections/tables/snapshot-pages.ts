@@ -6,6 +6,7 @@
  */
 
 import { INITIAL_STATE } from '../initial.ts';
+import { mapValues } from '../store/collections.ts';
 import { pageOfNumbered, type Page } from '../store/pages.ts';
 import {
   pageOfRows,
@@ -74,7 +75,7 @@ export function storedPage({ path, page }: StatePage, underKeys: UnderKeys = row
     case 'numbered':
       return underKeys(storedRows(path, page as KeysAndRows, underKeys));
     case 'timers':
-      return mapBuckets(page as Buckets<RowPage<unknown>>, underKeys);
+      return mapValues(page as Buckets<RowPage<unknown>>, underKeys);
     case undefined:
     case 'whole':
       return page;
@@ -98,7 +99,7 @@ export function restoredPage(path: string, decoded: object): object {
     case 'numbered':
       return restoredRows(path, pageOfNumbered(decoded as Rows));
     case 'timers':
-      return mapBuckets(decoded as Buckets<Rows>, pageOfRows);
+      return mapValues(decoded as Buckets<Rows>, pageOfRows);
     // A page of an unknown table passes through here. `stateFrom` rejects it later.
     case undefined:
     case 'whole':
@@ -130,10 +131,6 @@ function layoutOf(path: string): Layout | undefined {
 /** Returns the name of the table that the page at `path` belongs to. */
 export function tableOf(path: string): string {
   return path.split('/', 1)[0] as string;
-}
-
-function mapBuckets<From, To>(buckets: Buckets<From>, convert: (bucket: From) => To): Buckets<To> {
-  return Object.fromEntries(Object.entries(buckets).map(([low, each]) => [low, convert(each)]));
 }
 
 /** Thrown when the chunks of a snapshot do not form a valid state. The store is left unchanged. */

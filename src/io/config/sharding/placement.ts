@@ -10,10 +10,11 @@
  */
 
 import type { Monitor } from '../../../commands/config/config.ts';
+import { pathOf } from '../../../projections/conditions/check-placement.ts';
 import { FAILURES_SERIES } from '../../../projections/tables/failures.ts';
 import { scalarText, isFields, type Fields } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
-import { pathOf, ProducedPaths } from './series-paths.ts';
+import { ProducedPaths } from './series-paths.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 
 export interface PlacedCheck {

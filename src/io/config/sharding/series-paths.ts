@@ -6,6 +6,7 @@
  * it needs.
  */
 
+import { pathOf } from '../../../projections/conditions/check-placement.ts';
 import { parseGlob, partMatches, type Part } from '../../../projections/match/glob.ts';
 
 /**
@@ -14,10 +15,6 @@ import { parseGlob, partMatches, type Part } from '../../../projections/match/gl
  */
 const SIMPLE_PART = /^(?:[\w:*?-]|\{[\w:*?-]+(?:,[\w:*?-]+)*\})+$/;
 const WILDCARD = /[*?[\]{}]/;
-
-export function pathOf(pattern: string): string {
-  return pattern.split(';', 1)[0] ?? '';
-}
 
 /**
  * Splits the path of a check's pattern into parts. A capture becomes `*`, and so does a whole part that has a

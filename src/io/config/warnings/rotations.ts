@@ -9,6 +9,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Config } from '../../../commands/config/config.ts';
 import {
   chainsOf,
+  intervalNames,
   isEmptyTurn,
   peopleInRotations,
   withNamelessPerson,
@@ -231,10 +232,6 @@ function distantStart(
     message: `this rotation has no shift before the year ${new Date(start).getUTCFullYear()}`,
     hint: 'check the year of start',
   };
-}
-
-function intervalNames({ activeIntervals, muteIntervals }: Rotation): readonly string[] {
-  return [...activeIntervals, ...muteIntervals];
 }
 
 function listed(people: readonly string[]): string {

@@ -7,6 +7,7 @@
  * the integration waits before it creates an issue.
  */
 
+import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { goJson } from '../go-json.ts';
 import { httpDialogue, readUrl, type ResponseOutcome } from '../http-integration.ts';
@@ -15,8 +16,6 @@ import { readableFrom } from '../readable-message.ts';
 import { JiraClient, Refused, type Issue } from './client.ts';
 import { incidentLabel, issueFields, type JiraSettings } from './issue.ts';
 import { jiraSchema } from './schema.ts';
-
-const MINUTE_MS = 60_000;
 
 /**
  * How long after an unknown outcome to wait for the issue to appear in the search. Most changes appear within seconds,

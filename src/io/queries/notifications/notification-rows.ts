@@ -102,6 +102,7 @@ function indexOf(id: string): number {
   return Number(id.split('.')[0]);
 }
 
-function positionOf(id: string): number {
+/** Returns the position of a notification within its log entry. A notification id is `<log index>.<position>`. */
+export function positionOf(id: string): number {
   return Number(id.split('.')[1]);
 }

@@ -8,6 +8,7 @@ import type { Reach } from '../../../commands/notifications/decisions.ts';
 import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
 import {
   directoryOf,
+  isPersonIn,
   policyOf,
   receiverOfKey,
   recipientOf,
@@ -154,8 +155,7 @@ export function unnamedBlocker(
   name: string,
   reached: readonly Reached[],
 ): Blocker | null {
-  if (escalation === undefined || routingOf(config).receivers.get(name)?.isPerson !== true)
-    return null;
+  if (escalation === undefined || !isPersonIn(config, name)) return null;
   const other = reached.findLast(({ schedule }) => schedule !== null);
   const why =
     other === undefined

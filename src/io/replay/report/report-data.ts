@@ -13,6 +13,7 @@ import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressor
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { AppliedConfig, AlertingState } from '../../../projections/state.ts';
 import { entries, get } from '../../../projections/store/table.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';
@@ -324,6 +325,5 @@ export class ReportData {
   }
 }
 
-const MINUTE_MS = 60_000;
 /** The most points in time at which a time interval is tested. They are a minute apart, or further in a long range. */
 const STEPS_MAX = 2_000;

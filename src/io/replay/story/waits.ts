@@ -13,12 +13,12 @@ import type { AlertingState } from '../../../projections/state.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { mutingIntervalsOf } from '../../../projections/suppressors/muting.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import { receiverOf } from '../../queries/wording/names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Span, StageClock } from './stage-clock.ts';
 
-const MINUTE_MS = 60_000;
 /** The most minutes of one wait that are compared with time intervals: a week. Earlier minutes count as not muted. */
 const MINUTES_MAX = 10_080;
 /** The most silences, and the most inhibitions, that are remembered for one firing. Beyond it, the oldest is dropped. */

@@ -8,6 +8,7 @@
 import type { Config } from '../../../commands/config/config.ts';
 import { intervalHolds, type LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import type { State } from '../../../projections/state.ts';
+import { MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Range } from '../recording/point.ts';
 import type { Replay } from '../recording/run.ts';
 import type { TimelineEvent } from './timeline-event.ts';
@@ -28,7 +29,6 @@ export async function* withIntervals(
   yield* intervals.until({ at, index }, run.state);
 }
 
-const MINUTE_MS = 60_000;
 /**
  * The maximum number of minutes between two events that are examined, which is about six weeks. Earlier minutes are
  * skipped.

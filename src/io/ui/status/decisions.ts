@@ -4,6 +4,7 @@ import type { Group, Notification, NotificationStatus, State } from '../../../pr
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { firstOf, type Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
+import { positionOf } from '../../queries/notifications/notification-rows.ts';
 import { endingsOf, reasonWithoutRecovery } from '../../queries/wording/endings.ts';
 import { readableReason } from '../../queries/wording/names.ts';
 import type { Counted } from './alerts.ts';
@@ -80,11 +81,6 @@ export function* notificationsSection(
     empty: 'No notification was sent in the last day.',
   });
   return { markup, count: latest.count, owedCount };
-}
-
-/** Returns the position of a notification within its log entry. A notification id is `<log index>.<position>`. */
-function positionOf(id: string): number {
-  return Number(id.split('.')[1]);
 }
 
 const MARKS: Readonly<Record<NotificationStatus, readonly [text: string, tone: string]>> = {

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { withoutPeople, type Config, type Route } from '../../../../commands/config/config.ts';
+import { withoutPeople, type Config } from '../../../../commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
@@ -14,6 +14,7 @@ import {
 import type { Renames } from '../../../../projections/reload/pairing.ts';
 import { pairingSince } from '../../../../projections/reload/renames.ts';
 import { runToCompletion, type Steps } from '../../../../projections/store/steps.ts';
+import { routeCount } from '../../../../projections/tables/config.ts';
 import { counted } from '../../../lib/text/counted.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
@@ -61,15 +62,11 @@ function countsOf(applied: Config) {
   return {
     checks: allChecks(applied).length,
     receivers: withoutPeople(receivers).length,
-    routes: routesIn(route),
+    routes: routeCount(route),
     inhibitRules: inhibitRules.length,
     timeIntervals: timeIntervals.length,
     monitors: monitors.length,
   };
-}
-
-function routesIn(route: Route): number {
-  return route.routes.reduce((sum, child) => sum + routesIn(child), 1);
 }
 
 function countsText(counts: ReturnType<typeof countsOf>): string {
