@@ -281,19 +281,24 @@ async function fetchLong(packages) {
 /** Installs packages of {@link condaTools}, and links their programs into the folder of all tools. */
 async function fetchConda(packages) {
   try {
-    mkdirSync(toolsPath, { recursive: true });
     for (const { program, packages: own } of condaTools) {
-      if (!packages.includes(own[0])) continue;
-      const bin = path.join(condaEnvironment(own), 'bin');
-      rmSync(path.join(toolsPath, program), { force: true });
-      // A relative link still works after the clone has moved.
-      symlinkSync(path.relative(toolsPath, path.join(bin, program)), path.join(toolsPath, program));
+      if (packages.includes(own[0]))
+        linkTool(program, path.join(condaEnvironment(own), 'bin', program));
     }
     return undefined;
   } catch (error) {
     if (error instanceof ReleaseError) return error.message;
     throw error;
   }
+}
+
+/** Links the file `target` into the folder of all tools, under the name `program`. */
+function linkTool(program, target) {
+  const link = path.join(toolsPath, program);
+  mkdirSync(toolsPath, { recursive: true });
+  rmSync(link, { force: true });
+  // A relative link still works after the clone has moved.
+  symlinkSync(path.relative(toolsPath, target), link);
 }
 
 /** Fetches Glewlwyd. `dbconfig-no-thanks` keeps apt from choosing a database server for it. */
@@ -398,10 +403,8 @@ async function fetchLater(packages) {
   const failure = await unpack(folder);
   rmSync(path.join(folder, 'lists'), { recursive: true });
   if (failure !== undefined) return failure;
-  mkdirSync(toolsPath, { recursive: true });
   for (const { program, original } of laterTools) {
-    rmSync(path.join(toolsPath, program), { force: true });
-    symlinkSync(`../../later/usr/bin/${original}`, path.join(toolsPath, program));
+    linkTool(program, path.join(folder, 'usr/bin', original));
   }
   return undefined;
 }
