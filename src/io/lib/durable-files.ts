@@ -1,6 +1,6 @@
 /** Makes changes of files survive a crash of the machine. */
 
-import { open, rename } from 'node:fs/promises';
+import { open, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 
 /** Syncs a directory. A file that was created or renamed in the directory is durable only after this. */
@@ -14,17 +14,25 @@ export async function syncDirectory(directory: string): Promise<void> {
 }
 
 /**
- * Writes `value` as JSON into a file that only its owner can read. After a crash, the file has either its old or its
- * new content.
+ * Writes `content` to the path `temporary`, syncs it, and renames it to `file`. After a crash, `file` has either its old
+ * or its new content. Only the owner can read the file.
  */
-export async function replaceJsonFile(file: string, value: object): Promise<void> {
-  const next = await open(`${file}.new`, 'w', 0o600);
+export async function replaceFile(
+  file: string,
+  content: string | Uint8Array,
+  temporary = `${file}.new`,
+): Promise<void> {
   try {
-    await next.writeFile(`${JSON.stringify(value, null, 2)}\n`);
-    await next.sync();
-  } finally {
-    await next.close();
+    await writeFile(temporary, content, { mode: 0o600, flush: true });
+    await rename(temporary, file);
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined);
+    throw error;
   }
-  await rename(`${file}.new`, file);
+}
+
+/** Replaces a file with `value` as JSON, and syncs its directory. */
+export async function replaceJsonFile(file: string, value: object): Promise<void> {
+  await replaceFile(file, `${JSON.stringify(value, null, 2)}\n`);
   await syncDirectory(path.dirname(file));
 }

@@ -1,8 +1,9 @@
 /** Verifies a file of the journal that has come from a member or from a backup, and stores it. */
 
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import { replaceFile } from '../../lib/durable-files.ts';
 import { isLaterEpoch } from '../../../log/epoch.ts';
 import {
   decodeHead,
@@ -42,15 +43,8 @@ export async function storeCopy(
   const head = await verifiedHead(bytes, clusterId).catch((error: Error) => error.message);
   if (typeof head === 'string') return head;
   const file = path.join(dataDirectory, JOURNAL_FOLDER, fileNameOf(head, false));
-  const unfinished = `${file}.copy.tmp`;
   await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-  try {
-    await writeFile(unfinished, bytes, { mode: 0o600, flush: true });
-    await rename(unfinished, file);
-  } catch (error) {
-    await rm(unfinished, { force: true });
-    throw error;
-  }
+  await replaceFile(file, bytes, `${file}.copy.tmp`);
   return null;
 }
 

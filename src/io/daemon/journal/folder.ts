@@ -1,10 +1,10 @@
 /** Keeps the journal's folder in order: closes abandoned files, finds damage, and sets contradicting files aside. */
 
-import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { isLaterEpoch } from '../../../log/epoch.ts';
 import type { Log } from '../../../log/log.ts';
-import { syncDirectory } from '../../lib/durable-files.ts';
+import { replaceFile, syncDirectory } from '../../lib/durable-files.ts';
 import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import {
@@ -138,12 +138,7 @@ export async function rewrite(file: JournalFile, detail: Detail): Promise<Journa
   const { bytes, name } = await closedCopy(file, { detail });
   const folder = path.dirname(file.path);
   const target = path.join(folder, name);
-  try {
-    await writeFile(`${target}.tmp`, bytes, { mode: 0o600, flush: true });
-    await rename(`${target}.tmp`, target);
-  } finally {
-    await rm(`${target}.tmp`, { force: true });
-  }
+  await replaceFile(target, bytes, `${target}.tmp`);
   if (target !== file.path) {
     await syncDirectory(folder);
     await rm(file.path, { force: true });

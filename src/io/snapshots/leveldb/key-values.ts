@@ -5,7 +5,7 @@
  * `syncDirectory` does that.
  */
 
-import { open, readFile, rename } from 'node:fs/promises';
+import { readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { syncDirectory } from '../../lib/durable-files.ts';
 import type { KeyRange, KeyValues, KeyValueWrite } from '../key-value.ts';
@@ -35,7 +35,10 @@ export class LevelKeyValues implements KeyValues {
     if (note === undefined) return this.#write(writes);
     const file = path.join(this.location, NOTE);
     // Sync the batch and the new note in parallel. Only then does the new note replace the old note.
-    await Promise.all([this.#write(writes), writeSynced(`${file}.new`, note)]);
+    await Promise.all([
+      this.#write(writes),
+      writeFile(`${file}.new`, note, { mode: 0o600, flush: true }),
+    ]);
     await rename(`${file}.new`, file);
   }
 
@@ -70,16 +73,6 @@ export class LevelKeyValues implements KeyValues {
 
   close(): Promise<void> {
     return this.#db.close();
-  }
-}
-
-async function writeSynced(file: string, text: string): Promise<void> {
-  const fresh = await open(file, 'w', 0o600);
-  try {
-    await fresh.writeFile(text);
-    await fresh.sync();
-  } finally {
-    await fresh.close();
   }
 }
 
