@@ -8,6 +8,7 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { Command } from 'commander';
+import { unlessMissing } from '../../lib/missing-files.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { createRestoredCluster } from '../../daemon/data/restored-cluster.ts';
 import { restoreJournal } from '../../daemon/journal/backups.ts';
@@ -67,10 +68,7 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
     return EXIT.usage;
   }
   try {
-    const listed = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return [];
-      throw error;
-    });
+    const listed = (await readdir(directory).catch(unlessMissing)) ?? [];
     if (listed.length > 0) {
       await output.lines([
         `error: ${directory} is not empty: give a directory that is empty or missing`,

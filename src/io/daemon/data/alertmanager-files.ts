@@ -8,6 +8,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import protobuf from 'protobufjs/light.js';
+import { unlessMissing } from '../../lib/missing-files.ts';
 import type { ImportedNotification, ImportedSilence, ImportRequest } from '../../api/import.ts';
 
 const timestamp = {
@@ -110,21 +111,13 @@ const OPERATORS = [
  * operator.
  */
 export async function readStorage(folder: string): Promise<ImportRequest | null> {
-  const [silences, log] = await Promise.all([read(folder, 'silences'), read(folder, 'nflog')]);
+  const read = (name: string) => readFile(path.join(folder, name)).catch(unlessMissing);
+  const [silences, log] = await Promise.all([read('silences'), read('nflog')]);
   if (silences === null && log === null) return null;
   return {
     silences: silences === null ? [] : parsed(folder, 'silences', () => readSilences(silences)),
     notifications: log === null ? [] : parsed(folder, 'nflog', () => readNotificationLog(log)),
   };
-}
-
-async function read(folder: string, name: string): Promise<Uint8Array | null> {
-  try {
-    return await readFile(path.join(folder, name));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
-  }
 }
 
 function parsed<Content>(folder: string, name: string, parse: () => Content): Content {

@@ -7,6 +7,7 @@
 
 import { mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
+import { unlessMissing } from '../../lib/missing-files.ts';
 import { LogDamaged } from '../../../log/damage.ts';
 import type { Logger } from '../../ports/system.ts';
 import { SnapshotWriteFailed } from '../../snapshots/store.ts';
@@ -74,8 +75,4 @@ export async function setAsideToRejoin(
     await rename(path.join(directory, name), path.join(aside, name)).catch(unlessMissing);
   }
   await NodeFile.replace(paths, nodeId);
-}
-
-function unlessMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'ENOENT') throw error;
 }

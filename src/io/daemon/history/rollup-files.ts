@@ -8,6 +8,7 @@
 
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { unlessMissing } from '../../lib/missing-files.ts';
 import type { Rollups } from '../../replay/readings/readings.ts';
 import { encodeRollup, Rollup, type SegmentMinutes } from '../../replay/readings/rollup.ts';
 import type { SegmentRange } from '../../replay/readings/segment-readings.ts';
@@ -132,10 +133,7 @@ function nameOf({ firstIndex, lastIndex }: SegmentRange): string {
 
 /** Reads a part of a file. Returns fewer bytes at the end of the file, and none if the file is missing. */
 async function readPart(file: string, offset: number, length: number): Promise<Uint8Array> {
-  const handle = await open(file, 'r').catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return null;
-    throw error;
-  });
+  const handle = await open(file, 'r').catch(unlessMissing);
   if (handle === null) return new Uint8Array(0);
   try {
     const { buffer, bytesRead } = await handle.read(new Uint8Array(length), 0, length, offset);

@@ -9,6 +9,7 @@
 import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import { unlessMissing } from '../../lib/missing-files.ts';
 import { replaceJsonFile, syncDirectory } from '../../lib/durable-files.ts';
 
 const FOLDER = 'merged';
@@ -93,9 +94,9 @@ async function move(directory: string, merge: Merge): Promise<Merge> {
 async function readMerges(directory: string): Promise<readonly Merge[]> {
   const parent = path.resolve(directory, FOLDER);
   const merges: Merge[] = [];
-  for (const name of ((await readdir(parent).catch(unlessMissing)) ?? []).toSorted()) {
+  for (const name of ((await readdir(parent).catch(unlessNoFolder)) ?? []).toSorted()) {
     const folder = path.join(parent, name);
-    const text = await readFile(path.join(folder, RECORD), 'utf8').catch(unlessMissing);
+    const text = await readFile(path.join(folder, RECORD), 'utf8').catch(unlessNoFolder);
     const record = recordOf(text ?? '');
     if (record !== null) merges.push({ ...record, folder });
   }
@@ -116,7 +117,7 @@ async function write(merge: Merge): Promise<Merge> {
   return merge;
 }
 
-function unlessMissing(error: NodeJS.ErrnoException): null {
-  if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return null;
-  throw error;
+/** Like `unlessMissing`, but also returns null if a file stands in the place of a folder. */
+function unlessNoFolder(error: NodeJS.ErrnoException): null {
+  return error.code === 'ENOTDIR' ? null : unlessMissing(error);
 }

@@ -8,6 +8,7 @@
 import { chmod, mkdir, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Level } from 'level';
+import { unlessMissing } from '../../lib/missing-files.ts';
 
 /**
  * The size of LevelDB's cache. A page is read once and then held by the state, so the default of 8 MiB would only waste
@@ -50,7 +51,7 @@ interface Compactable {
 
 /** Returns the total size of the files in a folder. A file that disappears meanwhile counts as 0. */
 export async function bytesIn(folder: string): Promise<number> {
-  const names = (await filesIn(folder)) ?? [];
+  const names = (await readdir(folder).catch(unlessMissing)) ?? [];
   let bytes = 0;
   for (const name of names) {
     const found = await stat(path.join(folder, name)).catch(() => null);
@@ -59,22 +60,12 @@ export async function bytesIn(folder: string): Promise<number> {
   return bytes;
 }
 
-/** Returns the names in a folder, or null if the folder is missing. */
-async function filesIn(folder: string): Promise<readonly string[] | null> {
-  try {
-    return await readdir(folder);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
-  }
-}
-
 /**
  * Whether a folder has no database files, so that it is safe to create a database there. LevelDB treats a folder
  * without CURRENT as new, and would delete any tables in it.
  */
 export async function holdsNothing(folder: string): Promise<boolean> {
-  const files = (await filesIn(folder)) ?? [];
+  const files = (await readdir(folder).catch(unlessMissing)) ?? [];
   return !files.some((name) => name === 'CURRENT' || /\.(ldb|sst|log)$/.test(name));
 }
 

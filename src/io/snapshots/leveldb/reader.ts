@@ -12,6 +12,7 @@
 
 import { open, readdir, readFile, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
+import { unlessMissing } from '../../lib/missing-files.ts';
 import { Cursor, keyText, LevelDamage, MalformedBytes } from './bytes.ts';
 import { logRecords } from './log-records.ts';
 import { BlockCache, Table, type Entry, type KeyRange } from './table.ts';
@@ -236,11 +237,11 @@ async function listedFiles(
   folder: string,
 ): Promise<{ readonly version: Version; readonly mark: string } | string> {
   for (let attempt = 1; ; attempt++) {
-    const current = await bytesOf(path.join(folder, 'CURRENT'));
+    const current = await readFile(path.join(folder, 'CURRENT')).catch(unlessMissing);
     if (current === null) return 'CURRENT is missing';
     const name = /^(MANIFEST-\d+)\n$/.exec(current.toString('latin1'))?.[1];
     if (name === undefined) return 'CURRENT is damaged: it names no manifest';
-    const manifest = await bytesOf(path.join(folder, name));
+    const manifest = await readFile(path.join(folder, name)).catch(unlessMissing);
     if (manifest !== null) {
       try {
         return { version: versionOf(name, manifest), mark: `${name} ${manifest.length}` };
@@ -252,14 +253,6 @@ async function listedFiles(
     // Try again, because a process that opens the database starts a new manifest and deletes the old one.
     if (attempt === ATTEMPTS_MAX) return `${name} is missing`;
   }
-}
-
-/** Returns the bytes of a file, or null if it is missing. */
-async function bytesOf(file: string): Promise<Buffer | null> {
-  return readFile(file).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return null;
-    throw error;
-  });
 }
 
 async function openListed(
@@ -356,10 +349,7 @@ class Opening {
   }
 
   async #open(file: string): Promise<FileHandle | null> {
-    return open(path.join(this.#folder, file)).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return null;
-      throw error;
-    });
+    return open(path.join(this.#folder, file)).catch(unlessMissing);
   }
 }
 
