@@ -28,3 +28,9 @@ export function matcherText(matcher: Matcher): string {
 export function quotedLabelText(content: string): string {
   return `"${content.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
 }
+
+/** Formats a matcher for a configuration. Unlike `matcherText`, it quotes with {@link quotedLabelText}. */
+export function writtenMatcher({ name, op, value }: Matcher): string {
+  const label = /^[a-z_:][\w:]*$/i.test(name) ? name : quotedLabelText(name);
+  return `${label}${op}${quotedLabelText(value)}`;
+}

@@ -6,7 +6,7 @@
  * new key is notified again.
  */
 
-import { quotedLabelText, type Matcher } from '../../../commands/matchers.ts';
+import { writtenMatcher, type Matcher } from '../../../commands/matchers.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { quoteMeta } from '../../lib/text/quote-meta.ts';
 import { scalarText, isFields, Scalar, type Fields } from '../../schema/tree.ts';
@@ -83,8 +83,6 @@ function labelNamesOf(check: Fields): readonly string[] {
   ];
 }
 
-/** Formats a matcher with only the escapes that the classic parser and the UTF-8 parser read alike. */
-function written({ name, op, value }: Matcher): Scalar {
-  const label = /^[A-Za-z_]\w*$/.test(name) ? name : quotedLabelText(name);
-  return new Scalar(`${label}${op}${quotedLabelText(value)}`, false);
+function written(matcher: Matcher): Scalar {
+  return new Scalar(writtenMatcher(matcher), false);
 }

@@ -10,7 +10,7 @@ import {
   kindsNamedAt,
   type DefinitionKind,
 } from '../../../commands/config/definitions.ts';
-import { quotedLabelText, type Matcher } from '../../../commands/matchers.ts';
+import { writtenMatcher } from '../../../commands/matchers.ts';
 import { hasItem } from '../../../projections/definitions/lists.ts';
 import { keysOfUse, titleOf } from '../../../projections/definitions/references.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
@@ -136,9 +136,4 @@ function followedMatchers(
   if (followed.every((each, i) => each === parsed.value[i])) return text;
   const list = followed.map(writtenMatcher).join(', ');
   return followed.length === 1 ? list : `{${list}}`;
-}
-
-/** Unlike `matcherText`, this uses only the escapes on which both of Alertmanager's parsers agree. */
-function writtenMatcher({ name, op, value }: Matcher): string {
-  return `${/^[a-z_:][\w:]*$/i.test(name) ? name : quotedLabelText(name)}${op}${quotedLabelText(value)}`;
 }

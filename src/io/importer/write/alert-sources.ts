@@ -4,7 +4,7 @@
  */
 
 import { OWN_ROUTES_MAX } from '../../../commands/config/definitions.ts';
-import { quotedLabelText } from '../../../commands/matchers.ts';
+import { writtenMatcher } from '../../../commands/matchers.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { JsonObject } from '../../lib/text/json-values.ts';
 import { inUnits, fits, truncate } from '../../lib/text/truncate.ts';
@@ -174,5 +174,5 @@ function writeRoute(
 }
 
 function matcherOf({ label, operator, value }: Condition): string {
-  return `${/^[a-zA-Z_]\w*$/.test(label) ? label : quotedLabelText(label)}${operator}${quotedLabelText(value)}`;
+  return writtenMatcher({ name: label, op: operator, value });
 }
