@@ -13,8 +13,6 @@ import {
 } from '../../config/config-difference.ts';
 import { isFields, type Fields } from '../../schema/tree.ts';
 import { readConfigFile } from '../../config/files/file.ts';
-import { withIntakeKeysOf } from '../../replay/what-if/second-fold/intakes.ts';
-import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { problemText } from '../../config/problems.ts';
 import { readConfig } from '../../config/read.ts';
@@ -41,6 +39,7 @@ import { Output } from '../shared/render-output.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
 import { Progress } from '../history/replay-progress.ts';
 import { worstOf } from '../history/replay-summary.ts';
+import { withFilesOf } from './what-if-edits.ts';
 import {
   coverageExitOf,
   PARTLY_UNKNOWN,
@@ -230,18 +229,7 @@ function withSome(
     isRecorded: true,
     prepare: () => withDifferences(sections, some),
   });
-  if (!edited.ok) return null;
-  const { templates } = command;
-  const config = withIntakeKeysOf(
-    withRuleGroupsOf(edited.command.config, command.config),
-    command.config,
-  );
-  return {
-    kind: 'config',
-    ...edited.command,
-    config,
-    ...(templates === undefined ? {} : { templates }),
-  };
+  return edited.ok ? withFilesOf(edited.command, command) : null;
 }
 
 async function runWith(

@@ -57,7 +57,7 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
     throw new ChangeRefused(`${message} (hint: --what-if FILE takes a whole one)`);
   }
   const found: Edit[] = [];
-  const { externalUrl, origin, source, templates } = command;
+  const { externalUrl, origin, source } = command;
   const read = readConfig(source, {
     file: origin,
     externalUrl,
@@ -75,16 +75,15 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
     throw new ChangeRefused(`with ${texts}: ${read.problems.map(problemText).join('; ')}`);
   }
   for (const edit of found) applied.add(edit);
-  const config = withIntakeKeysOf(
-    withRuleGroupsOf(read.command.config, command.config),
-    command.config,
-  );
-  return {
-    kind: 'config',
-    ...read.command,
-    config,
-    ...(templates === undefined ? {} : { templates }),
-  };
+  return withFilesOf(read.command, command);
+}
+
+/** Adds to a configuration that was read from its text alone what `original` has read from other files. */
+export function withFilesOf(edited: Omit<ApplyConfig, 'kind'>, original: ApplyConfig): ApplyConfig {
+  const { templates } = original;
+  const withRules = withRuleGroupsOf(edited.config, original.config);
+  const config = withIntakeKeysOf(withRules, original.config);
+  return { kind: 'config', ...edited, config, ...(templates && { templates }) };
 }
 
 /** Parses a value of `--without`, such as `inhibition:2`, `interval:nights`, `receiver:team` or `check:HighCpu`. */
