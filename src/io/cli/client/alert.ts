@@ -12,7 +12,7 @@ import type { AckAnswer } from '../../api/acks.ts';
 import { alertSchema, type AlertAnswer, type PostedAlert } from '../../api/alertmanager.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import {
   collectLabels,
@@ -109,11 +109,7 @@ acknowledged the alert, and "unstaffed" if nobody is on call in its escalation p
 NO-DATA-SINCE appears if the series of an alert have had no reading for stale_after. Without
 matchers, a warning on stderr names the alerts that reach nobody, because no route has a channel.
 
-Exit codes:
-  0  success
-  1  the request was rejected
-  2  invalid command line
-  4  the node is unreachable or unavailable; retry later
+${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin alert ls severity=critical

@@ -21,7 +21,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { notesText, unknownInstancesText, unmatchedText } from '../../lib/text/evaluation-text.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
@@ -117,11 +117,7 @@ In the output of ls, a state in capitals needs attention:
   FULL             the intake is at max_open, and refuses new alerts
   REFUSED          the intake has refused its last request, or another within 24 hours
 
-Exit codes:
-  0  success
-  1  the request was rejected
-  2  invalid command line
-  4  the node is unreachable or unavailable; retry later
+${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin definition ls checks -o json

@@ -11,7 +11,14 @@ import { z } from 'zod';
 import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
 import { memberSchema } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { call, errorText, nodeOptions, urlOfMember, type Call } from '../shared/client.ts';
+import {
+  CLIENT_EXIT_CODES,
+  call,
+  errorText,
+  nodeOptions,
+  urlOfMember,
+  type Call,
+} from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, healthOf } from './member-health.ts';
@@ -83,11 +90,7 @@ export function membersCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-Exit codes:
-  0  success
-  1  the request was rejected
-  2  invalid command line
-  4  the node is unreachable or unavailable; retry later
+${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin members list

@@ -29,7 +29,7 @@ import {
   unknownName,
 } from '../../queries/on-call/schedules.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
@@ -151,11 +151,7 @@ Write a time as 2027-01-05T09:00:00+01:00, now, +2h or -1d. A time without a zon
 2027-01-05T09:00 or 2027-01-05, is in the time zone of the schedule. A time of day, such as 09:00,
 means its next occurrence.
 
-Exit codes:
-  0  success
-  1  the request was rejected
-  2  invalid command line
-  4  the node is unreachable or unavailable; retry later
+${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin oncall who

@@ -10,7 +10,7 @@ import { TOCSIN_API } from '../../api/operation.ts';
 import { openedPageSchema, type PageRequest } from '../../api/pages.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { userName } from './change-flags.ts';
@@ -45,11 +45,7 @@ const HELP = `
 The command prints the fingerprint of the page. The page escalates until somebody acknowledges it,
 and resolves when it is closed, or after a day. A warning on stderr says if it notifies nobody now.
 
-Exit codes:
-  0  success
-  1  the request was rejected
-  2  invalid command line
-  4  the node is unreachable or unavailable; retry later
+${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin page mia "Checkout is down, please join the call"

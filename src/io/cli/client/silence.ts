@@ -14,7 +14,7 @@ import { importSchema } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { HOUR_MS } from '../../lib/time/durations.ts';
 import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { importParts, partsOf } from './import-parts.ts';
@@ -115,11 +115,7 @@ export function silenceCommand(io: CommandIo): Command {
 const HELP = `
 If the first matcher or label has no operator, it is the alert name: Down means alertname=Down.
 
-Exit codes:
-  0  success
-  1  the request was rejected
-  2  invalid command line
-  4  the node is unreachable or unavailable; retry later
+${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin silence add Down host=h1 --duration 2h --comment "new disk"

@@ -10,6 +10,13 @@ import { env } from './environment.ts';
 import { urlOption, webClientOption } from './node-address.ts';
 import { connectOptions, readWebClient, type WebClient } from './web-client.ts';
 
+/** For the help of a subcommand that has no exit codes of its own. */
+export const CLIENT_EXIT_CODES = `Exit codes:
+  0  success
+  1  the request was rejected
+  2  invalid command line
+  4  the node is unreachable or unavailable; retry later`;
+
 export interface Call {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly url: string;
