@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { matcherText } from '../../src/commands/matchers.ts';
+import { matcherText, writtenMatcher } from '../../src/commands/matchers.ts';
 import { matchesAbsent, parseMatchers } from '../../src/io/config/matcher-text.ts';
 
 /** The meaning of a text as a list of printed matchers, or the error. */
@@ -82,3 +82,17 @@ test.each([
   const parsed = parseMatchers(text, false);
   expect(parsed.ok && parsed.value.map(matchesAbsent)).toEqual([met]);
 });
+
+test.each([
+  ['job:errors', 'job:errors=', true],
+  ['job:errors', 'job:errors=', false],
+  ['service.name', '"service.name"=', false],
+])(
+  'a written matcher of %s begins with %s and is read back (classic names: %s)',
+  (name, start, classicNames) => {
+    const matcher = { name, op: '=', value: 'a "b"\t\\c\n' } as const;
+    const text = writtenMatcher(matcher);
+    expect(text.slice(0, start.length)).toBe(start);
+    expect(parseMatchers(text, classicNames)).toEqual({ ok: true, value: [matcher] });
+  },
+);
