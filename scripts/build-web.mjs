@@ -12,6 +12,8 @@ import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { root } from './prepare.mjs';
 
 const source = path.join(root, 'src/io/ui/web');
+/** The other folders from which the web interface imports files. */
+const imported = ['commands', 'io/api', 'io/lib/text'].map((each) => path.join(root, 'src', each));
 /** Where the server expects the files. */
 export const webFolder = path.join(root, 'dist/ui');
 const stamp = path.join(webFolder, '.built-from');
@@ -102,7 +104,7 @@ function compress(file) {
 function hashOfSources() {
   const hash = createHash('sha256');
   const settings = [import.meta.filename, path.join(root, 'package-lock.json')];
-  for (const file of [...filesIn(source), ...settings]) {
+  for (const file of [...[source, ...imported].flatMap(filesIn), ...settings]) {
     hash.update(`${path.relative(root, file)}\0`).update(readFileSync(file));
   }
   return hash.digest('hex');
