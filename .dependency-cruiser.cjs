@@ -4,8 +4,20 @@
  * when not every file under src/ was seen.
  */
 
-/** Folders inside io/ that adapt one thing of the outside world to a port. */
-const adapters = 'config|disk|discovery|http|metrics|monitors|net|notify|snapshots|ui';
+/** The folders of src/io, by layer. A folder may not import a folder of a later layer. */
+const layers = [
+  ['ports', 'lib', 'schema', 'template', 'http-client'],
+  ['node', 'net', 'discovery', 'disk', 'snapshots'],
+  ['api', 'queries'],
+  ['actions', 'answers', 'intakes', 'monitors', 'notify'],
+  ['config'],
+  ['replay', 'pipeline-test', 'importer'],
+  ['http', 'ui', 'metrics'],
+  ['daemon', 'cli'],
+];
+
+const inFolders = (folders) => `^src/io/(${folders.join('|')})/`;
+const withoutLayer = { path: '^src/io/', pathNot: inFolders(layers.flat()) };
 
 /** What all of io/ agrees on, and the helpers that all of it may use. */
 const ports = '(ports|lib)/';
@@ -69,13 +81,30 @@ module.exports = {
       from: { path: INNER },
       to: { dependencyTypes: ['core'] },
     },
+    ...layers.slice(0, -1).map((folders, i) => ({
+      name: `io-layer-${i + 1}`,
+      comment: `Layer ${i + 1} of src/io (${folders.join(', ')}) may not import a later layer.`,
+      from: { path: inFolders(folders) },
+      to: { path: inFolders(layers.slice(i + 1).flat()) },
+    })),
+    {
+      name: 'every-io-folder-has-a-layer',
+      comment: 'Add a new folder of src/io to `layers` in .dependency-cruiser.cjs.',
+      from: withoutLayer,
+      to: {},
+    },
+    // The previous rule misses a folder that imports nothing.
+    {
+      name: 'imported-io-folder-has-a-layer',
+      comment: 'Add a new folder of src/io to `layers` in .dependency-cruiser.cjs.',
+      from: {},
+      to: withoutLayer,
+    },
+    // The following rules for src/io are stricter than the layers.
     {
       name: 'adapters-stand-alone',
       comment: 'An adapter meets the rest of io/ through src/io/ports/ only.',
-      from: {
-        path: `^src/io/(${adapters})/`,
-        pathNot: `^src/io/(${httpClients}|${libraryUsers}|config|metrics)/`,
-      },
+      from: { path: inFolders(['discovery', 'disk', 'net', 'snapshots']) },
       to: { path: '^src/io/', pathNot: `^src/io/($1/|${templates}|${ports})` },
     },
     {
@@ -189,12 +218,6 @@ module.exports = {
       },
     },
     {
-      name: 'http-client-knows-http-config',
-      comment: 'The HTTP client turns an http_config into a route; it knows no other adapter.',
-      from: { path: '^src/io/http-client/' },
-      to: { path: '^src/io/', pathNot: `^src/io/(http-client/|schema/http-config\\.ts$|${ports})` },
-    },
-    {
       name: 'config-reads-the-registries',
       comment:
         'The configuration reader takes the schemas of integrations and monitors from their registries.',
@@ -203,12 +226,6 @@ module.exports = {
         path: '^src/io/',
         pathNot: `^src/io/(config/|${schemas}|(notify|monitors)/(registry|integration|monitor-type)\\.ts$|${templates}|${ports})`,
       },
-    },
-    {
-      name: 'schemas-know-no-adapter',
-      comment: 'src/io/schema is below config, notify and monitors, so it imports none of them.',
-      from: { path: `^src/io/${schemas}` },
-      to: { path: '^src/io/', pathNot: `^src/io/(${schemas}|lib/)` },
     },
     {
       name: 'schemas-of-integrations-are-data',
@@ -270,18 +287,9 @@ module.exports = {
       to: { path: '^src/io/ui/web/' },
     },
     {
-      name: 'every-io-folder-has-its-arrows',
-      comment: 'A new folder under src/io needs its place in .dependency-cruiser.cjs first.',
-      from: {
-        path: '^src/io/',
-        pathNot: `^src/io/(${adapters}|http-client|${libraries}|importer|pipeline-test|schema|template|node|daemon|cli)/|^src/io/${ports}`,
-      },
-      to: {},
-    },
-    {
-      name: 'nothing-imports-cli',
-      comment: 'The command line is the outermost ring.',
-      from: { path: '^src/', pathNot: '^src/io/cli/' },
+      name: 'daemon-knows-no-cli',
+      comment: 'The command line starts the daemon, and never the reverse.',
+      from: { path: '^src/io/daemon/' },
       to: { path: '^src/io/cli/' },
     },
     {
