@@ -74,6 +74,8 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.escalations?.some(({ ackTimeoutMs }) => ackTimeoutMs !== undefined) === true,
   },
+  /** If a channel fails to send the resolution of the alert of `delivery_failures`, that raises no new alert. */
+  failureAlertsEnd: { since: 11 },
   /** An acknowledgement by the sender of an intake begins no hold. */
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */

@@ -9,9 +9,14 @@ test('a section becomes a check and the first route', () => {
   expect(route.routes).toMatchObject([{ receiver: 'team', groupWaitMs: 0, groupBy: ['series'] }]);
 });
 
+test.for(['{}', '{severity: warning}'])('%s becomes a check without a route', (section) => {
+  const { checks, route } = configOf(`${BASE}delivery_failures: ${section}\n`);
+  expect(checks).toMatchObject([{ name: 'TocsinDeliveryFailing' }]);
+  expect(route.routes).toEqual([]);
+});
+
 test.for([
   ['{receiver: tema}', '5:31: delivery_failures.receiver: there is no receiver "tema"'],
-  ['{after: 5m}', '5:20: delivery_failures.receiver: is missing'],
   ['{receiver: team, for: 5m}', '5:37: delivery_failures.for: unknown key'],
 ] as const)('%s is refused with its place', ([section, problem]) => {
   const [first = ''] = problemsOf(`${BASE}delivery_failures: ${section}\n`);

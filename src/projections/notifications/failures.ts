@@ -9,6 +9,7 @@
  */
 
 import { integrationKey, type Config } from '../../commands/config/config.ts';
+import { labelValue } from '../../commands/labels.ts';
 import { UNDELIVERED_DETAIL, type Outcome } from '../../commands/notifications/delivery.ts';
 import type { ReportObstacle } from '../../commands/notifications/obstacles.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
@@ -20,7 +21,7 @@ import { observeOwn } from '../series/series.ts';
 import type { Failure, Notification, State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
-import { FAILURES_SERIES, integrationOfSeries } from '../tables/failures.ts';
+import { FAILURES_ALERT_NAME, FAILURES_SERIES, integrationOfSeries } from '../tables/failures.ts';
 import type { Transaction } from '../transaction.ts';
 import { isUnansweredCall } from './deliveries.ts';
 import {
@@ -52,7 +53,7 @@ export function* noteAttempt(
 
 function recordAttempt(
   tx: Transaction,
-  { group, integration, lastResult, reason, receiver }: Notification,
+  { alerts, group, integration, lastResult, reason, receiver }: Notification,
   outcome: Outcome,
   wasSent: boolean,
 ): void {
@@ -86,7 +87,21 @@ function recordAttempt(
     quietUntil: Math.max(before?.quietUntil ?? 0, retryAfterMs === 0 ? 0 : tx.at + retryAfterMs),
   };
   tx.put('failures', integration, failure);
-  observeFailureCount(tx, integration, count);
+  if (!hasRule(tx, 'failureAlertsEnd') || !onlyResolvesFailureAlerts(alerts))
+    observeFailureCount(tx, integration, count);
+}
+
+/**
+ * Whether a message says nothing but that alerts of `delivery_failures` have resolved. The failure of such a message must
+ * not raise these alerts again. Otherwise a channel that accepts alerts and rejects resolutions would loop forever.
+ */
+function onlyResolvesFailureAlerts(alerts: Notification['alerts']): boolean {
+  return (
+    alerts.length > 0 &&
+    alerts.every(
+      ({ labels, resolved }) => resolved && labelValue(labels, 'alertname') === FAILURES_ALERT_NAME,
+    )
+  );
 }
 
 /** Whether the service accepted the last message, and then reported that it had not reached the phone. */

@@ -75,6 +75,49 @@ describe('an integration that fails', () => {
   });
 });
 
+describe('delivery_failures without a receiver', () => {
+  const file = `${BASE}  - {name: chat, webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]}
+delivery_failures: {severity: warning}
+`;
+  const subscribed = `${file}subscriptions: [{name: warnings, matchers: ['severity="warning"'], receiver: chat}]`;
+  const aboutFailures = (desk: Desk) =>
+    desk.notified().filter((line) => line.includes('TocsinDeliveryFailing'));
+
+  it.for([10, 11])(
+    'takes subscriptions in reducer version %i, and raises one alert for a channel that fails to send that alert too',
+    (reducers) => {
+      const desk = new Desk({ config: configOf(subscribed), reducers }).answers(
+        'team',
+        ...always(503),
+      );
+      desk.push({ alertname: 'Down' }, LONG).at('1:00:00');
+      expect(aboutFailures(desk)).toEqual([expect.stringContaining('chat | first notification')]);
+      expect(desk.state.alerts.size).toBe(2);
+    },
+  );
+
+  it.for([
+    [10, 1],
+    [11, 0],
+  ] as const)(
+    'in reducer version %i, its rejected resolution leaves %i alerts firing',
+    ([reducers, count]) => {
+      const desk = new Desk({
+        config: configOf(file.replace('warning', 'warning, after: 1m')),
+        reducers,
+      });
+      desk
+        .answers('team', 400, 'ok', ...always(400))
+        .push({ alertname: 'Down' }, { until: '1:00' })
+        .at('1:00:00');
+      expect(aboutFailures(desk)).toEqual([expect.stringContaining('team | first notification')]);
+      expect([...entries(desk.state.alerts)].filter(([, { resolved }]) => !resolved)).toHaveLength(
+        count,
+      );
+    },
+  );
+});
+
 describe('delivery_failures', () => {
   const file = `${BASE}  - name: fallback
     webhook_configs: [{url: 'http://other.example.com/'}]

@@ -1,9 +1,8 @@
 /**
- * Reads the section `delivery_failures`, which notifies one receiver when any integration keeps failing or has an
- * obstacle.
+ * Reads the section `delivery_failures`, which raises an alert when any integration keeps failing or has an obstacle.
  *
- * The section becomes an ordinary check and an ordinary route. So grouping, silences, repeats and resolutions work as
- * for other alerts. The fold generates the readings for that check.
+ * The section becomes an ordinary check and, if it names a receiver, an ordinary route. So grouping, silences, repeats
+ * and resolutions work as for other alerts. The fold generates the readings for that check.
  */
 
 import type { Check, Config } from '../../../commands/config/config.ts';
@@ -28,7 +27,7 @@ const DESCRIPTION =
 
 export const deliveryFailuresFields = maybe(
   fields({
-    receiver: name(LIMITS.name),
+    receiver: maybe(name(LIMITS.name)),
     after: maybe(duration),
     severity: maybe(text(LIMITS.labelValue)),
   }),
@@ -42,16 +41,19 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   const given = reader.read(deliveryFailuresFields, reader.sections[SECTION], [SECTION]);
   if (given === undefined) return config;
   const { after = AFTER_MS, receiver, severity } = given;
+  const taken = positionOfNamesake(reader);
+  if (taken >= 0) {
+    const hint = `it is the alert of ${SECTION}: give the check another name`;
+    reader.problem(['checks', taken, 'name'], `the name ${FAILURES_ALERT_NAME} is taken`, hint);
+  }
+  const checks = [...config.checks, checkFor(after, severity)];
+  // Without a route of its own, the alert takes the routes and subscriptions that match it.
+  if (receiver === undefined) return { ...config, checks };
   names.require(['receivers'], receiver, [SECTION, 'receiver']);
   const integrations = config.receivers.find((each) => each.name === receiver)?.integrations ?? [];
   if (integrations.length > 0 && integrations.every(isForward)) {
     const message = `"${receiver}" only forwards, so it cannot report that its own target is down`;
     reader.warning([SECTION, 'receiver'], message, 'name a receiver that notifies directly');
-  }
-  const taken = positionOfNamesake(reader);
-  if (taken >= 0) {
-    const hint = `it is the alert of ${SECTION}: give the check another name`;
-    reader.problem(['checks', taken, 'name'], `the name ${FAILURES_ALERT_NAME} is taken`, hint);
   }
   const { route } = config;
   // The section says who is notified, so do not inherit the escalation policy of the root route.
@@ -67,7 +69,7 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   };
   return {
     ...config,
-    checks: [...config.checks, checkFor(after, severity)],
+    checks,
     route: { ...route, routes: [own, ...route.routes] },
   };
 }
