@@ -160,7 +160,9 @@ function estimatedBytes(command: Command): number {
     case 'scheduleReview':
       return [...(command.outlook?.upcoming ?? []), ...(command.movedShifts ?? [])].reduce(
         (sum, { period, person }) => sum + 64 + maxBytes([person, period.zone]),
-        2_048 + maxBytes([command.schedule, ...(command.change?.others ?? [])]),
+        2_048 +
+          maxBytes([command.schedule, ...(command.change?.others ?? [])]) +
+          2 * maxBytes(command.duty?.people ?? []),
       );
     case 'signIn':
       return 512 + maxBytes([command.issuer, command.name, command.email ?? '', ...command.groups]);

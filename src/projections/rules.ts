@@ -76,6 +76,13 @@ export const RULES = {
   },
   /** If a channel fails to send the resolution of the alert of `delivery_failures`, that raises no new alert. */
   failureAlertsEnd: { since: 11 },
+  /** A schedule can announce each change of shifts. An older member cannot decode such a schedule, or its reviews. */
+  shiftAnnouncements: {
+    since: 11,
+    setting: 'announce of a schedule',
+    usedBy: ({ config }) =>
+      config.schedules?.some(({ announce }) => announce !== undefined) === true,
+  },
   /** An acknowledgement by the sender of an intake begins no hold. */
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */

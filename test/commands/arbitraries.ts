@@ -383,6 +383,11 @@ const FIELDS: {
         }),
       ),
       movedShifts: list(fc.record({ person: text, isGained: fc.boolean(), period })),
+      duty: fc.record({
+        people: list(text),
+        changesAt: fc.option(time),
+        started: fc.option(fc.record({ people: list(text), period })),
+      }),
     },
     { requiredKeys: ['schedule', 'basedOn', 'decidedAt', 'clock', 'change', 'outlook'] },
   ),

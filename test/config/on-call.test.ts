@@ -183,6 +183,16 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     ]);
   });
 
+  it('reads announce of a schedule, and names its change', () => {
+    const withKey = (value: string) => FILE.replace('    location:', `    announce: ${value}\n$&`);
+    const both = withKey('{people: true, receiver: chat}');
+    expect(configOf(both).schedules?.[0]?.announce).toEqual({ people: true, receiver: 'chat' });
+    expect(configOf(withKey('{people: false}'))).toStrictEqual(configOf(FILE));
+    expect(changesBetween(accepted(FILE).command, accepted(both).command)).toEqual([
+      expect.stringMatching(/^schedule duty: .*announce/),
+    ]);
+  });
+
   const MAIL = 'name: mail, ';
   const CHAT = "webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]";
   it.each([
@@ -191,6 +201,11 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
       '    steps:',
       '    ack_timeout: 0s\n    steps:',
       'escalations[0].ack_timeout: must be at least 1s',
+    ],
+    [
+      '    location:',
+      '    announce: {receiver: kim}\n    location:',
+      'announce.receiver: "kim" is a person, not a receiver',
     ],
     ['after: 3m', 'after: 999ms', 'after: must be at least 1s'],
     ['shift: 1w', 'shift: 0s', 'rotations[1].shift: must be at least 1s'],

@@ -139,6 +139,24 @@ test('Ana has acknowledged alerts before her shift ends: the notice to Ben names
   expect(ledger).toMatch(/ben ntfy 2 .* Acknowledged and still firing: HostDown on node-1;/);
 });
 
+test('Ana has an acknowledged alert when her shift ends: Ben and the team hear of it, and Ben is not paged', async () => {
+  const { ledger } = await play(
+    {
+      '08:30': (week) => week.fires(host(1)),
+      '08:32': (week) =>
+        week.posts('/tocsin/v1/acks', { filter: '{alertname=~".+"}', author: 'ana' }),
+      '09:10': null,
+    },
+    { announce: '{people: true, receiver: team}' },
+  );
+  expect(ledger.slice(ledger.indexOf('09:00:00 '))).toMatchInlineSnapshot(`
+    "09:00:00 ben ntfy 2   [SHIFT] ben in primary | Shift started: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: HostDown on node-1.
+    09:00:00 ben SMS      Shift started: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: HostDown on node-1.
+    09:00:00 #ops post 2  [SHIFT] primary | Shift started: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: HostDown on node-1.
+    "
+  `);
+});
+
 test('an edit gives step 1 to Dia while Ana is being paged: Dia is paged at once, and only once', async () => {
   const steps = '[{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]';
   const { ledger, woken } = await play({

@@ -24,6 +24,8 @@ export interface Setup {
   readonly postsAcknowledgements?: boolean;
   /** Further keys of each person, such as `shift_notice: 1h`. */
   readonly person?: string;
+  /** The key `announce` of the schedule `primary`. */
+  readonly announce?: string;
   /** Further sections of the file. */
   readonly sections?: string;
   /** The people of the team, in the order of their turns as primary. Ana's shift ends at 09:00. */
@@ -84,7 +86,7 @@ receivers:
 people:
 ${people.map((name) => `  - {name: ${name}, slack_id: U${name.toUpperCase()}, ${keysOf(name)}}`).join('\n')}
 schedules:
-  - {name: primary, rotations: ${rotation(people)}}
+  - {name: primary, announce: ${setup.announce ?? '{}'}, rotations: ${rotation(people)}}
   - {name: secondary, rotations: ${rotation([...people.slice(1), ...people.slice(0, 1)])}}
 escalations:
   - name: ops

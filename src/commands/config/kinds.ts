@@ -101,6 +101,7 @@ const TABLE = {
     secrets: 'none',
     applyOrder: 4,
     references: {
+      'announce.receiver': ['receivers'],
       'rotations.people': ['people'],
       'rotations.mute_time_intervals': ['time_intervals'],
       'rotations.active_time_intervals': ['time_intervals'],

@@ -95,6 +95,8 @@ export const onCallScheduleSchema = record(
   {
     /** The alert `TocsinScheduleGap` fires while a gap in the schedule is at most this far ahead. */
     gapWarningMs: span,
+    /** Who is told when a shift starts: the people who come on call, a receiver, or both. */
+    announce: record({ people: flag, receiver: optional(name) }),
   },
 );
 
@@ -176,6 +178,14 @@ export const scheduleReviewSchema = record(
       record({ person: name, isGained: flag, period: periodSchema }),
       2 * PEOPLE_ON_CALL_MAX,
     ),
+    /** Who is on call. Present only together with `outlook`, and only for a schedule with `announce`. */
+    duty: record({
+      people: list(name, PEOPLE_ON_CALL_MAX),
+      /** When other people will be on call. Null if that does not happen before the next review. */
+      changesAt: optional(time),
+      /** The people who have come on call since the last review, and the time for which all of them stay on call. */
+      started: optional(record({ people: list(name, PEOPLE_ON_CALL_MAX), period: periodSchema })),
+    }),
   },
 );
 

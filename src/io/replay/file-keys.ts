@@ -35,13 +35,14 @@ function stepKeys({ notify, waitMs, ...unwritten }: EscalationPolicy['steps'][nu
 }
 
 export function scheduleKeys(schedule: OnCallSchedule) {
-  const { gapWarningMs, name, rotations, zone, ...unwritten } = schedule;
+  const { announce, gapWarningMs, name, rotations, zone, ...unwritten } = schedule;
   unwritten satisfies NoFields;
   return {
     name,
     rotations: rotations.map(rotationKeys),
     location: zone,
     gaps: gapWarningMs === undefined ? undefined : { warn_before: durationText(gapWarningMs) },
+    announce: announce && { people: announce.people, receiver: announce.receiver ?? undefined },
   };
 }
 

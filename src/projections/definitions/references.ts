@@ -33,8 +33,9 @@ export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>):
     ...intervalsOf(route),
     ...route.routes.flatMap(ofRoute),
   ];
-  const fallback = model.receivers?.fallback?.receiver;
-  const ofReceiver = fallback === undefined ? [] : [`receivers/${fallback}`];
+  const receiver =
+    model.receivers?.fallback?.receiver ?? model.schedules?.announce?.receiver ?? null;
+  const ofReceiver = receiver === null ? [] : [`receivers/${receiver}`];
   const ofSchedule = (model.schedules?.rotations ?? []).flatMap((rotation) => [
     ...rotation.people.flat().map((person) => `people/${person}`),
     ...intervalsOf(rotation),

@@ -127,6 +127,14 @@ export function escalatingRoutesOf(
   return routesOfAlert(routing, alert).filter(({ route }) => route.escalation !== undefined);
 }
 
+/** Whether a step of one of the alert's policies names the schedule. */
+export function escalatesTo(state: Pick<State, 'config'>, alert: Alert, schedule: string): boolean {
+  const { config } = configOf(state).command;
+  return escalatingRoutesOf(state, alert).some(({ route }) =>
+    policyOf(config, route.escalation)?.steps.some(({ notify }) => notify.includes(schedule)),
+  );
+}
+
 /** Whether the applied configuration has a person of this name. */
 export function hasPerson({ config }: Pick<State, 'config'>, name: string): boolean {
   return config !== null && isPersonIn(config.command.config, name);

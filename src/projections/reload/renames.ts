@@ -276,9 +276,11 @@ function renamedContext(pairing: Pairing, context: OnCallContext): OnCallContext
   const override =
     shift?.override &&
     withRenamedOverridePeople(shift.override, (name) => newName(pairing.receivers, name));
+  const people = shift?.people?.map((name) => newName(pairing.receivers, name));
   return {
     ...context,
     ...(shift && override && { shift: { ...shift, override } }),
+    ...(shift && people && { shift: { ...shift, people } }),
     ...(escalation !== undefined && { escalation: newName(pairing.policies, escalation) }),
     ...(schedule !== undefined && { schedule: newName(pairing.schedules, schedule) }),
     ...(person !== undefined && { person: newName(pairing.receivers, person) }),

@@ -103,6 +103,7 @@ export interface ShiftNotice {
    * - `override`, `cancelled`: an override that puts the person on call was created, or was cancelled.
    * - `relieved`, `restored`: an override that replaces the person was created, or was cancelled.
    * - `gained`, `lost`: an edit has given the running shift to the person, or has taken it from the person.
+   * - `started`: `people` have come on call in a schedule with `announce`.
    */
   readonly kind:
     | 'upcoming'
@@ -111,11 +112,14 @@ export interface ShiftNotice {
     | 'relieved'
     | 'restored'
     | 'gained'
-    | 'lost';
+    | 'lost'
+    | 'started';
   /** The period of the upcoming shift, of the override, or of the rest of the running shift. */
   readonly period: Period;
   /** The override, and the people whom it puts on call. Present only in a notice about an override. */
   readonly override?: { readonly id: string } & OverridePeople;
+  /** The people who have come on call. Present only for the kind `started`. */
+  readonly people?: readonly string[];
 }
 
 interface EndedAttempt {

@@ -53,20 +53,20 @@ describe('a form', () => {
     expect(JSON.stringify(form)).not.toMatch(/"key":"\w+_file"/);
   });
 
-  test.each([['escalations', 'ack_timeout']])(
-    'for %s omits %s until the upgrade is finalized',
-    async (kind, key) => {
-      const desk = await openDesk({}, {}, 10);
-      const keysOf = async () =>
-        ((await desk.get(`/tocsin/v1/forms/${kind}`)).json() as FormField).fields?.map(
-          (each) => each.key,
-        );
-      expect(await keysOf()).toContain('name');
-      expect(await keysOf()).not.toContain(key);
-      desk.node.fold([{ kind: 'reducers', version: 11 }]);
-      expect(await keysOf()).toContain(key);
-    },
-  );
+  test.each([
+    ['escalations', 'ack_timeout'],
+    ['schedules', 'announce'],
+  ])('for %s omits %s until the upgrade is finalized', async (kind, key) => {
+    const desk = await openDesk({}, {}, 10);
+    const keysOf = async () =>
+      ((await desk.get(`/tocsin/v1/forms/${kind}`)).json() as FormField).fields?.map(
+        (each) => each.key,
+      );
+    expect(await keysOf()).toContain('name');
+    expect(await keysOf()).not.toContain(key);
+    desk.node.fold([{ kind: 'reducers', version: 11 }]);
+    expect(await keysOf()).toContain(key);
+  });
 
   test('exists only for some kinds, and the error lists them', async () => {
     const answer = await (await open()).desk.get('/tocsin/v1/forms/constructor');

@@ -58,6 +58,17 @@ describe('a rename', () => {
     });
   });
 
+  test('of a receiver changes the schedule that announces to it, which keeps it from being deleted', async () => {
+    const rotations = [{ people: ['fay'], start: '2020-01-06T09:00', shift: '1w' }];
+    const { exported, rename, send } = await open({
+      'receivers/chat': { webhook_configs: [{ url: 'http://127.0.0.1:1/chat' }] },
+      'schedules/late': { announce: { receiver: 'chat' }, rotations },
+    });
+    expect(await rename('receivers/chat', 'talk')).toBe('renamed');
+    expect(await exported()).toMatchObject({ schedules: [{ announce: { receiver: 'talk' } }] });
+    expect((await send('DELETE', 'definitions/receivers/talk')).status).toBe(409);
+  });
+
   test('of a heartbeat keeps its key and its last ping', async () => {
     const key = 'a-key-that-nobody-can-guess';
     const { desk, rename, send } = await open({

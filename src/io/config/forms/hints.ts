@@ -201,6 +201,20 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
           mute_time_intervals: { ...INTERVAL, title: 'Not during' },
         },
       },
+      announce: {
+        title: 'Announce each change of shifts',
+        help: 'An acknowledged alert does not page the next shift. This quiet message names such alerts.',
+        isFolded: true,
+        keys: {
+          people: {
+            title: 'Tell the people who come on call, if an acknowledged alert still fires',
+          },
+          receiver: {
+            title: 'Always tell this receiver',
+            help: "For example, the team's chat.",
+          },
+        },
+      },
       gaps: {
         title: 'Alert about gaps',
         help: 'An alert fires if nobody will be on call at some time soon.',

@@ -158,6 +158,7 @@ export function scheduleFields(localZone?: string) {
     name: anyName,
     location: maybe(zoneField(localZone)),
     gaps: maybe(fields({ warn_before: periodUpTo(LOOK_AHEAD_DAYS_MAX) })),
+    announce: maybe(fields({ people: maybe(flag), receiver: maybe(anyName) })),
     rotations: rotationList,
   });
 }

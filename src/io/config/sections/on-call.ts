@@ -70,12 +70,15 @@ export function readSchedules(
         ...(rotation.together === true && { together: true as const }),
       };
     });
+    const { people: toPeople = false, receiver = null } = given.announce ?? {};
+    if (receiver !== null) names.require(['receivers'], receiver, [...path, 'announce', 'receiver']);
     return [
       {
         name: given.name,
         zone: given.location ?? 'UTC',
         rotations,
         ...(given.gaps && { gapWarningMs: given.gaps.warn_before }),
+        ...((toPeople || receiver !== null) && { announce: { people: toPeople, receiver } }),
       },
     ];
   });

@@ -21,6 +21,7 @@ import { readInstant } from './posted-override.ts';
 /** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
 const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
   escalations: { ack_timeout: 'policyAckTimeouts' },
+  schedules: { announce: 'shiftAnnouncements' },
 };
 
 function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {

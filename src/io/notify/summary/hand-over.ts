@@ -1,7 +1,6 @@
 /** Words the sentence of a shift notice that tells the incoming person which alerts somebody has acknowledged. */
 
-import { configOf } from '../../../projections/match/routing.ts';
-import { escalatingRoutesOf, policyOf } from '../../../projections/on-call/directory.ts';
+import { escalatesTo } from '../../../projections/on-call/directory.ts';
 import type { NotifiedAlert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries, get } from '../../../projections/store/table.ts';
@@ -9,8 +8,14 @@ import type { ShiftNotice } from '../../../projections/tables/notifications.ts';
 import { listingOf, Phrases } from './phrases.ts';
 import { inReadingOrder, type Summarized } from './sections.ts';
 
-/** The kinds of notices that put their reader on call. */
-const INCOMING: readonly ShiftNotice['kind'][] = ['upcoming', 'gained', 'override', 'restored'];
+/** The kinds of notices that say who comes on call. */
+const INCOMING: readonly ShiftNotice['kind'][] = [
+  'upcoming',
+  'gained',
+  'override',
+  'restored',
+  'started',
+];
 /** If a shift begins later than this after its notice, the alerts that fire now say little about that shift. */
 const AHEAD_MS_MAX = 86_400_000;
 /** The most alerts that the sentence names. Further alerts are only counted. */
@@ -27,17 +32,13 @@ export function* acknowledgedAlertsText(delivery: Summarized): Steps<string> {
   const state = delivery.state?.();
   if (state === undefined || shift === undefined || !INCOMING.includes(shift.kind)) return '';
   if (shift.period.start.at > decidedAt + AHEAD_MS_MAX) return '';
-  const { config } = configOf(state).command;
-  const notifiesSchedule = (policy: string | undefined): boolean =>
-    policyOf(config, policy)?.steps.some(({ notify }) => notify.includes(schedule)) === true;
   const alerts: NotifiedAlert[] = [];
   for (const [fingerprint, ack] of entries(state.acks)) {
     yield;
     const alert = get(state.alerts, fingerprint);
     // A later preview of the notice must not list a later acknowledgement.
     if (alert === undefined || ack.at > decidedAt) continue;
-    if (escalatingRoutesOf(state, alert).some(({ route }) => notifiesSchedule(route.escalation)))
-      alerts.push({ ...alert, fingerprint, value: null });
+    if (escalatesTo(state, alert, schedule)) alerts.push({ ...alert, fingerprint, value: null });
   }
   if (alerts.length === 0) return '';
   const [listing, phrases] = [

@@ -13,6 +13,10 @@ export function noticeText(shift: ShiftNotice, person = '', schedule = ''): stri
   switch (shift.kind) {
     case 'upcoming':
       return `Upcoming shift: ${person} is on call ${when}.`;
+    case 'started': {
+      const { people = [] } = shift;
+      return `Shift started: ${namesText(people)} ${people.length === 1 ? 'is' : 'are'} on call ${when}.`;
+    }
     case 'gained':
       return `Schedule changed: ${person} is now on call ${when}.`;
     case 'lost':

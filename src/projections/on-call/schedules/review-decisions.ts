@@ -1,6 +1,6 @@
 /**
  * Reviews watched schedules, on the leader: finds the shifts to announce, the people whom an override or an edit
- * concerns, and the next gap. The result is a pure function of the state and the time.
+ * concerns, who has come on call, and the next gap. The result is a pure function of the state and the time.
  *
  * A review only states what lies ahead. The fold compares that with what it has already announced, so a repeated review
  * sends nothing twice: see `reviews.ts`.
@@ -108,6 +108,7 @@ class Reviewer {
     } as const;
     const [first] = changes;
     if (first !== undefined) return { ...head, change: yield* this.#change(first), outlook: null };
+    const duty = yield* this.#duty();
     const [upcoming, gap] = [yield* this.#upcoming(), yield* this.#gap()];
     const movedShifts = yield* this.#movedShifts();
     const waitMs = Math.max(1, this.#nextAt - this.#clock);
@@ -116,7 +117,35 @@ class Reviewer {
       change: null,
       outlook: { upcoming, gap, waitMs },
       ...(movedShifts.length > 0 && { movedShifts }),
+      ...(duty && { duty }),
     };
+  }
+
+  /** Returns who is on call in a schedule with `announce`, and makes a review due when other people come on call. */
+  *#duty(): Steps<ScheduleReview['duty']> {
+    const [roster, clock, known] = [this.#roster, this.#clock, this.#row.duty];
+    if (roster.schedule.announce === undefined) return undefined;
+    const people = this.#peopleNow(roster);
+    let changesAt: number | null = null;
+    for (const part of this.#partsOf(roster, clock, this.#nextAt + 1)) {
+      yield;
+      if (
+        part.people.length === people.length &&
+        part.people.every((each) => people.includes(each))
+      )
+        continue;
+      changesAt = part.startsAt;
+      this.#reviewBy(changesAt);
+      break;
+    }
+    // The first review finds a shift that is already running, and does not announce it.
+    const incoming = people.filter((each) => known?.people.includes(each) === false);
+    if (incoming.length === 0) return { people, changesAt, started: null };
+    const ends = [...(yield* this.#nextChanges(roster, incoming)).values()];
+    // A review comes a moment after the change that the last review has foreseen. An edit or an override starts a shift now.
+    const startsAt = Math.min(known?.changesAt ?? clock, clock);
+    const period = this.#period(startsAt, ends.length === 0 ? null : Math.min(...ends));
+    return { people, changesAt, started: { people: incoming, period } };
   }
 
   /** Compares who is on call now with who would be on call without the edit, and returns the people who differ. */

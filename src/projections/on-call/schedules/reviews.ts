@@ -16,7 +16,7 @@ import type { Steps } from '../../store/steps.ts';
 import type { ShiftNotice } from '../../tables/notifications.ts';
 import type { AnnouncedShift, ScheduleWatch } from '../../tables/on-call/schedule-watches.ts';
 import type { Transaction } from '../../transaction.ts';
-import { hasPerson } from '../directory.ts';
+import { directoryOf, escalatesTo, hasPerson } from '../directory.ts';
 import { endGapAlert, raiseGapAlert } from './gap-alert.ts';
 import { storeWatch } from './watches.ts';
 
@@ -26,11 +26,11 @@ const GROUP_TEXT = 'shift:{}';
 const ANNOUNCED_MAX = 4 * UPCOMING_SHIFTS_MAX;
 /** The most waiting notices that a row lists. An older notice cannot be withdrawn, but it still expires. */
 const NOTICES_MAX = 4_096;
-/** How long the notice of a moved shift is retried if the shift has no end in sight. */
+/** How long the notice of a moved or started shift is retried if the shift has no end in sight. */
 const ENDLESS_SHIFT_NOTICE_MS = 86_400_000;
 
 export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<void> {
-  const { basedOn, change, decidedAt, outlook, schedule } = review;
+  const { basedOn, change, decidedAt, duty, outlook, schedule } = review;
   const row = tx.get('scheduleWatches', schedule);
   if (row?.version !== basedOn) {
     const why = `the schedule ${schedule} has changed since the review`;
@@ -44,7 +44,8 @@ export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<
   }
   yield* announcer.announceMovedShifts(review.movedShifts ?? []);
   yield* announcer.announceShifts(outlook.upcoming);
-  const { gap: before, beforeEdit: _reviewed, ...rest } = row;
+  if (duty !== undefined) yield* announcer.announceStart(duty);
+  const { gap: before, beforeEdit: _reviewed, duty: _outdated, ...rest } = row;
   if (outlook.gap === null) {
     const isWatched = configOf(tx).command.config.schedules?.some(
       ({ gapWarningMs, name }) => name === schedule && gapWarningMs !== undefined,
@@ -53,7 +54,12 @@ export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<
   }
   const gap = outlook.gap && raiseGapAlert(tx, schedule, outlook.gap, before);
   const waitMs = Math.min(outlook.waitMs, gap?.isDeferred === true ? DEFERRED_RETRY_MS : Infinity);
-  const after = { ...rest, ...announcer.result(), ...(gap && { gap }) };
+  const after = {
+    ...rest,
+    ...announcer.result(),
+    ...(gap && { gap }),
+    ...(duty && { duty: { people: duty.people, changesAt: duty.changesAt } }),
+  };
   storeWatch(tx, schedule, after, Math.max(tx.at, decidedAt + waitMs));
 }
 
@@ -121,6 +127,34 @@ class Announcer {
     }
   }
 
+  /**
+   * Tells the receiver of `announce` that a shift has started. The incoming people are told only if they inherit
+   * acknowledged alerts, because these alerts will not page them.
+   */
+  *announceStart({ people, started }: NonNullable<ScheduleReview['duty']>): Steps<void> {
+    yield* this.#withdraw(
+      (_, shift) => shift.people?.some((each) => !people.includes(each)) === true,
+    );
+    const { announce } =
+      directoryOf(configOf(this.#tx).command.config).schedules.get(this.#schedule) ?? {};
+    if (started === null || announce === undefined) return;
+    const validUntil = started.period.end?.at ?? this.#clock + ENDLESS_SHIFT_NOTICE_MS;
+    if (validUntil <= this.#clock) return;
+    const notice = { kind: 'started', ...started } as const;
+    if (announce.receiver !== null) this.#sendTo(announce.receiver, notice, validUntil);
+    if (!announce.people || !(yield* this.#hasAcknowledgedAlerts())) return;
+    for (const person of started.people) yield this.#sendTo(person, notice, validUntil);
+  }
+
+  *#hasAcknowledgedAlerts(): Steps<boolean> {
+    for (const [fingerprint] of this.#tx.entries('acks')) {
+      yield;
+      const alert = this.#tx.get('alerts', fingerprint);
+      if (alert !== undefined && escalatesTo(this.#tx, alert, this.#schedule)) return true;
+    }
+    return false;
+  }
+
   /** Tells the people of the oldest changed override, and the people whose shifts that override replaces. */
   *announceChange({ others, period }: NonNullable<ScheduleReview['change']>): Steps<void> {
     const [change] = this.#row.changes;
@@ -146,7 +180,7 @@ class Announcer {
   /** Records that a person knows of a shift, unless the shift is so far ahead that its reminder is not due yet. */
   #markAnnounced(person: string, startsAt: number): void {
     const aheadMs = startsAt - this.#clock;
-    if (aheadMs > 0 && aheadMs <= (this.#personNamed(person)?.shiftNoticeMs ?? 0))
+    if (aheadMs > 0 && aheadMs <= (this.#receiverNamed(person)?.shiftNoticeMs ?? 0))
       this.#announced.set(keyOf(person, startsAt), { person, startsAt });
   }
 
@@ -161,28 +195,34 @@ class Announcer {
     }
   }
 
-  /** Sends a notice to a person who has `shift_notice`. It is not sent after the wall-clock time `validUntil`. */
+  /** Sends a notice to a person, if that person has `shift_notice`. */
   #send(person: string, shift: ShiftNotice, validUntil: number): void {
-    const receiver = this.#personNamed(person);
-    if (receiver?.shiftNoticeMs === undefined) return;
+    if (this.#receiverNamed(person)?.shiftNoticeMs !== undefined)
+      this.#sendTo(person, shift, validUntil);
+  }
+
+  /** Sends a notice to a person or a receiver. The notice is not sent after the wall-clock time `validUntil`. */
+  #sendTo(name: string, shift: ShiftNotice, validUntil: number): void {
+    const receiver = this.#receiverNamed(name);
+    if (receiver === undefined) return;
     const schedule = this.#schedule;
     for (const each of quietIntegrations(receiver.integrations)) {
       const content = {
         groupText: GROUP_TEXT,
         groupLabels: labelsFrom([]),
-        receiver: person,
-        integration: integrationKey(person, each),
+        receiver: name,
+        integration: integrationKey(name, each),
         reason: 'shift',
         alerts: [],
         firing: [],
         resolved: [],
-        onCall: { schedule, person, shift },
+        onCall: { schedule, ...(receiver.isPerson === true && { person: name }), shift },
       } as const;
       this.#notices.add(oweNotice(this.#tx, content, this.#tx.at + validUntil - this.#clock));
     }
   }
 
-  #personNamed(name: string) {
+  #receiverNamed(name: string) {
     return routingOf(configOf(this.#tx).command.config).receivers.get(name);
   }
 }

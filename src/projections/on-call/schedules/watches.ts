@@ -101,7 +101,9 @@ function* noteChangedPeople(
 function watchedSchedules({ receivers, schedules = [] }: Config): ReadonlySet<string> {
   // An override can put anybody on call, so one person with `shift_notice` makes every schedule watched.
   const hasNotices = schedules.length > 0 && receivers.some(wantsNotices);
-  const watched = schedules.filter(({ gapWarningMs }) => hasNotices || gapWarningMs !== undefined);
+  const watched = schedules.filter(
+    ({ announce, gapWarningMs }) => hasNotices || (announce ?? gapWarningMs) !== undefined,
+  );
   return new Set(watched.map(({ name }) => name));
 }
 
@@ -149,6 +151,7 @@ export function* renameWatches(tx: Transaction, { receivers, schedules }: Pairin
     const own = {
       announced: row.announced.map((each) => ({ ...each, person: rename(each.person) })),
       changes: row.changes.map((each) => withRenamedOverridePeople(each, rename)),
+      ...(row.duty && { duty: { ...row.duty, people: row.duty.people.map(rename) } }),
       ...(row.beforeEdit && { beforeEdit: withRenamedPeople(row.beforeEdit, receivers) }),
     };
     moved.push([[former, newName(schedules, former)], { ...row, ...own }]);

@@ -1,6 +1,6 @@
 /**
- * The table of watched schedules, keyed by the name of the schedule. A schedule has a row if it has the key `gaps`, or
- * if any person has `shift_notice`. The row records which shifts were announced, and whether a gap is near.
+ * The table of watched schedules, keyed by the name of the schedule. A schedule has a row if it has the key `gaps` or
+ * `announce`, or if any person has `shift_notice`. The row records which shifts were announced, and whether a gap is near.
  */
 
 import type { Config } from '../../../commands/config/config.ts';
@@ -24,6 +24,14 @@ export interface ScheduleWatch {
   readonly gap?: NearGap;
   /** The schedule as it was before an edit. Present from the edit until the leader has reviewed the edit. */
   readonly beforeEdit?: FormerSchedule;
+  /** Who was on call at the last review. Present only for a schedule with `announce`. */
+  readonly duty?: Duty;
+}
+
+interface Duty {
+  readonly people: readonly string[];
+  /** The wall-clock time at which other people will be on call. Null if the last review has seen no such time. */
+  readonly changesAt: number | null;
 }
 
 /** The time zone and the rotations that a schedule had, and the time intervals that the rotations used. */

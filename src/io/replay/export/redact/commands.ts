@@ -62,6 +62,10 @@ const COMMANDS: {
     change: { period: field.PERIOD, others: each(field.person) },
     outlook: { upcoming: { person: field.person, period: field.PERIOD }, gap: field.PERIOD },
     movedShifts: { person: field.person, period: field.PERIOD },
+    duty: {
+      people: each(field.person),
+      started: { people: each(field.person), period: field.PERIOD },
+    },
   },
   revokeCalendarLink: { id: keep, actor: ACTOR },
   lead: { node },

@@ -10,6 +10,7 @@ import { each, keep, redact, type Redactors } from './redactors.ts';
 const SCHEDULE: Redactors<OnCallSchedule> = {
   name: schedule,
   zone: keep,
+  announce: { receiver },
   rotations: {
     people: (turns, context) =>
       turns.map((turn) => renamedTurn(turn, (name) => person(name, context))),

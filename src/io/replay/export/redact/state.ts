@@ -205,7 +205,11 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
     person: field.person,
     fallbackFor: integration,
     held: fingerprints,
-    shift: { period: field.PERIOD, override: { id: keep, ...field.OVERRIDE_PEOPLE } },
+    shift: {
+      period: field.PERIOD,
+      people: each(field.person),
+      override: { id: keep, ...field.OVERRIDE_PEOPLE },
+    },
     acknowledged: (list, context) =>
       list.map(([key, author]) => [fingerprint(key, context), field.person(author, context)]),
   },
@@ -245,6 +249,7 @@ const TABLES: Redactors<Tables, StateContext> = {
     announced: { person: field.person },
     changes: { id: keep, ...field.OVERRIDE_PEOPLE },
     notices: keep,
+    duty: { people: each(field.person) },
     gap: { period: field.PERIOD },
     beforeEdit: {
       zone: keep,
