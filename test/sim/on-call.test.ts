@@ -14,9 +14,10 @@ const SEEDS = thorough(
     ...seedsFrom(101, 12),
     ...seedsFrom(151, 6),
     ...seedsFrom(201, 8),
+    ...seedsFrom(251, 4),
     ...seedsFrom(301, 4),
   ],
-  [2, 151, 204, 301],
+  [2, 151, 204, 251, 301],
 );
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
@@ -37,6 +38,11 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'held alert acknowledged by hand',
     'held alert released: expired',
     'held alert released: hold ended',
+  ],
+  251: [
+    'acknowledgement timed out',
+    'start of a shift told to a person',
+    'start of a shift told to a receiver',
   ],
   301: ['delivered: digest'],
 };

@@ -143,6 +143,20 @@ const WITH_LOW_URGENCY: Config = {
   escalations: (WITH_HOLDS.escalations ?? []).map((each) => ({ ...each, urgency: 'low' })),
 };
 
+/** The same as `WITH_HOLDS`, but the policy has `ack_timeout`, and the first schedule announces its shifts. */
+const WITH_TIMEOUT: Config = {
+  ...WITH_HOLDS,
+  schedules: (WITH_HOLDS.schedules ?? []).map((each) =>
+    each.name === 'primary' ? { ...each, announce: { people: true, receiver: 'team' } } : each,
+  ),
+  escalations: (WITH_HOLDS.escalations ?? []).map((each) => ({ ...each, ackTimeoutMs: 5_000 })),
+};
+
+/** Whether a seed runs the configuration with `ack_timeout` and `announce`. */
+function hasTimeout(seed: number): boolean {
+  return seed > 250 && seed <= 300;
+}
+
 /** Whether a seed runs a configuration with `ack_hold`. */
 export function hasHolds(seed: number): boolean {
   return seed > 200;
@@ -165,6 +179,7 @@ function hasSubscription(seed: number): boolean {
 
 function configOf(seed: number): Config {
   if (hasLowUrgency(seed)) return WITH_LOW_URGENCY;
+  if (hasTimeout(seed)) return WITH_TIMEOUT;
   if (hasHolds(seed)) return WITH_HOLDS;
   if (hasNotices(seed)) return seed > 150 ? WITH_CHAIN : WITH_NOTICES;
   if (hasSubscription(seed)) return WITH_SUBSCRIPTION;

@@ -27,6 +27,7 @@ import { ClimbingLaw } from './on-call/climbing-law.ts';
 import { HoldLaws } from './on-call/hold-laws.ts';
 import { NoticeLaws } from './on-call/notice-laws.ts';
 import { OffCallLaw } from './on-call/off-call-law.ts';
+import { TimeoutLaw } from './on-call/timeout-law.ts';
 import { UrgencyLaws } from './on-call/urgency-laws.ts';
 
 const NEXT_STEP = 'an open alert has a next step';
@@ -115,8 +116,9 @@ export class EscalationLaws {
     this.#furtherLaws = [
       new ClimbingLaw(count),
       new OffCallLaw(cluster, localTimeIn, count),
-      new NoticeLaws(),
+      new NoticeLaws(count),
       new HoldLaws(config.escalations?.[0]?.ackHoldMs ?? 0, count),
+      new TimeoutLaw(config.escalations?.[0]?.ackTimeoutMs ?? Infinity, count),
       new UrgencyLaws(config, count),
     ];
   }

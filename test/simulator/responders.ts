@@ -7,7 +7,13 @@
 import type { Command } from '../../src/commands/command.ts';
 import { renamedTurn } from '../../src/commands/on-call/schedules.ts';
 import type { Config, Route } from '../../src/commands/config/config.ts';
-import { fingerprint, labelsFrom, labelValue, type Labels } from '../../src/commands/labels.ts';
+import {
+  fingerprint,
+  labelsFrom,
+  labelValue,
+  withLabel,
+  type Labels,
+} from '../../src/commands/labels.ts';
 import { RECURRING_LABEL } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import { Disturbances } from './on-call/disturbances.ts';
@@ -32,6 +38,10 @@ const HOSTS = ['h1', 'h2', 'h3', 'h4'].map((name) =>
     ['severity', name === 'h4' ? 'critical' : 'warning'],
     [RECURRING_LABEL, name],
   ]),
+);
+/** The alerts for a policy that also has `ack_timeout`. The third is in another environment, so only two are alike. */
+const HOSTS_OF_TWO_ENVIRONMENTS = HOSTS.map((labels, i) =>
+  withLabel(labels, 'env', i === 2 ? 'staging' : 'production'),
 );
 
 export class Responders {
@@ -63,7 +73,9 @@ export class Responders {
     const { time } = this.#cluster;
     if (time.nowMs > untilMs) return;
     const node = this.#pick(this.#cluster.living())?.process?.node;
-    const labels = this.#pick(this.#hasHolds ? HOSTS : ALERTS) ?? [];
+    const hasTimeout = this.#config.escalations?.[0]?.ackTimeoutMs !== undefined;
+    const hosts = hasTimeout ? HOSTS_OF_TWO_ENVIRONMENTS : HOSTS;
+    const labels = this.#pick(this.#hasHolds ? hosts : ALERTS) ?? [];
     if (node !== undefined) {
       for (const command of this.#commands(labels, node.time().at, node.view().index))
         void node.propose([command]);

@@ -19,7 +19,7 @@ const NO_PAGE = 'a held alert pages nobody';
 
 /** Returns a key that the alike alerts of one group share. Simulated routes group by the label `group`. */
 function incidentOf(labels: Labels): string {
-  return ['group', 'alertname', 'severity'].map((name) => labelValue(labels, name)).join();
+  return ['group', 'alertname', 'severity', 'env'].map((name) => labelValue(labels, name)).join();
 }
 
 export class HoldLaws {

@@ -20,6 +20,12 @@ export class NoticeLaws {
   /** The number of reloads and changed definitions. Each can move a running shift once. */
   #edits = 0;
 
+  readonly #count: (condition: string) => void;
+
+  constructor(count: (condition: string) => void) {
+    this.#count = count;
+  }
+
   /** Called once for each entry, when the first node folds it. */
   applied({ index, transitions }: AppliedEntry, state: State | undefined): void {
     const config = state?.config?.command.config;
@@ -44,6 +50,10 @@ export class NoticeLaws {
         throw new LawBroken(TRUE, `${id} at ${index}`);
       const settings = config && recipientOf(config, row.integration)?.integration.settings;
       if (row.status !== 'owed' || row.tries > 0 || settings === undefined) continue;
+      if (row.onCall?.shift?.kind === 'started')
+        this.#count(
+          `start of a shift told to a ${row.onCall.person === undefined ? 'receiver' : 'person'}`,
+        );
       for (const news of this.#newsOf(row)) {
         if (this.#told.has(`${settings} ${news}`)) throw new LawBroken(ONCE, `${id}: ${news}`);
         this.#told.add(`${settings} ${news}`);
