@@ -1,7 +1,7 @@
 /** The API schemas for acknowledgements of alerts, and for running escalations. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, type Operation } from './operation.ts';
+import { inPath, inQuery, json, type Operations } from './operation.ts';
 import { labels, optionalTime, time } from './common-schemas.ts';
 
 /** The maximum number of alerts that one request may acknowledge. */
@@ -112,8 +112,8 @@ export const escalationSchema = z.object({
 
 export type EscalationAnswer = z.infer<typeof escalationSchema>;
 
-export const ACK_OPERATIONS: readonly Operation[] = [
-  {
+export const ACK_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/acks',
     scope: 'read',
@@ -127,7 +127,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(z.array(ackSchema)),
   },
-  {
+  create: {
     method: 'POST',
     path: '/acks',
     scope: 'silence',
@@ -136,7 +136,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     body: json(ackRequestSchema),
     answer: json(z.array(ackSchema)),
   },
-  {
+  delete: {
     method: 'DELETE',
     path: '/acks/{fingerprint}',
     scope: 'silence',
@@ -144,7 +144,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('fingerprint', 'The fingerprint of the alert.')],
     answer: json(z.array(ackSchema)),
   },
-  {
+  listEscalations: {
     method: 'GET',
     path: '/escalations',
     scope: 'read',
@@ -158,7 +158,7 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(z.array(escalationSchema)),
   },
-  {
+  escalate: {
     method: 'POST',
     path: '/escalations/next',
     scope: 'silence',
@@ -167,4 +167,4 @@ export const ACK_OPERATIONS: readonly Operation[] = [
     body: json(escalateRequestSchema),
     answer: json(z.array(escalationSchema)),
   },
-];
+} satisfies Operations;

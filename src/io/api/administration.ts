@@ -2,13 +2,14 @@
 
 import { z } from 'zod';
 import {
+  AT_ANY_TIME,
   inHeader,
   inPath,
   inQuery,
   json,
   limitParameter,
   required,
-  type Operation,
+  type Operations,
 } from './operation.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
 import { actorSchema, optionalTime } from './common-schemas.ts';
@@ -168,18 +169,19 @@ export const auditSchema = z.object({
 
 export type AuditAnswer = z.infer<typeof auditSchema>;
 
-export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
-  {
+export const ADMINISTRATION_OPERATIONS = {
+  observe: {
     method: 'POST',
     path: '/observations',
     scope: 'push',
+    hasLargeBody: true,
     carriesAlerts: true,
     summary:
       'Pushes readings, and responds once they are committed. If one reading is malformed, none is committed.',
     body: { ...json(observationsSchema), 'text/plain': z.string().describe('Carbon lines.') },
     answer: json(observedSchema),
   },
-  {
+  config: {
     method: 'GET',
     path: '/config',
     scope: 'read',
@@ -187,15 +189,17 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     summary: 'The applied configuration, without secrets.',
     answer: json(configSchema),
   },
-  {
+  configurations: {
     method: 'GET',
     path: '/configurations',
     scope: 'read',
+    needs: 'state',
+    skipsReadLimit: true,
     hasPast: true,
     summary: 'The applied configurations, newest first, and who applied them.',
     answer: json(configurationsSchema),
   },
-  {
+  removeMember: {
     method: 'DELETE',
     path: '/members/{node}',
     scope: 'admin',
@@ -203,7 +207,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('node', 'A member name, or a node id if the name is ambiguous.')],
     answer: json(doneSchema),
   },
-  {
+  transferLeadership: {
     method: 'POST',
     path: '/leader',
     scope: 'admin',
@@ -211,17 +215,18 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     body: json(transferSchema),
     answer: json(doneSchema),
   },
-  {
+  finalize: {
     method: 'POST',
     path: '/finalize',
     scope: 'admin',
     summary: 'Finalizes an upgrade: members can no longer go back to their earlier release.',
     answer: json(finalizedSchema),
   },
-  {
+  backup: {
     method: 'GET',
     path: '/backup',
     scope: 'admin',
+    skipsReadLimit: true,
     summary: 'Downloads the state of this node as one file. Only for clients on the same machine.',
     parameters: [
       required(
@@ -233,7 +238,7 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     ],
     answer: { 'application/octet-stream': null },
   },
-  {
+  audit: {
     method: 'GET',
     path: '/audit',
     scope: 'admin',
@@ -245,25 +250,28 @@ export const ADMINISTRATION_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(auditSchema),
   },
-  {
+  access: {
     method: 'GET',
     path: '/access',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The identity and scopes of the client.',
     answer: json(accessSchema),
   },
-  {
+  me: {
     method: 'GET',
     path: '/me',
     scope: 'any',
+    ...AT_ANY_TIME,
     summary: 'The name, the scopes and the person of the client.',
     answer: json(meSchema),
   },
-  {
+  openApi: {
     method: 'GET',
     path: '/openapi.json',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The OpenAPI description of this API.',
     answer: json(z.object({ openapi: z.string() }).loose()),
   },
-];
+} satisfies Operations;

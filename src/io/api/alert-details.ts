@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { ALERTS_ASKED_MAX } from './alertmanager.ts';
 import { time } from './common-schemas.ts';
-import { inQuery, json, type Operation } from './operation.ts';
+import { inQuery, json, type Operations } from './operation.ts';
 
 export const failingIntegrationSchema = z.object({
   integration: z.string().describe('The key of the channel, such as team/webhook[0].'),
@@ -141,8 +141,8 @@ export const alertDetailsSchema = z.object({
 
 export type AlertDetails = z.infer<typeof alertDetailsSchema>;
 
-export const ALERT_DETAILS_OPERATIONS: readonly Operation[] = [
-  {
+export const ALERT_DETAILS_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/alerts/details',
     scope: 'read',
@@ -167,4 +167,4 @@ export const ALERT_DETAILS_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(z.array(alertDetailsSchema)),
   },
-];
+} satisfies Operations;

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { inQuery, json, type Operation } from './operation.ts';
+import { inQuery, json, type Operations } from './operation.ts';
 import { labels, time } from './common-schemas.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
@@ -110,8 +110,8 @@ export type ClusterStatusAnswer = z.infer<typeof clusterStatusSchema>;
 export const ALERTS_ASKED_MAX = 200;
 
 /** The operation of Tocsin's own API that returns alerts in the format of API v2. */
-export const ALERT_OPERATIONS: readonly Operation[] = [
-  {
+export const ALERT_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/alerts',
     scope: 'read',
@@ -129,4 +129,4 @@ export const ALERT_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(z.array(alertSchema)),
   },
-];
+} satisfies Operations;

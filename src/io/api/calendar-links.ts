@@ -1,7 +1,7 @@
 /** The API schemas for secret links to the calendars of on-call schedules. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, type Operation } from './operation.ts';
+import { inPath, inQuery, json, type Operations } from './operation.ts';
 import { time } from './common-schemas.ts';
 
 /** The path of calendar links, relative to the server's prefix. A link is `EXTERNAL_URL/calendar/TOKEN.ics`. */
@@ -34,8 +34,8 @@ export const calendarLinkSchema = calendarLinkIdSchema.extend({
 
 export type ListedCalendarLink = z.infer<typeof calendarLinkSchema>;
 
-export const CALENDAR_LINK_OPERATIONS: readonly Operation[] = [
-  {
+export const CALENDAR_LINK_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/calendar-links',
     scope: 'read',
@@ -43,7 +43,7 @@ export const CALENDAR_LINK_OPERATIONS: readonly Operation[] = [
     parameters: [inQuery('schedule', 'Only the links to this schedule.')],
     answer: json(z.array(calendarLinkSchema)),
   },
-  {
+  create: {
     method: 'POST',
     path: '/calendar-links',
     scope: 'silence',
@@ -52,7 +52,7 @@ export const CALENDAR_LINK_OPERATIONS: readonly Operation[] = [
     body: json(postedCalendarLinkSchema),
     answer: json(createdCalendarLinkSchema),
   },
-  {
+  revoke: {
     method: 'DELETE',
     path: '/calendar-links/{id}',
     scope: 'silence',
@@ -60,4 +60,4 @@ export const CALENDAR_LINK_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('id', 'The id of the link.')],
     answer: json(calendarLinkIdSchema),
   },
-];
+} satisfies Operations;

@@ -6,7 +6,15 @@
 import { z } from 'zod';
 import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '../../commands/config/definitions.ts';
 import { unknownSchema } from './evaluations.ts';
-import { inHeader, inPath, inQuery, json, type Operation } from './operation.ts';
+import {
+  AT_ANY_TIME,
+  inHeader,
+  inPath,
+  inQuery,
+  json,
+  type Operation,
+  type Operations,
+} from './operation.ts';
 import { optionalTime } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
 
@@ -254,15 +262,20 @@ const IF_MATCH = inHeader(
   'The version that the definition must have, as given by its `ETag`. Otherwise the response is 412.',
 );
 
-const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] => [
-  {
+type Named<Name extends string> = Readonly<Record<Name, Operation>>;
+
+const operationsAt = (
+  kind: DefinitionKind,
+  path: string,
+): Named<'list' | 'get' | 'put' | 'delete'> => ({
+  list: {
     method: 'GET',
     path,
     scope: 'read',
     summary: `The \`${kind}\` of the configuration, each with its status.`,
     answer: json(z.array(ITEM_SCHEMAS[kind])),
   },
-  {
+  get: {
     method: 'GET',
     path: `${path}/{name}`,
     scope: 'read',
@@ -273,7 +286,7 @@ const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] 
     parameters: [NAME, TAGGED],
     answer: json(ITEM_SCHEMAS[kind]),
   },
-  {
+  put: {
     method: 'PUT',
     path: `${path}/{name}`,
     scope: KINDS[kind].scope,
@@ -288,7 +301,7 @@ const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] 
     answer: json(ITEM_SCHEMAS[kind]),
     creates: true,
   },
-  {
+  delete: {
     method: 'DELETE',
     path: `${path}/{name}`,
     scope: KINDS[kind].scope,
@@ -296,15 +309,12 @@ const operationsOf = (kind: DefinitionKind, path: string): readonly Operation[] 
     parameters: [NAME, IF_MATCH],
     answer: json(doneSchema),
   },
-];
+});
 
 export const renameSchema = z.strictObject({ name: z.string().min(1).describe('The new name.') });
 
-export const DEFINITION_OPERATIONS: readonly Operation[] = [
-  ...DEFINITION_KINDS.flatMap((kind) =>
-    pathsOfKind(kind).flatMap((path) => operationsOf(kind, path)),
-  ),
-  ...DEFINITION_KINDS.map((kind): Operation => ({
+const referenceOperations = (kind: DefinitionKind): Named<'rename' | 'dependents'> => ({
+  rename: {
     method: 'POST',
     path: `/definitions/${kind}/{name}/rename`,
     scope: KINDS[kind].scope,
@@ -313,23 +323,37 @@ export const DEFINITION_OPERATIONS: readonly Operation[] = [
     parameters: [NAME],
     body: json(renameSchema),
     answer: json(doneSchema),
-  })),
-  ...DEFINITION_KINDS.map((kind): Operation => ({
+  },
+  dependents: {
     method: 'GET',
     path: `/definitions/${kind}/{name}/dependents`,
     scope: 'read',
     summary: 'What uses a definition, and what its deletion would do.',
     parameters: [NAME],
     answer: json(dependentsSchema),
-  })),
-  {
+  },
+});
+
+/** The operations that read and change definitions, for each kind at each of its paths. */
+export const KIND_OPERATIONS = DEFINITION_KINDS.flatMap((kind) =>
+  pathsOfKind(kind).map((path) => [kind, operationsAt(kind, path)] as const),
+);
+
+/** The operations that follow the references to a definition, for each kind. */
+export const REFERENCE_OPERATIONS = DEFINITION_KINDS.map(
+  (kind) => [kind, referenceOperations(kind)] as const,
+);
+
+export const DEFINITION_OPERATIONS = {
+  directory: {
     method: 'GET',
     path: '/directory',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The names of the people, and the channels that make phone calls.',
     answer: json(directorySchema),
   },
-  {
+  export: {
     method: 'GET',
     path: '/definitions',
     scope: 'read',
@@ -338,4 +362,4 @@ export const DEFINITION_OPERATIONS: readonly Operation[] = [
     parameters: [TAGGED],
     answer: { 'application/yaml': null },
   },
-];
+} satisfies Operations;

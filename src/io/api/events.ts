@@ -1,7 +1,7 @@
 /** The API schemas for the event stream, `GET /tocsin/v1/events`. */
 
 import { z } from 'zod';
-import { inHeader, inQuery, type Operation } from './operation.ts';
+import { AT_ANY_TIME, inHeader, inQuery, type Operations } from './operation.ts';
 
 const changedKeys = (what: string) =>
   z
@@ -88,11 +88,12 @@ export type EventLine = z.infer<typeof eventLineSchema>;
 export type AppliedEvent = z.infer<typeof appliedEventSchema>;
 export type ReloadEvent = z.infer<typeof reloadEventSchema>;
 
-export const EVENT_OPERATIONS: readonly Operation[] = [
-  {
+export const EVENT_OPERATIONS = {
+  stream: {
     method: 'GET',
     path: '/events',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary:
       'A stream of server-sent events, whose ids are log indexes. `applied` has an AppliedEvent, and comes after each ' +
       'change and every five seconds. `reload` has a ReloadEvent, and comes if the client has missed changes.',
@@ -106,4 +107,4 @@ export const EVENT_OPERATIONS: readonly Operation[] = [
     ],
     answer: { 'text/event-stream': null },
   },
-];
+} satisfies Operations;

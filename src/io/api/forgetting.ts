@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { labels } from './common-schemas.ts';
-import { json, type Operation } from './operation.ts';
+import { json, type Operations } from './operation.ts';
 
 /** The most ended alerts that an answer lists. Further alerts are only counted. */
 export const ENDED_LISTED_MAX = 100;
@@ -45,8 +45,8 @@ export const forgottenSchema = z.object({
 
 export type ForgottenAnswer = z.infer<typeof forgottenSchema>;
 
-export const FORGETTING_OPERATIONS: readonly Operation[] = [
-  {
+export const FORGETTING_OPERATIONS = {
+  forgetSeries: {
     method: 'POST',
     path: '/series/forget',
     scope: 'silence',
@@ -54,4 +54,4 @@ export const FORGETTING_OPERATIONS: readonly Operation[] = [
     body: json(forgetRequestSchema),
     answer: json(forgottenSchema),
   },
-];
+} satisfies Operations;

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '../ports/forms.ts';
 import { time } from './common-schemas.ts';
-import { inPath, json, type Operation } from './operation.ts';
+import { AT_ANY_TIME, inPath, json, type Operations } from './operation.ts';
 import { shiftSchema } from './schedules.ts';
 
 export { FORM_KINDS, type FormField, type FormKind };
@@ -172,16 +172,17 @@ const progressSchema = setupSchema.extend(signsSchema.shape).extend({
 
 export type SetupProgress = z.infer<typeof progressSchema>;
 
-export const FORM_OPERATIONS: readonly Operation[] = [
-  {
+export const FORM_OPERATIONS = {
+  fields: {
     method: 'GET',
     path: '/forms/{kind}',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The fields of the form for one kind of definition, derived from its schema.',
     parameters: [inPath('kind', `One of ${FORM_KINDS.map((kind) => `\`${kind}\``).join(', ')}.`)],
     answer: json(formSchema),
   },
-  {
+  previewSchedule: {
     method: 'POST',
     path: '/schedule-preview',
     scope: 'read',
@@ -189,7 +190,7 @@ export const FORM_OPERATIONS: readonly Operation[] = [
     body: json(schedulePreviewSchema),
     answer: json(z.array(shiftSchema)),
   },
-  {
+  previewOnCall: {
     method: 'POST',
     path: '/on-call-preview',
     scope: 'read',
@@ -198,11 +199,11 @@ export const FORM_OPERATIONS: readonly Operation[] = [
     body: json(onCallDraftSchema),
     answer: json(onCallPreviewSchema),
   },
-  {
+  setup: {
     method: 'GET',
     path: '/setup',
     scope: 'read',
     summary: 'How far the guided setup has come, and whether anybody can be notified.',
     answer: json(progressSchema),
   },
-];
+} satisfies Operations;

@@ -3,12 +3,13 @@
 import { z } from 'zod';
 import { labels, time } from './common-schemas.ts';
 import {
+  AT_ANY_TIME,
   inQuery,
   json,
   limitParameter,
   required,
   TOCSIN_API,
-  type Operation,
+  type Operations,
   type Parameter,
 } from './operation.ts';
 import { storiesSchema } from './stories.ts';
@@ -126,11 +127,12 @@ export interface RecentReadings {
 }
 
 /** The operations that the history thread answers from the journal or the log. */
-export const HISTORY_OPERATIONS: readonly Operation[] = [
-  {
+export const HISTORY_OPERATIONS = {
+  readings: {
     method: 'GET',
     path: '/readings',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary:
       'The readings of a series for a plot: the minimum, maximum and last value of each interval.',
     parameters: [
@@ -144,10 +146,11 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(readingsSchema),
   },
-  {
+  timeline: {
     method: 'GET',
     path: '/history/timeline',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The timeline, as `tocsin replay` prints it: one line of JSON per event.',
     parameters: [
       point('from', 'Start of the range (default: the start of the history).'),
@@ -170,10 +173,11 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     ],
     answer: { 'application/x-ndjson': timelineLineSchema },
   },
-  {
+  explain: {
     method: 'GET',
     path: '/history/explain',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The history of an alert, as `tocsin explain` prints it.',
     parameters: [
       required(inQuery('alert', ALERT_QUERY)),
@@ -189,10 +193,11 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(storiesSchema),
   },
-  {
+  pages: {
     method: 'GET',
     path: '/history/pages',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The pages that people were sent, newest first, as far back as the journal reaches.',
     parameters: [
       inQuery(
@@ -205,10 +210,11 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(recordedPagesSchema),
   },
-  {
+  output: {
     method: 'GET',
     path: '/history/output',
     scope: 'read',
+    ...AT_ANY_TIME,
     summary: 'The output of a command-line tool on the data of this node: `tocsin … --url`.',
     parameters: [
       required(
@@ -225,4 +231,4 @@ export const HISTORY_OPERATIONS: readonly Operation[] = [
     ],
     answer: { 'application/x-ndjson': toolLineSchema },
   },
-];
+} satisfies Operations;

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { json, type Operation } from './operation.ts';
+import { json, type Operations } from './operation.ts';
 
 const epochMs = z.int().min(0).max(281_474_976_710_655).describe('Epoch milliseconds.');
 const hashes = z
@@ -59,13 +59,15 @@ export const importedSchema = z.object({
 
 export type ImportAnswer = z.infer<typeof importedSchema>;
 
-export const IMPORT_OPERATIONS: readonly Operation[] = [
-  {
+export const IMPORT_OPERATIONS = {
+  create: {
     method: 'POST',
     path: '/import',
     scope: 'admin',
+    needs: 'state',
+    hasLargeBody: true,
     summary: 'Imports the silences and notification log of another alerter.',
     body: json(importSchema),
     answer: json(importedSchema),
   },
-];
+} satisfies Operations;

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { labels, time } from './common-schemas.ts';
-import { inPath, json, type Operation } from './operation.ts';
+import { inPath, json, type Operations } from './operation.ts';
 
 const route = z
   .enum(['webhook', 'pagerduty', 'opsgenie'])
@@ -76,23 +76,26 @@ export type IntakePreview = z.infer<typeof intakePreviewSchema>;
 
 const name = inPath('name', 'The name of an intake.');
 
-export const INTAKE_OPERATIONS: readonly Operation[] = [
-  {
+export const INTAKE_OPERATIONS = {
+  lastBody: {
     method: 'GET',
     path: '/intakes/{name}/last-body',
     scope: 'admin',
+    needs: 'state',
+    skipsReadLimit: true,
     summary: 'The last body that this member received for an intake, without the key.',
     parameters: [name],
     answer: json(lastBodySchema),
   },
-  {
+  preview: {
     method: 'POST',
     path: '/intakes/{name}/preview',
     scope: 'admin',
+    needs: 'state',
     catchUp: 'if-possible',
     summary: 'The events that an intake, or a draft of it, reads from a body. It changes nothing.',
     parameters: [name],
     body: json(intakePreviewRequestSchema),
     answer: json(intakePreviewSchema),
   },
-];
+} satisfies Operations;

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema, limitsSchema } from './evaluations.ts';
-import { inPath, inQuery, json, limitParameter, required, type Operation } from './operation.ts';
+import { inPath, inQuery, json, limitParameter, required, type Operations } from './operation.ts';
 import { labels, optionalTime } from './common-schemas.ts';
 
 const fingerprints = z.array(z.string()).readonly();
@@ -433,8 +433,8 @@ export const explanationSchema = z.object({
 
 export type ExplanationAnswer = z.infer<typeof explanationSchema>;
 
-export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
-  {
+export const NOTIFICATION_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/notifications',
     scope: 'read',
@@ -454,7 +454,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(z.array(notificationSchema)),
   },
-  {
+  message: {
     method: 'GET',
     path: '/notifications/{id}/message',
     scope: 'read',
@@ -463,7 +463,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('id', 'The id of a notification, such as 1234.0.')],
     answer: json(messageSchema),
   },
-  {
+  integrations: {
     method: 'GET',
     path: '/integrations',
     scope: 'read',
@@ -471,7 +471,7 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     summary: 'Delivery statistics of each channel for the last 24 hours; failing ones first.',
     answer: json(z.array(integrationSchema)),
   },
-  {
+  explain: {
     method: 'GET',
     path: '/explain',
     scope: 'read',
@@ -480,4 +480,4 @@ export const NOTIFICATION_OPERATIONS: readonly Operation[] = [
     parameters: [required(inQuery('alert', 'A fingerprint, or matchers on labels.'))],
     answer: json(explanationSchema),
   },
-];
+} satisfies Operations;

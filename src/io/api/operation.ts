@@ -50,13 +50,28 @@ export interface Operation extends RouteTraits {
   readonly summary: string;
   /** Whether the operation accepts `at=POINT`, to show the state at an earlier point in the log. */
   readonly hasPast?: boolean;
+  /**
+   * What the node must have, or else it answers 503. By default, a GET needs a node that is ready, and other methods
+   * only wait as `catchUp` says. With `state`, the node needs some state, but no leader.
+   */
+  readonly needs?: 'state' | 'nothing';
+  /** Whether a GET runs at once. By default, it waits for a slot in the limit of concurrent reads. */
+  readonly skipsReadLimit?: boolean;
   readonly parameters?: readonly Parameter[];
   readonly body?: Bodies;
+  /** Whether the handler reads the body itself, with limits of its own. By default, the handler gets the parsed JSON. */
+  readonly hasLargeBody?: boolean;
   /** The bodies of a response with status 200. */
   readonly answer: Bodies;
   /** True if the status is 201, with the same body, when the request creates the resource. */
   readonly creates?: boolean;
 }
+
+/** The operations of one resource, by name. */
+export type Operations = Readonly<Record<string, Operation>>;
+
+/** The traits of a GET that answers even while the node is not ready, and never waits behind long reads. */
+export const AT_ANY_TIME = { needs: 'nothing', skipsReadLimit: true } as const;
 
 export const json = (schema: z.ZodType): Bodies => ({ 'application/json': schema });
 

@@ -1,7 +1,7 @@
 /**
  * Lists all operations of Tocsin's own HTTP API. Each is described in the file of its resource, next to its schemas.
  *
- * The server takes scopes and allowed methods from this list, and the OpenAPI document is generated from it. A test
+ * The server takes paths, scopes and traits from this list, and the OpenAPI document is generated from it. A test
  * compares the list with the server's routes and responses.
  */
 
@@ -12,7 +12,7 @@ import { ADMINISTRATION_OPERATIONS } from './administration.ts';
 import { ALERT_DETAILS_OPERATIONS } from './alert-details.ts';
 import { ALERT_OPERATIONS } from './alertmanager.ts';
 import { CALENDAR_LINK_OPERATIONS } from './calendar-links.ts';
-import { DEFINITION_OPERATIONS } from './definitions.ts';
+import { DEFINITION_OPERATIONS, KIND_OPERATIONS, REFERENCE_OPERATIONS } from './definitions.ts';
 import { EVENT_OPERATIONS } from './events.ts';
 import { FORM_OPERATIONS } from './forms.ts';
 import { HISTORY_OPERATIONS } from './history.ts';
@@ -31,31 +31,37 @@ import { STATUS_OPERATIONS } from './status.ts';
 import { WATCHED_OPERATIONS } from './watched.ts';
 import { FORGETTING_OPERATIONS } from './forgetting.ts';
 
+/** The operations by resource and name, such as `API.acks.create`. */
+export const API = {
+  acks: ACK_OPERATIONS,
+  pages: PAGE_OPERATIONS,
+  administration: ADMINISTRATION_OPERATIONS,
+  alerts: ALERT_OPERATIONS,
+  alertDetails: ALERT_DETAILS_OPERATIONS,
+  definitions: DEFINITION_OPERATIONS,
+  events: EVENT_OPERATIONS,
+  forms: FORM_OPERATIONS,
+  history: HISTORY_OPERATIONS,
+  import: IMPORT_OPERATIONS,
+  intakes: INTAKE_OPERATIONS,
+  notifications: NOTIFICATION_OPERATIONS,
+  preview: PREVIEW_OPERATIONS,
+  receivers: RECEIVER_OPERATIONS,
+  routing: ROUTING_OPERATIONS,
+  rules: RULE_OPERATIONS,
+  schedules: SCHEDULE_OPERATIONS,
+  calendarLinks: CALENDAR_LINK_OPERATIONS,
+  senders: SENDER_OPERATIONS,
+  silences: SILENCE_OPERATIONS,
+  status: STATUS_OPERATIONS,
+  watched: WATCHED_OPERATIONS,
+  forgetting: FORGETTING_OPERATIONS,
+};
+
 export const OPERATIONS: readonly Operation[] = [
-  ...ACK_OPERATIONS,
-  ...PAGE_OPERATIONS,
-  ...ADMINISTRATION_OPERATIONS,
-  ...ALERT_OPERATIONS,
-  ...ALERT_DETAILS_OPERATIONS,
-  ...DEFINITION_OPERATIONS,
-  ...EVENT_OPERATIONS,
-  ...FORM_OPERATIONS,
-  ...HISTORY_OPERATIONS,
-  ...IMPORT_OPERATIONS,
-  ...INTAKE_OPERATIONS,
-  ...NOTIFICATION_OPERATIONS,
-  ...PREVIEW_OPERATIONS,
-  ...RECEIVER_OPERATIONS,
-  ...ROUTING_OPERATIONS,
-  ...RULE_OPERATIONS,
-  ...SCHEDULE_OPERATIONS,
-  ...CALENDAR_LINK_OPERATIONS,
-  ...SENDER_OPERATIONS,
-  ...SILENCE_OPERATIONS,
-  ...STATUS_OPERATIONS,
-  ...WATCHED_OPERATIONS,
-  ...FORGETTING_OPERATIONS,
-];
+  ...Object.values(API),
+  ...[...KIND_OPERATIONS, ...REFERENCE_OPERATIONS].map(([, operations]) => operations),
+].flatMap((operations) => Object.values<Operation>(operations));
 
 /** The paths of API v2 that also accept `at=POINT`. */
 export const ALERTMANAGER_PAST: readonly string[] = [

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { ackRequestSchema } from './acks.ts';
 import { labels, time } from './common-schemas.ts';
-import { inPath, json, type Operation } from './operation.ts';
+import { inPath, json, type Operations } from './operation.ts';
 
 /**
  * The most pages by hand that the state holds, including recently closed pages. `max_alerts` does not apply to pages,
@@ -85,8 +85,8 @@ export const closeAnswerSchema = z.object({
 
 export type CloseAnswer = z.infer<typeof closeAnswerSchema>;
 
-export const PAGE_OPERATIONS: readonly Operation[] = [
-  {
+export const PAGE_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/pages',
     scope: 'read',
@@ -94,7 +94,7 @@ export const PAGE_OPERATIONS: readonly Operation[] = [
     summary: 'Lists the open pages by hand, and the names that can be paged.',
     answer: json(pageListSchema),
   },
-  {
+  create: {
     method: 'POST',
     path: '/pages',
     scope: 'silence',
@@ -102,7 +102,7 @@ export const PAGE_OPERATIONS: readonly Operation[] = [
     body: json(pageRequestSchema),
     answer: json(openedPageSchema),
   },
-  {
+  delete: {
     method: 'DELETE',
     path: '/pages/{fingerprint}',
     scope: 'silence',
@@ -110,7 +110,7 @@ export const PAGE_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('fingerprint', 'The fingerprint of the page.')],
     answer: json(pageSchema),
   },
-  {
+  closeAlerts: {
     method: 'POST',
     path: '/alerts/close',
     scope: 'silence',
@@ -119,4 +119,4 @@ export const PAGE_OPERATIONS: readonly Operation[] = [
     body: json(closeRequestSchema),
     answer: json(closeAnswerSchema),
   },
-];
+} satisfies Operations;

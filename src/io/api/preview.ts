@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { REFERRED_KINDS, type ReferredKind } from '../../commands/config/definitions.ts';
 import { readingsSchema } from './history.ts';
-import { json, type Operation } from './operation.ts';
+import { json, type Operations } from './operation.ts';
 import { labels, optionalTime, time } from './common-schemas.ts';
 
 /** The path of the preview, relative to the root of the API. */
@@ -84,14 +84,15 @@ const plottedPreviewSchema = previewSchema.extend({ plot: plotSchema.optional() 
 
 export type Preview = z.infer<typeof plottedPreviewSchema>;
 
-export const PREVIEW_OPERATIONS: readonly Operation[] = [
-  {
+export const PREVIEW_OPERATIONS = {
+  check: {
     method: 'POST',
     path: PREVIEW_PATH,
     scope: 'read',
+    hasLargeBody: true,
     catchUp: 'if-possible',
     summary: 'The alerts and notifications that a check would have caused. It changes nothing.',
     body: json(previewRequestSchema),
     answer: json(plottedPreviewSchema),
   },
-];
+} satisfies Operations;

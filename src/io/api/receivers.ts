@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { inPath, json, type Operation } from './operation.ts';
+import { inPath, json, type Operations } from './operation.ts';
 import { labels } from './common-schemas.ts';
 
 export const receiverTestSchema = z.object({
@@ -55,11 +55,12 @@ export const receiverTestedSchema = z.object({
 
 export type ReceiverTestAnswer = z.infer<typeof receiverTestedSchema>;
 
-export const RECEIVER_OPERATIONS: readonly Operation[] = [
-  {
+export const RECEIVER_OPERATIONS = {
+  test: {
     method: 'POST',
     path: '/receivers/{name}/test',
     scope: 'admin',
+    needs: 'state',
     catchUp: 'if-possible',
     summary: 'Sends a test notification to the channels of a receiver, from this node.',
     parameters: [
@@ -71,4 +72,4 @@ export const RECEIVER_OPERATIONS: readonly Operation[] = [
     body: json(receiverTestSchema),
     answer: json(receiverTestedSchema),
   },
-];
+} satisfies Operations;

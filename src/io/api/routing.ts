@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { failingIntegrationSchema } from './alert-details.ts';
 import { labels, time } from './common-schemas.ts';
-import { inQuery, json, type Operation } from './operation.ts';
+import { inQuery, json, type Operations } from './operation.ts';
 
 /** The most routes that `GET /routing` lists, because a page shows all of them. `count` tells if there are more. */
 export const ROUTES_LISTED_MAX = 2_000;
@@ -177,8 +177,8 @@ const subscriptionPreviewSchema = z.object({
 
 export type SubscriptionPreview = z.infer<typeof subscriptionPreviewSchema>;
 
-export const ROUTING_OPERATIONS: readonly Operation[] = [
-  {
+export const ROUTING_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/routing',
     scope: 'read',
@@ -186,7 +186,7 @@ export const ROUTING_OPERATIONS: readonly Operation[] = [
     summary: 'All routes, and the receivers, people and policies that they can notify.',
     answer: json(routingSchema),
   },
-  {
+  match: {
     method: 'GET',
     path: '/routing/match',
     scope: 'read',
@@ -195,7 +195,7 @@ export const ROUTING_OPERATIONS: readonly Operation[] = [
     parameters: [inQuery('label', 'NAME=VALUE, repeated for each label of the alert.')],
     answer: json(z.array(takenRouteSchema)),
   },
-  {
+  previewSubscription: {
     method: 'POST',
     path: '/subscription-preview',
     scope: 'read',
@@ -204,4 +204,4 @@ export const ROUTING_OPERATIONS: readonly Operation[] = [
     body: json(subscriptionDraftSchema),
     answer: json(subscriptionPreviewSchema),
   },
-];
+} satisfies Operations;

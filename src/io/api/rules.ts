@@ -1,7 +1,7 @@
 /** The API schemas for the state of Prometheus rules. They have the same shape as `/api/v1/rules` of Prometheus. */
 
 import { z } from 'zod';
-import { inQuery, json, type Operation } from './operation.ts';
+import { inQuery, json, type Operations } from './operation.ts';
 import { labels, time } from './common-schemas.ts';
 
 const seconds = z.number().describe('In seconds.');
@@ -74,8 +74,8 @@ export type RulesAnswer = z.infer<typeof rulesSchema>;
 
 const REPEATED = 'may be given more than once.';
 
-export const RULE_OPERATIONS: readonly Operation[] = [
-  {
+export const RULE_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/rules',
     scope: 'read',
@@ -90,11 +90,11 @@ export const RULE_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(rulesSchema),
   },
-  {
+  metrics: {
     method: 'GET',
     path: '/rules/metrics',
     scope: 'read',
     summary: 'The series ALERTS and ALERTS_FOR_STATE of the rules, for Prometheus to scrape.',
     answer: { 'text/plain': null },
   },
-];
+} satisfies Operations;

@@ -1,7 +1,7 @@
 /** The API schemas for on-call schedules, with their shifts, calendars and overrides. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, type Operation } from './operation.ts';
+import { inPath, inQuery, json, type Operations } from './operation.ts';
 import { optionalTime, time } from './common-schemas.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
@@ -132,8 +132,8 @@ const RANGE = [
   inQuery('to', 'Default: 4 weeks after `from`. At most 400 days and 10,000 shifts.'),
 ];
 
-export const SCHEDULE_OPERATIONS: readonly Operation[] = [
-  {
+export const SCHEDULE_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/schedules',
     scope: 'read',
@@ -141,7 +141,7 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     summary: 'Who is on call in each schedule, and until when.',
     answer: json(z.array(onCallNowSchema)),
   },
-  {
+  onCall: {
     method: 'GET',
     path: '/on-call',
     scope: 'read',
@@ -151,7 +151,7 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     parameters: [inQuery('schedule', 'Lists only the schedule with this name.')],
     answer: json(onCallSchema),
   },
-  {
+  shifts: {
     method: 'GET',
     path: '/schedules/{name}/shifts',
     scope: 'read',
@@ -161,7 +161,7 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     parameters: [NAME, ...RANGE],
     answer: json(z.array(shiftSchema)),
   },
-  {
+  calendar: {
     method: 'GET',
     path: '/schedules/{name}/calendar.ics',
     scope: 'read',
@@ -181,7 +181,7 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     ],
     answer: { 'text/calendar': null },
   },
-  {
+  createOverride: {
     method: 'POST',
     path: '/schedules/{name}/overrides',
     scope: 'silence',
@@ -191,7 +191,7 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     body: json(postedOverrideSchema),
     answer: json(addedOverrideSchema),
   },
-  {
+  cancelOverride: {
     method: 'DELETE',
     path: '/schedules/{name}/overrides/{id}',
     scope: 'silence',
@@ -199,4 +199,4 @@ export const SCHEDULE_OPERATIONS: readonly Operation[] = [
     parameters: [NAME, inPath('id', 'The id of an override.')],
     answer: json(overrideIdSchema),
   },
-];
+} satisfies Operations;

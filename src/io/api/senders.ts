@@ -1,7 +1,7 @@
 /** The API schemas for senders: the shards and other clusters that forward alerts to this cluster. */
 
 import { z } from 'zod';
-import { inPath, json, type Operation } from './operation.ts';
+import { inPath, json, type Operations } from './operation.ts';
 import { optionalTime } from './common-schemas.ts';
 
 export const sendersSchema = z
@@ -21,15 +21,15 @@ export const sendersSchema = z
 
 export type SendersAnswer = z.infer<typeof sendersSchema>;
 
-export const SENDER_OPERATIONS: readonly Operation[] = [
-  {
+export const SENDER_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/senders',
     scope: 'read',
     summary: 'The shards and other clusters that forward alerts to this one.',
     answer: json(sendersSchema),
   },
-  {
+  forget: {
     method: 'DELETE',
     path: '/senders/{name}',
     scope: 'admin',
@@ -37,4 +37,4 @@ export const SENDER_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('name', 'The name of a sender.')],
     answer: json(z.object({ name: z.string() })),
   },
-];
+} satisfies Operations;

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, required, type Operation } from './operation.ts';
+import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 import { matcherSchema, silenceSchema } from './alertmanager.ts';
 import { labels, optionalTime, time } from './common-schemas.ts';
 
@@ -92,8 +92,8 @@ export const silencePreviewSchema = z.object({
 
 export type SilencePreview = z.infer<typeof silencePreviewSchema>;
 
-export const SILENCE_OPERATIONS: readonly Operation[] = [
-  {
+export const SILENCE_OPERATIONS = {
+  list: {
     method: 'GET',
     path: '/silences',
     scope: 'read',
@@ -101,7 +101,7 @@ export const SILENCE_OPERATIONS: readonly Operation[] = [
     summary: 'Silences with what they match now and what they have muted so far.',
     answer: json(z.array(listedSilenceSchema)),
   },
-  {
+  preview: {
     method: 'GET',
     path: '/silences/preview',
     scope: 'read',
@@ -112,7 +112,7 @@ export const SILENCE_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(silencePreviewSchema),
   },
-  {
+  get: {
     method: 'GET',
     path: '/silences/{id}',
     scope: 'read',
@@ -122,4 +122,4 @@ export const SILENCE_OPERATIONS: readonly Operation[] = [
     parameters: [inPath('id', 'The id of a silence.')],
     answer: json(silenceDetailsSchema),
   },
-];
+} satisfies Operations;

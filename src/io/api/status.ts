@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { DEFINITION_KINDS } from '../../commands/config/definitions.ts';
 import { failingIntegrationSchema } from './alert-details.ts';
-import { json, type Operation } from './operation.ts';
+import { AT_ANY_TIME, json, type Operations } from './operation.ts';
 import { sendersSchema } from './senders.ts';
 import { optionalTime } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
@@ -425,21 +425,24 @@ export const nodeStatusSchema = z.object({
 
 export type NodeStatusAnswer = z.infer<typeof nodeStatusSchema>;
 
-export const STATUS_OPERATIONS: readonly Operation[] = [
-  {
+/** Clients use these operations to find the leader, so they must not wait behind long reads. */
+export const STATUS_OPERATIONS = {
+  get: {
     method: 'GET',
     path: '/status',
     scope: 'read',
+    ...AT_ANY_TIME,
     isUrgent: true,
     summary: 'The status of this node and its cluster.',
     answer: json(nodeStatusSchema),
   },
-  {
+  members: {
     method: 'GET',
     path: '/members',
     scope: 'read',
+    ...AT_ANY_TIME,
     isUrgent: true,
     summary: 'The members of the cluster.',
     answer: json(membersSchema),
   },
-];
+} satisfies Operations;

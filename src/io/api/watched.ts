@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema } from './evaluations.ts';
 import { pendingSchema } from './notifications.ts';
-import { inQuery, json, limitParameter, required, type Operation } from './operation.ts';
+import { inQuery, json, limitParameter, required, type Operations } from './operation.ts';
 import { attentionSchema } from './status.ts';
 import { optionalTime } from './common-schemas.ts';
 
@@ -62,8 +62,8 @@ export const pendingListSchema = z.object({
 
 export type PendingListAnswer = z.infer<typeof pendingListSchema>;
 
-export const WATCHED_OPERATIONS: readonly Operation[] = [
-  {
+export const WATCHED_OPERATIONS = {
+  attention: {
     method: 'GET',
     path: '/attention',
     scope: 'read',
@@ -71,7 +71,7 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
       'The channels, monitors and rules that fail, the intakes that refuse requests, and the checks that match nothing or have no value.',
     answer: json(attentionSchema),
   },
-  {
+  instances: {
     method: 'GET',
     path: '/instances',
     scope: 'read',
@@ -94,7 +94,7 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(instancesSchema),
   },
-  {
+  series: {
     method: 'GET',
     path: '/series',
     scope: 'read',
@@ -107,7 +107,7 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(seriesSearchSchema),
   },
-  {
+  pending: {
     method: 'GET',
     path: '/pending',
     scope: 'read',
@@ -119,4 +119,4 @@ export const WATCHED_OPERATIONS: readonly Operation[] = [
     ],
     answer: json(pendingListSchema),
   },
-];
+} satisfies Operations;

@@ -5,14 +5,15 @@
  * the queries. A query is cancelled when its client disconnects.
  */
 
-import type { Context, Hono, MiddlewareHandler } from 'hono';
+import type { Context, MiddlewareHandler } from 'hono';
 import { rowAt } from '../../projections/store/pages.ts';
 import { TOCSIN_API } from '../api/operation.ts';
-import { ALERTMANAGER_PAST, OPERATIONS } from '../api/operations.ts';
+import { ALERTMANAGER_PAST, API, OPERATIONS } from '../api/operations.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
 import type { HttpModules } from './modules.ts';
+import type { Serve } from './serve.ts';
 
 /**
  * Returns the middleware that sends reads with `at=POINT` to the history thread. It responds with 400 if the route does
@@ -38,19 +39,19 @@ const HAS_PAST = [
 
 /** Adds the routes below {@link TOCSIN_API} that can be answered only from the journal or the log. */
 export function historyRoutes(
-  app: Hono<HttpEnv>,
+  serve: Serve,
   prefix: string,
   { history, node, normalSeriesName }: HttpModules,
 ): void {
-  app.get('/history/timeline', (c) => fromHistory(c, prefix, history));
-  app.get('/history/explain', (c) => fromHistory(c, prefix, history));
-  app.get('/history/pages', (c) => fromHistory(c, prefix, history));
-  app.get('/history/output', async (c) => {
+  serve(API.history.timeline, (c) => fromHistory(c, prefix, history));
+  serve(API.history.explain, (c) => fromHistory(c, prefix, history));
+  serve(API.history.pages, (c) => fromHistory(c, prefix, history));
+  serve(API.history.output, async (c) => {
     // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
     const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;
     return fromHistory(c, prefix, history, { behind: refusal?.message ?? '' });
   });
-  app.get('/readings', (c) => {
+  serve(API.history.readings, (c) => {
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)
       return problem(c, 400, 'series=… is missing or is not a valid series name');

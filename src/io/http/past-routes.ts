@@ -9,6 +9,7 @@ import { TOCSIN_API } from '../api/operation.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
+import { LastBodies } from './intakes/last-bodies.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
 import { RequestWork } from './server/request-work.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
@@ -31,7 +32,10 @@ export function pastRoutes(options: HttpOptions, modules: HttpModules): Hono<Htt
   const noEvents = { open: () => new Response(null, { status: 404 }) };
   const noUnknownKeys = { recent: () => null };
   app.route('/api/v2', alertmanagerRoutes(options, modules, unlimited));
-  app.route(TOCSIN_API, tocsinRoutes(options, modules, noEvents, unlimited, noUnknownKeys));
+  app.route(
+    TOCSIN_API,
+    tocsinRoutes(options, modules, noEvents, unlimited, noUnknownKeys, new LastBodies()),
+  );
   app.onError((error, c) => problem(c, 500, error.message));
   return app;
 }

@@ -22,7 +22,6 @@ import { hostedGraphiteRoutes } from './hosted-graphite/routes.ts';
 import { HOSTED_GRAPHITE_API } from './hosted-graphite/scopes.ts';
 import { LastBodies } from './intakes/last-bodies.ts';
 import { intakeRootOf, ownPathOf } from './intakes/paths.ts';
-import { intakePreviewRoutes } from './intakes/preview.ts';
 import { IntakeRequests } from './intakes/requests.ts';
 import { mountIntakes, pathWithoutKeys } from './intakes/routes.ts';
 import { UnknownKeys } from './intakes/unknown-keys.ts';
@@ -127,7 +126,8 @@ export function routeList(options: HttpOptions, modules: HttpModules): readonly 
   const { routes } = routesOf(options, modules, parts);
   parts.events.close();
   const own = routes.filter(({ method }) => method !== 'ALL');
-  return own.map(({ method, path }) => routeKey(normalPrefix(options.prefix), method, path));
+  const prefix = normalPrefix(options.prefix);
+  return [...new Set(own.map(({ method, path }) => routeKey(prefix, method, path)))];
 }
 
 function routesOf(
@@ -167,8 +167,10 @@ function routesOf(
   }
   app.route(apiRoot, alertmanagerRoutes(options, modules, reads));
   app.route(`${prefix}/api/v1`, removedRoutes());
-  app.route(`${prefix}${TOCSIN_API}`, intakePreviewRoutes(options, modules, lastBodies));
-  app.route(`${prefix}${TOCSIN_API}`, tocsinRoutes(options, modules, events, reads, unknownKeys));
+  app.route(
+    `${prefix}${TOCSIN_API}`,
+    tocsinRoutes(options, modules, events, reads, unknownKeys, lastBodies),
+  );
   app.route(hostedRoot, hostedGraphiteRoutes(modules, reads));
   app.route(pingRoot, pingRoutes(modules, commitPing));
   mountIntakes(

@@ -1,6 +1,6 @@
 /** Serves the two routes of `/tocsin/v1` that help to set up an intake: its last body, and the preview of a body. */
 
-import { Hono, type Context } from 'hono';
+import type { Context } from 'hono';
 import type { Intake } from '../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../commands/labels.ts';
 import { intakesOf } from '../../../projections/intakes/definitions.ts';
@@ -10,14 +10,13 @@ import {
   type IntakePreviewRequest,
   type LastBodyAnswer,
 } from '../../api/intakes.ts';
+import { API } from '../../api/operations.ts';
 import { readBody } from '../../intakes/body.ts';
 import { formatOf, translate, type IntakeRoute } from '../../intakes/translate.ts';
-import { sameSiteChanges } from '../auth/origins.ts';
 import { problem } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
-import { requireState } from '../require-ready.ts';
+import type { Serve } from '../serve.ts';
 import { validatedDraft } from '../tocsin/definition-changes.ts';
 import { unparsedBody } from './bodies.ts';
 import type { LastBodies } from './last-bodies.ts';
@@ -29,21 +28,15 @@ const EVENTS_SHOWN = 20;
 const NEW_ID = '(a new id)';
 
 export function intakePreviewRoutes(
+  serve: Serve,
   { classicNames }: Pick<HttpOptions, 'classicNames'>,
   modules: HttpModules,
   lastBodies: LastBodies,
-): Hono<HttpEnv> {
+): void {
   const { node } = modules;
-  const app = new Hono<HttpEnv>();
-  for (const path of ['/intakes/:name/last-body', '/intakes/:name/preview']) {
-    app.use(path, sameSiteChanges, requireState(modules), (c, next) => {
-      c.header('Cache-Control', 'no-store');
-      return next();
-    });
-  }
   const storedIntake = (name: string): Intake | undefined => intakesOf(node.view().state).get(name);
-  app.get('/intakes/:name/last-body', (c) => {
-    const intake = storedIntake(c.req.param('name'));
+  serve(API.intakes.lastBody, (c) => {
+    const intake = storedIntake(c.req.param('name') ?? '');
     if (intake === undefined) return noIntake(c);
     const last = lastBodies.of(intake);
     return c.json({
@@ -51,14 +44,12 @@ export function intakePreviewRoutes(
       last: last === undefined ? null : { ...last, at: new Date(last.at).toISOString() },
     } satisfies LastBodyAnswer);
   });
-  app.post('/intakes/:name/preview', async (c) => {
-    const body = await jsonBody(c);
-    if (!body.ok) return refusedBody(c, body);
+  serve(API.intakes.preview, async (c) => {
     const asked: IntakePreviewRequest | undefined = intakePreviewRequestSchema.safeParse(
-      body.value,
+      c.get('body'),
     ).data;
     if (asked === undefined) return problem(c, 400, USAGE);
-    const name = c.req.param('name');
+    const name = c.req.param('name') ?? '';
     const stored = storedIntake(name);
     const value = asked.definition;
     const draft = value && (await validatedDraft(c, modules, { kind: 'intakes', name, value }));
@@ -75,7 +66,6 @@ export function intakePreviewRoutes(
     const rules = { classicNames, nowMs: clientTime(node) };
     return c.json(await preview(c, intake, { route, text }, rules));
   });
-  return app;
 }
 
 const USAGE =

@@ -5,7 +5,7 @@
  * acknowledgements that are in force after the commit.
  */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import type { ZodType } from 'zod';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { LIMITS } from '../../../commands/limits.ts';
@@ -21,6 +21,7 @@ import {
   type AckAnswer,
   type AckRequest,
 } from '../../api/acks.ts';
+import { API } from '../../api/operations.ts';
 import { bad } from '../../lib/parsed.ts';
 import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Principal } from '../../ports/principal.ts';
@@ -36,10 +37,10 @@ import { ackRefusal } from '../../queries/shards/shard-writes.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse, refusedAction } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
+import type { Serve } from '../serve.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { principalOf, withSignedInAuthor } from './identity.ts';
 
@@ -62,14 +63,14 @@ interface AlertRequest {
   readonly terms: AckTerms;
 }
 
-export function ackRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+export function ackRoutes(serve: Serve, modules: HttpModules): void {
   const { node } = modules;
-  app.get('/acks', (c) =>
+  serve(API.acks.list, (c) =>
     jsonList(c, ackRows(node.view().state, logTimeNow(node), c.req.query('suspended') === 'true')),
   );
-  app.post('/acks', (c) => postAcks(c, modules));
-  app.delete('/acks/:fingerprint', (c) => deleteAck(c, modules));
-  app.get('/escalations', (c) =>
+  serve(API.acks.create, postAcks);
+  serve(API.acks.delete, deleteAck);
+  serve(API.acks.listEscalations, (c) =>
     jsonList(c, escalationRows(stateAtTime(modules), c.req.query('group'))),
   );
 }
@@ -103,10 +104,8 @@ export async function readAlertRequest(
   schema: ZodType<AckRequest>,
   isEligible: (alert: Alert, now: number) => boolean,
 ): Promise<AlertRequest | Response> {
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
   const asked = await compileRegexesInTurn(c, () =>
-    readBody(schema, withSignedInAuthor(c, modules, body.value), modules),
+    readBody(schema, withSignedInAuthor(c, modules, c.get('body')), modules),
   );
   if (!asked.ok) return problem(c, 400, asked.message);
   const { author, selected, terms } = asked.value;

@@ -22,15 +22,16 @@ import {
   type CreatedCalendarLink,
   type ListedCalendarLink,
 } from '../../api/calendar-links.ts';
+import { API } from '../../api/operations.ts';
 import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { unknownName } from '../../queries/on-call/schedules.ts';
 import { jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
+import type { Serve } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { forbidden } from './identity.ts';
 import { bodyProblem } from './posted-override.ts';
@@ -39,13 +40,13 @@ import { feedAnswer, noSchedule, peopleOf, rostersOf } from './schedules.ts';
 const FORM = 'write {"schedule": NAME, "person"?: NAME, "author": TEXT, "comment"?: TEXT}';
 
 /** Adds the routes that manage links, below `/tocsin/v1`. */
-export function calendarLinkRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
-  app.get('/calendar-links', async (c) => {
+export function calendarLinkRoutes(serve: Serve, modules: HttpModules): void {
+  serve(API.calendarLinks.list, async (c) => {
     const links = listLinks(modules.node.view().state, c.req.query('schedule') || undefined);
     return jsonList(c, await c.get('work').steps(links));
   });
-  app.post('/calendar-links', (c) => postLink(c, modules));
-  app.delete('/calendar-links/:id', (c) => deleteLink(c, modules));
+  serve(API.calendarLinks.create, postLink);
+  serve(API.calendarLinks.revoke, deleteLink);
 }
 
 /**
@@ -113,9 +114,7 @@ function* listLinks(
 
 async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node, random } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const posted = readPostedLink(body.value);
+  const posted = readPostedLink(c.get('body'));
   if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
   const { person, schedule } = posted.value;
   const denied = forbidden(c, modules, 'createCalendarLink', { schedule });

@@ -4,7 +4,7 @@
  */
 
 import { ReadableStream } from 'node:stream/web';
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import {
   DEFINITION_KINDS,
   DEFINITION_TEXT_MAX,
@@ -18,40 +18,39 @@ import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
-import { renameSchema, type Dependents } from '../../api/definitions.ts';
+import {
+  KIND_OPERATIONS,
+  REFERENCE_OPERATIONS,
+  renameSchema,
+  type Dependents,
+} from '../../api/definitions.ts';
+import { API } from '../../api/operations.ts';
 import type { DefinitionsChanged, ValidatedDraft, WantedChange } from '../../ports/definitions.ts';
 import { dependentsOf, inUseText, lossesWithoutSubscription } from '../../queries/dependents.ts';
 import { definitionWarnings } from '../../queries/shards/shard-writes.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { chunksOf, jsonText, problem, refusalResponse } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
-import {
-  definedItem,
-  definedRows,
-  entityTag,
-  KIND_PATHS,
-  notFoundText,
-  oneItemText,
-} from './definitions.ts';
+import type { Serve } from '../serve.ts';
+import { definedItem, definedRows, entityTag, notFoundText, oneItemText } from './definitions.ts';
 import { principalOf } from './identity.ts';
 import { planRename } from './renaming.ts';
 
-export function definitionChangeRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
-  for (const [kind, path] of KIND_PATHS) {
-    app.put(`${path}/:name`, (c) => put(c, modules, kind));
-    app.delete(`${path}/:name`, (c) => remove(c, modules, kind));
+export function definitionChangeRoutes(serve: Serve, modules: HttpModules): void {
+  for (const [kind, operations] of KIND_OPERATIONS) {
+    serve(operations.put, (c) => put(c, modules, kind));
+    serve(operations.delete, (c) => remove(c, modules, kind));
   }
-  for (const kind of DEFINITION_KINDS) {
-    app.post(`/definitions/${kind}/:name/rename`, (c) => rename(c, modules, kind));
-    app.get(`/definitions/${kind}/:name/dependents`, async (c) => {
-      const name = c.req.param('name');
+  for (const [kind, operations] of REFERENCE_OPERATIONS) {
+    serve(operations.rename, (c) => rename(c, modules, kind));
+    serve(operations.dependents, async (c) => {
+      const name = c.req.param('name') ?? '';
       const found = await dependents(c, modules, { kind, name });
       return found === null ? problem(c, 404, notFoundText(kind, name)) : c.json(found);
     });
   }
-  app.get('/definitions', (c) => {
+  serve(API.definitions.export, (c) => {
     const text = exportText(modules.node.view().state, modules, c.req.query('tagged') === 'true');
     c.header('Content-Type', 'application/yaml; charset=utf-8');
     return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
@@ -86,9 +85,7 @@ async function put(
   kind: DefinitionKind,
 ): Promise<Response> {
   const name = c.req.param('name') ?? '';
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const { value } = body;
+  const value = c.get('body');
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return problem(c, 400, `the body must be a JSON object: one item of ${kind}`);
   }
@@ -160,9 +157,7 @@ async function rename(
   { definitions, node, parseMatchers }: HttpModules,
   kind: DefinitionKind,
 ): Promise<Response> {
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const to = renameSchema.safeParse(body.value).data?.name;
+  const to = renameSchema.safeParse(c.get('body')).data?.name;
   if (to === undefined) return problem(c, 400, 'the body must be {"name": "NEW NAME"}');
   // No URL can have such a name as a segment, so nobody could read or delete the definition afterwards.
   if (/^\.\.?$|\p{Cs}/u.test(to))

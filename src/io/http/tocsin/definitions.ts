@@ -6,10 +6,8 @@
  * loop.
  */
 
-import type { Hono } from 'hono';
 import { integrationKey } from '../../../commands/config/config.ts';
 import {
-  DEFINITION_KINDS,
   definitionKey,
   singular,
   type DefinitionKind,
@@ -23,14 +21,15 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
-import { pathsOfKind, type DirectoryAnswer } from '../../api/definitions.ts';
+import { KIND_OPERATIONS, type DirectoryAnswer } from '../../api/definitions.ts';
+import { API } from '../../api/operations.ts';
 import type { WrittenDefinition, WrittenDefinitions } from '../../ports/definitions.ts';
 import { checkStatuses } from '../../queries/checks/check-status.ts';
 import { heartbeatStatus, recentPingsOf } from '../../queries/sources/heartbeats.ts';
 import { intakeStatus } from '../../queries/sources/intakes.ts';
 import { jsonText, problem } from '../body/answers.ts';
-import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { monitorStatuses } from './monitor-status.ts';
 import { peopleOf, unreachableOf } from './schedules.ts';
 
@@ -83,21 +82,16 @@ function* byName(statusOf: (name: string) => object | null): Steps<StatusOf> {
   };
 }
 
-/** Each path at which definitions are served, with their kind. */
-export const KIND_PATHS = DEFINITION_KINDS.flatMap((kind) =>
-  pathsOfKind(kind).map((path) => [kind, path] as const),
-);
-
 export function definitionRoutes(
-  app: Hono<HttpEnv>,
+  serve: Serve,
   modules: HttpModules,
   definitionsOf: DefinitionsOf,
 ): void {
-  app.get('/directory', async (c) =>
+  serve(API.definitions.directory, async (c) =>
     c.json(await c.get('work').steps(directory(modules.node.view().state))),
   );
-  for (const [kind, path] of KIND_PATHS) {
-    app.get(path, async (c) => {
+  for (const [kind, operations] of KIND_OPERATIONS) {
+    serve(operations.list, async (c) => {
       const { state } = modules.node.view();
       const ofFile = (await definitionsOf(state))[kind];
       function* items(): Generator<Item> {
@@ -106,9 +100,9 @@ export function definitionRoutes(
       }
       return jsonText(c, listText(items(), STATUS_OF[kind](state, modules)));
     });
-    app.get(`${path}/:name`, async (c) => {
+    serve(operations.get, async (c) => {
       const { state } = modules.node.view();
-      const name = c.req.param('name');
+      const name = c.req.param('name') ?? '';
       const tagKey = c.req.query('tagged') === 'true' ? linkKeyOf(state) : undefined;
       const [item] = await itemsNamed(state, kind, name, modules, definitionsOf, tagKey);
       if (item === undefined) return problem(c, 404, notFoundText(kind, name));

@@ -20,7 +20,6 @@ import { forgettable, forgottenBetween, idsMatching } from '../../queries/checks
 import { nearestSeries } from '../../queries/checks/series-search.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { problem, refusalResponse } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { forbidden, withSignedInAuthor } from './identity.ts';
@@ -37,9 +36,7 @@ interface Selection {
 
 export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const request = readRequest(withSignedInAuthor(c, modules, body.value));
+  const request = readRequest(withSignedInAuthor(c, modules, c.get('body')));
   if (!request.ok) return problem(c, 400, `${request.message}; ${request.hint}`);
   const { alert, author } = request.value;
   const denied = forbidden(

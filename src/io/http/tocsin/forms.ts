@@ -1,19 +1,20 @@
 /** Serves what the forms of the web interface need: their fields, the shifts of a draft, and the guided setup. */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import { hasRule, type Rule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../api/forms.ts';
+import { API } from '../../api/operations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import type { FormField, FormKind } from '../../ports/forms.ts';
 import { shiftJson, shiftsBetween } from '../../queries/on-call/schedules.ts';
 import { setupSigns } from '../../queries/setup-signs.ts';
 import { setupOf } from '../../queries/setup.ts';
 import { jsonList, problem } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
@@ -32,8 +33,8 @@ function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormFi
   return { ...form, ...(fields && { fields }) };
 }
 
-export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
-  app.get('/forms/:kind', async (c) => {
+export function formRoutes(serve: Serve, modules: HttpModules): void {
+  serve(API.forms.fields, async (c) => {
     const kind = FORM_KINDS.find((each) => each === c.req.param('kind'));
     if (kind === undefined)
       return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
@@ -41,9 +42,9 @@ export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     const { state } = modules.node.view();
     return c.json({ ...withAcceptedKeys(form, kind, state), canRename: true } as object);
   });
-  app.post('/schedule-preview', (c) => postSchedulePreview(c, modules));
-  app.post('/on-call-preview', (c) => postOnCallPreview(c, modules));
-  app.get('/setup', async (c) => {
+  serve(API.forms.previewSchedule, postSchedulePreview);
+  serve(API.forms.previewOnCall, postOnCallPreview);
+  serve(API.forms.setup, async (c) => {
     const { state } = modules.node.view();
     if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
     const work = c.get('work');
@@ -59,9 +60,7 @@ export function formRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
 
 async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { localTimeIn, node, random } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const asked = schedulePreviewSchema.safeParse(body.value);
+  const asked = schedulePreviewSchema.safeParse(c.get('body'));
   if (!asked.success) {
     return problem(c, 400, 'the body must be {"schedule": {…}}, optionally with "from" and "to"');
   }

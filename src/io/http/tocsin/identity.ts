@@ -1,24 +1,26 @@
-/** Identifies the principal of a request. Also serves `/me` and `/access`, which tell a client who it is and what it may do. */
+/** Identifies the principal of a request, and serves `/me` and `/access`, which tell a client who it is. */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { mayAct, type Action, type Target } from '../../actions/may-act.ts';
 import type { AccessAnswer, MeAnswer } from '../../api/administration.ts';
+import { API } from '../../api/operations.ts';
 import { isObject } from '../../lib/text/json-values.ts';
 import { hasScope, type Principal } from '../../ports/principal.ts';
 import { SCOPES, type Scope } from '../../ports/sign-in.ts';
 import { refusedAction } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { personOf } from '../sign-in/users.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 
-export function identityRoutes(app: Hono<HttpEnv>, modules: Modules): void {
-  app.get('/me', (c) => {
+export function identityRoutes(serve: Serve, modules: Modules): void {
+  serve(API.administration.me, (c) => {
     const person = signedInPerson(c, modules);
     return c.json({ name: c.get('actor').name, scopes: scopesOf(c), person } satisfies MeAnswer);
   });
-  app.get('/access', (c) => {
+  serve(API.administration.access, (c) => {
     const by = c.get('signedIn')?.by;
     const signedIn = by && { by, person: signedInPerson(c, modules) };
     const answer: AccessAnswer = { actor: c.get('actor'), scopes: scopesOf(c), signedIn };

@@ -7,7 +7,6 @@ import { transferSchema, type DoneAnswer, type FinalizedAnswer } from '../../api
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 
 /** Handles `DELETE /tocsin/v1/members/:node`. `node` is a member's name or node id. */
 export async function removeMember(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
@@ -22,9 +21,7 @@ export async function transferLeadership(
   c: Context<HttpEnv>,
   { node }: HttpModules,
 ): Promise<Response> {
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const parsed = transferSchema.safeParse(body.value);
+  const parsed = transferSchema.safeParse(c.get('body'));
   if (!parsed.success) return problem(c, 400, 'the body must be {"to": NODE} or {"to": null}');
   const { to } = parsed.data;
   const found = to === null ? LEADER_CHOOSES : findMember(to, node);

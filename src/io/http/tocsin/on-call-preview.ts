@@ -13,7 +13,6 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { deferNewPeople } from '../../queries/on-call/deferred-people.ts';
 import { movedShifts } from '../../queries/on-call/moved-shifts.ts';
 import { problem } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { validatedDraft } from './definition-changes.ts';
@@ -26,9 +25,7 @@ export async function postOnCallPreview(
   modules: HttpModules,
 ): Promise<Response> {
   const { definitions, localTimeIn, node, random } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const asked = onCallDraftSchema.safeParse(body.value);
+  const asked = onCallDraftSchema.safeParse(c.get('body'));
   if (!asked.success) return problem(c, 400, BAD_BODY);
   const { definition, kind, name } = asked.data;
   // Validate the draft under an unused name, because its own name may belong to a definition of the file.

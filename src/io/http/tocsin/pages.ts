@@ -3,13 +3,14 @@
  * serves `/alerts/close`, which closes such pages and the alerts of intakes.
  */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call/pages.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import { isFiring } from '../../../projections/views.ts';
 import { close } from '../../actions/close.ts';
+import { API } from '../../api/operations.ts';
 import {
   closeRequestSchema,
   pageRequestSchema,
@@ -29,9 +30,9 @@ import {
 } from '../../queries/on-call/pages.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { problem, refusalResponse, refusedAction } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { readAlertRequest, selectNow } from './acks.ts';
 import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
 import { bodyProblem } from './posted-override.ts';
@@ -41,21 +42,19 @@ const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
 /** The most alerts that one log entry closes. Even with the longest author, so many commands fit into an entry. */
 const CLOSED_PER_ENTRY = 500;
 
-export function pageByHandRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+export function pageByHandRoutes(serve: Serve, modules: HttpModules): void {
   const { node } = modules;
-  app.get('/pages', async (c) =>
+  serve(API.pages.list, async (c) =>
     c.json(await c.get('work').steps(pageList(node.view().state, logTimeNow(node)))),
   );
-  app.post('/pages', (c) => postPage(c, modules));
-  app.delete('/pages/:fingerprint', (c) => deletePage(c, modules));
-  app.post('/alerts/close', (c) => postClose(c, modules));
+  serve(API.pages.create, postPage);
+  serve(API.pages.delete, deletePage);
+  serve(API.pages.closeAlerts, postClose);
 }
 
 async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node, random } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const posted = readPostedPage(withSignedInAuthor(c, modules, body.value));
+  const posted = readPostedPage(withSignedInAuthor(c, modules, c.get('body')));
   if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
   const denied = forbidden(c, modules, 'page');
   if (denied !== null) return denied;

@@ -5,7 +5,6 @@ import { receiverTestSchema, type ReceiverTestAnswer } from '../../api/receivers
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { validatedDraft } from './definition-changes.ts';
 
 type Modules = Pick<HttpModules, 'definitions' | 'node' | 'testReceiver'>;
@@ -20,9 +19,7 @@ export class ReceiverTests {
   }
 
   async run(c: Context<HttpEnv>): Promise<Response> {
-    const body = await jsonBody(c);
-    if (!body.ok) return refusedBody(c, body);
-    const parsed = receiverTestSchema.safeParse(body.value);
+    const parsed = receiverTestSchema.safeParse(c.get('body'));
     if (!parsed.success)
       return problem(
         c,

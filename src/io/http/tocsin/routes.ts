@@ -1,6 +1,6 @@
 /**
- * Serves Tocsin's own API under `/tocsin/v1`. It registers all routes, and implements the routes that have no file of
- * their own.
+ * Serves Tocsin's own API under `/tocsin/v1`. It gives each operation its handler, and implements the handlers that
+ * have no file of their own.
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
@@ -8,7 +8,8 @@ import { jsonList, jsonText, onlyMethods, problem, type RefusedProposal } from '
 import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
 import { refusedInput } from '../catch-up.ts';
-import { requireReady, requireState } from '../require-ready.ts';
+import type { LastBodies } from '../intakes/last-bodies.ts';
+import { intakePreviewRoutes } from '../intakes/preview.ts';
 import { configText, fromSource } from '../config-text.ts';
 import { historyRoutes } from '../history.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -21,6 +22,7 @@ import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { ownPages, sameSiteChanges } from '../auth/origins.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
+import { serveOn } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { readingsBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
@@ -28,7 +30,7 @@ import type { ConfigAnswer, ObservedAnswer } from '../../api/administration.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { openApiDocument } from '../../api/openapi.ts';
 import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';
-import { OPERATIONS, routerPath } from '../../api/operations.ts';
+import { API, OPERATIONS, routerPath } from '../../api/operations.ts';
 import { activeCounts } from '../../queries/alerts/active-counts.ts';
 import { ackRoutes } from './acks.ts';
 import { postEscalate } from './escalate.ts';
@@ -36,7 +38,7 @@ import { pageByHandRoutes } from './pages.ts';
 import { getAudit } from './audit.ts';
 import { configurations } from './configurations.ts';
 import { definitionChangeRoutes } from './definition-changes.ts';
-import { definitionRoutes, KIND_PATHS } from './definitions.ts';
+import { definitionRoutes } from './definitions.ts';
 import { formRoutes } from './forms.ts';
 import { attention } from './monitor-status.ts';
 import { watchedRoutes } from './watched.ts';
@@ -74,6 +76,7 @@ export function tocsinRoutes(
   events: Pick<EventStreams, 'open'>,
   reads: Pick<ReadLimit, 'limit'>,
   unknownKeys: Pick<UnknownKeys, 'recent'>,
+  lastBodies: LastBodies,
 ): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.use(sameSiteChanges);
@@ -81,65 +84,11 @@ export function tocsinRoutes(
     c.header('Cache-Control', 'no-store');
     await next();
   });
-  const watched = [
-    ...KIND_PATHS.map(([, path]) => `${path}/*`),
-    '/definitions',
-    '/instances',
-    '/series',
-    '/attention',
-    '/routing/*',
-    '/setup',
-    '/schedule-preview',
-    '/on-call-preview',
-    '/subscription-preview',
-    '/on-call',
-    '/schedules/*',
-    '/calendar-links',
-    '/senders/*',
-  ];
-  // `/status` and `/members` are not in this list: clients use them to find the leader, so they must not wait behind
-  // long reads.
-  for (const path of [
-    '/notifications/*',
-    '/integrations',
-    '/silences/*',
-    '/alerts/*',
-    '/explain',
-    '/config',
-    '/audit',
-    '/rules/*',
-    '/pending',
-    '/acks',
-    '/escalations',
-    '/pages',
-    ...watched,
-  ])
-    app.use(path, reads.limit);
-  app.use('/backup', ownPages, withBackupTimeout);
-  for (const path of [
-    '/alerts/*',
-    '/notifications/*',
-    '/integrations',
-    '/silences/*',
-    '/explain',
-    '/config',
-    '/backup',
-    '/audit',
-    '/rules/*',
-    '/import',
-    '/receivers/*',
-    '/pending',
-    '/acks',
-    '/escalations/*',
-    '/pages/*',
-    ...watched,
-  ])
-    app.use(path, requireReady(modules));
-  for (const path of ['/configurations', '/import', '/receivers/*'])
-    app.use(path, requireState(modules));
+  app.use(API.administration.backup.path, ownPages, withBackupTimeout);
+  const serve = serveOn(app, modules, reads);
   const dropsForeign = foreignDropper(modules);
-  app.post('/observations', (c) => postObservations(c, modules, dropsForeign));
-  app.get('/status', async (c) => {
+  serve(API.administration.observe, (c) => postObservations(c, modules, dropsForeign));
+  serve(API.status.get, async (c) => {
     const views = await c.get('work').steps(deliveriesInSteps(modules.node.view().state));
     const mayReload = c.get('scopes').includes('admin');
     const failedReloads = modules.failedReloads().map((each) => failedReloadJson(each, mayReload));
@@ -154,45 +103,50 @@ export function tocsinRoutes(
     return c.json({ ...status, ...reloads, active, attention: needs, disk });
   });
   const config = configText(modules.redactConfig);
-  app.get('/config', async (c) => c.json(await configJson(modules, config)));
+  serve(API.administration.config, async (c) => c.json(await configJson(modules, config)));
   const definitionsOf = fromSource(modules.writtenDefinitions);
-  definitionRoutes(app, modules, definitionsOf);
-  definitionChangeRoutes(app, modules);
-  formRoutes(app, modules);
-  watchedRoutes(app, modules, definitionsOf, unknownKeys);
-  app.get('/configurations', (c) => c.json(configurations(modules.node.view().state)));
-  app.get('/members', (c) => c.json(modules.node.status().members));
-  app.delete('/members/:node', (c) => removeMember(c, modules));
-  app.post('/leader', (c) => transferLeadership(c, modules));
-  app.post('/finalize', (c) => finalizeUpgrade(c, modules));
+  intakePreviewRoutes(serve, options, modules, lastBodies);
+  definitionRoutes(serve, modules, definitionsOf);
+  definitionChangeRoutes(serve, modules);
+  formRoutes(serve, modules);
+  watchedRoutes(serve, modules, definitionsOf, unknownKeys);
+  serve(API.administration.configurations, (c) =>
+    c.json(configurations(modules.node.view().state)),
+  );
+  serve(API.status.members, (c) => c.json(modules.node.status().members));
+  serve(API.administration.removeMember, removeMember);
+  serve(API.administration.transferLeadership, transferLeadership);
+  serve(API.administration.finalize, finalizeUpgrade);
   const receiverTests = new ReceiverTests(modules);
-  app.post('/receivers/:name/test', (c) => receiverTests.run(c));
-  app.post('/import', (c) => postImport(c, options, modules));
-  silenceRoutes(app, modules);
-  routingRoutes(app, modules);
-  scheduleRoutes(app, modules);
-  calendarLinkRoutes(app, modules);
-  senderRoutes(app, modules);
-  ackRoutes(app, modules);
-  app.post('/escalations/next', (c) => postEscalate(c, modules));
-  pageByHandRoutes(app, modules);
-  app.get('/notifications', (c) => getNotifications(c, modules));
-  app.get('/notifications/:id/message', messageRoute(modules));
-  app.get('/integrations', (c) => jsonList(c, integrationRows(modules.node.view().state)));
-  app.get('/alerts', (c) => getAlerts(c, modules));
-  app.get('/explain', (c) => getExplanation(c, options, modules));
-  app.get('/rules', (c) => getRules(c, modules));
-  app.get('/rules/metrics', (c) => getRuleMetrics(c, modules));
-  app.get('/events', (c) => events.open(c));
-  app.post('/series/forget', requireReady(modules), (c) => postForget(c, modules));
-  app.post('/preview', requireReady(modules), (c) => postPreview(c, modules));
-  historyRoutes(app, options.prefix, modules);
-  app.get('/backup', backupRoute(modules));
-  app.get('/audit', (c) => getAudit(c, modules));
-  identityRoutes(app, modules);
+  serve(API.receivers.test, (c) => receiverTests.run(c));
+  serve(API.import.create, (c) => postImport(c, options, modules));
+  silenceRoutes(serve, modules);
+  routingRoutes(serve, modules);
+  scheduleRoutes(serve, modules);
+  calendarLinkRoutes(serve, modules);
+  senderRoutes(serve, modules);
+  ackRoutes(serve, modules);
+  serve(API.acks.escalate, postEscalate);
+  pageByHandRoutes(serve, modules);
+  serve(API.notifications.list, getNotifications);
+  serve(API.notifications.message, messageRoute(modules));
+  serve(API.notifications.integrations, (c) =>
+    jsonList(c, integrationRows(modules.node.view().state)),
+  );
+  serve(API.alerts.list, getAlerts);
+  serve(API.notifications.explain, (c) => getExplanation(c, options, modules));
+  serve(API.rules.list, getRules);
+  serve(API.rules.metrics, getRuleMetrics);
+  serve(API.events.stream, (c) => events.open(c));
+  serve(API.forgetting.forgetSeries, postForget);
+  serve(API.preview.check, postPreview);
+  historyRoutes(serve, options.prefix, modules);
+  serve(API.administration.backup, backupRoute(modules));
+  serve(API.administration.audit, getAudit);
+  identityRoutes(serve, modules);
   // The document is built at its first request, because most nodes are never asked for it.
   let document: ReturnType<typeof openApiDocument> | undefined;
-  app.get('/openapi.json', (c) =>
+  serve(API.administration.openApi, (c) =>
     c.json((document ??= openApiDocument(options.version, options.prefix))),
   );
   onlyMethods(app, allowedMethods());

@@ -1,22 +1,24 @@
 /** Serves `GET /routing`, `GET /routing/match` and `POST /subscription-preview`. */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { API } from '../../api/operations.ts';
 import { listRouting, takenRoutes } from '../../queries/notifications/routing.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { postSubscriptionPreview } from './subscription-preview.ts';
 
-export function routingRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
-  app.get('/routing', async (c) =>
+export function routingRoutes(serve: Serve, modules: HttpModules): void {
+  serve(API.routing.list, async (c) =>
     c.json(await c.get('work').steps(listRouting(stateAtTime(modules)))),
   );
-  app.get('/routing/match', (c) => getMatch(c, modules));
-  app.post('/subscription-preview', (c) => postSubscriptionPreview(c, modules));
+  serve(API.routing.match, getMatch);
+  serve(API.routing.previewSubscription, postSubscriptionPreview);
 }
 
 async function getMatch(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

@@ -5,7 +5,7 @@
  * whereas the log records who was actually notified.
  */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import {
   OVERRIDE_KEEP_MS,
   OVERRIDES_PER_SCHEDULE_MAX,
@@ -18,6 +18,7 @@ import type { Roster, Shift } from '../../../projections/on-call/schedules/shift
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { API } from '../../api/operations.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
@@ -41,26 +42,26 @@ import {
 } from '../body/answers.ts';
 import type { Unreachable } from '../../api/unreachable.ts';
 import { unreachableOnCall } from '../../queries/notifications/unreachable.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { calendarText } from './calendar.ts';
 import { forbidden } from './identity.ts';
 import { readInstant, readPostedOverride } from './posted-override.ts';
 
-export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
-  app.get('/schedules', (c) => {
+export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
+  serve(API.schedules.list, (c) => {
     const now = clientTime(modules.node);
     const rows = listText(modules, rostersOf(modules), (roster) => onCallNow(roster, now));
     return jsonText(c, rows);
   });
-  app.get('/on-call', (c) => getOnCall(c, modules));
-  app.get('/schedules/:name/shifts', (c) =>
+  serve(API.schedules.onCall, getOnCall);
+  serve(API.schedules.shifts, (c) =>
     withShifts(c, modules, (shifts) => jsonList(c, shifts.map(shiftJson))),
   );
-  app.get('/schedules/:name/calendar.ics', (c) => getCalendar(c, modules));
-  app.post('/schedules/:name/overrides', (c) => postOverride(c, modules));
-  app.delete('/schedules/:name/overrides/:id', (c) => deleteOverride(c, modules));
+  serve(API.schedules.calendar, getCalendar);
+  serve(API.schedules.createOverride, postOverride);
+  serve(API.schedules.cancelOverride, deleteOverride);
 }
 
 /**
@@ -192,8 +193,6 @@ function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
 
 async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node, random } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
   const schedule = c.req.param('name') ?? '';
   const denied = forbidden(c, modules, 'override', { schedule });
   if (denied !== null) return denied;
@@ -203,7 +202,7 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   const [before] = rostersOf(modules, schedule);
   if (before === undefined) return noSchedule(c, modules, schedule);
   const { at, offsetMs } = node.time();
-  const posted = readPostedOverride(body.value, at + offsetMs);
+  const posted = readPostedOverride(c.get('body'), at + offsetMs);
   if (!posted.ok) return badRequest(c, posted);
   const { endsAt, people } = posted.value;
   const notYet =

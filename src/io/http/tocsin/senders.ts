@@ -2,10 +2,11 @@
  * Serves the routes that list and forget senders, and handles the announcements that senders attach to their pushes.
  */
 
-import type { Context, Hono, MiddlewareHandler } from 'hono';
+import type { Context, MiddlewareHandler } from 'hono';
 import { SENDERS_MAX, type SenderSignal } from '../../../commands/input/senders.ts';
 import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
+import { API } from '../../api/operations.ts';
 import { announcementSchema, SENDER_HEADER, type MovedAnswer } from '../../ports/announcement.ts';
 import { runInSlices } from '../../lib/long-work.ts';
 import { movedSeries, shouldAsk } from '../../queries/shards/moved-series.ts';
@@ -13,11 +14,12 @@ import { senderRows } from '../../queries/shards/senders.ts';
 import { problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 
-export function senderRoutes(app: Hono<HttpEnv>, { node }: HttpModules): void {
-  app.get('/senders', (c) => c.json(senderRows(node.view().state)));
-  app.delete('/senders/:name', async (c) => {
-    const name = c.req.param('name');
+export function senderRoutes(serve: Serve, { node }: HttpModules): void {
+  serve(API.senders.list, (c) => c.json(senderRows(node.view().state)));
+  serve(API.senders.forget, async (c) => {
+    const name = c.req.param('name') ?? '';
     if (get(node.view().state.senders, name) === undefined) {
       return problem(c, 404, `sender not found: ${name} (\`tocsin status\` lists them)`);
     }

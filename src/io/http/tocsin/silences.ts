@@ -4,7 +4,7 @@
  * The preview uses the same matching code as muting does, so it shows what would really happen.
  */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { hasRule } from '../../../projections/rules.ts';
@@ -17,6 +17,7 @@ import { matchingSilences } from '../../../projections/suppressors/silence.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { isFiring, labelsObject } from '../../../projections/views.ts';
 import { NOTHING_WITHHELD } from '../../../projections/suppressors/withheld.ts';
+import { API } from '../../api/operations.ts';
 import type {
   ListedSilence,
   MatchedAlert,
@@ -31,15 +32,16 @@ import { jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
+import type { Serve } from '../serve.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 
-export function silenceRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
+export function silenceRoutes(serve: Serve, modules: HttpModules): void {
   const { node } = modules;
-  app.get('/silences', (c) => jsonList(c, silenceList(node.view().state, logTimeNow(node))));
-  app.get('/silences/preview', (c) => getPreview(c, modules));
-  app.get('/silences/:id', async (c) => {
-    const id = c.req.param('id');
+  serve(API.silences.list, (c) => jsonList(c, silenceList(node.view().state, logTimeNow(node))));
+  serve(API.silences.preview, getPreview);
+  serve(API.silences.get, async (c) => {
+    const id = c.req.param('id') ?? '';
     const steps = silenceDetails(node.view().state, logTimeNow(node), id);
     const details = await c.get('work').steps(steps);
     return details === null ? problem(c, 404, `silence not found: ${id}`) : c.json(details);

@@ -15,7 +15,6 @@ import {
 } from '../../queries/notifications/subscription-preview.ts';
 import { overlapsOf } from '../../queries/notifications/subscription-overlaps.ts';
 import { problem } from '../body/answers.ts';
-import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 import { localTimeOf, type HttpModules } from '../modules.ts';
 import { askTimeline, type Timeline } from '../timeline-lines.ts';
@@ -44,9 +43,7 @@ export async function postSubscriptionPreview(
   modules: HttpModules,
 ): Promise<Response> {
   const { history, node, random } = modules;
-  const body = await jsonBody(c);
-  if (!body.ok) return refusedBody(c, body);
-  const asked = subscriptionDraftSchema.safeParse(body.value);
+  const asked = subscriptionDraftSchema.safeParse(c.get('body'));
   if (!asked.success) return problem(c, 400, 'the body must be {"subscription": {…}}');
   const [{ state }, work] = [node.view(), c.get('work')];
   const config = state.config?.command.config;

@@ -3,7 +3,7 @@
  * `GET /alerts/details`.
  */
 
-import type { Context, Hono } from 'hono';
+import type { Context } from 'hono';
 import { checksWatching, type AnyCheck } from '../../../projections/census/checks.ts';
 import {
   EXPANSION_HINT,
@@ -20,6 +20,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { RECENT_READINGS_PATH, type RecentQuery, type RecentReadings } from '../../api/history.ts';
+import { API } from '../../api/operations.ts';
 import type { InstancesAnswer, PendingListAnswer, SeriesSearchAnswer } from '../../api/watched.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
 import { alertDetailRows } from '../../queries/alerts/alert-details.ts';
@@ -34,23 +35,24 @@ import { jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
+import type { Serve } from '../serve.ts';
 import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { checkFinder, itemsNamed, notFoundText, type DefinitionsOf } from './definitions.ts';
 import { attention } from './monitor-status.ts';
 
 export function watchedRoutes(
-  app: Hono<HttpEnv>,
+  serve: Serve,
   modules: HttpModules,
   definitionsOf: DefinitionsOf,
   unknownKeys: Pick<UnknownKeys, 'recent'>,
 ): void {
-  app.get('/instances', (c) => getInstances(c, modules, definitionsOf));
-  app.get('/attention', async (c) =>
+  serve(API.watched.instances, (c) => getInstances(c, modules, definitionsOf));
+  serve(API.watched.attention, async (c) =>
     c.json(await c.get('work').steps(attention(modules.node.view().state, modules, unknownKeys))),
   );
-  app.get('/series', (c) => getSeries(c, modules));
-  app.get('/pending', (c) => getPending(c, modules));
-  app.get('/alerts/details', (c) => getAlertDetails(c, modules));
+  serve(API.watched.series, getSeries);
+  serve(API.watched.pending, getPending);
+  serve(API.alertDetails.list, getAlertDetails);
 }
 
 type Range = readonly [min: number, usual: number, max: number];
