@@ -25,6 +25,7 @@ import { revisionsOf } from '../../replay/reader/revisions.ts';
 import type { Revision } from '../../replay/recording/definition-history.ts';
 import { definitionIn, definitionsIn } from '../../replay/recording/definitions.ts';
 import { actorSuffix } from '../../replay/timeline/event-fields.ts';
+import { changesText } from '../../replay/timeline/events/config.ts';
 import { detailText, whoText } from '../../replay/timeline/timeline-event.ts';
 import type { ListRow } from '../shared/documents.ts';
 import {
@@ -139,7 +140,7 @@ const COLUMNS: readonly Column<LogRow>[] = [
   { title: 'INDEX', text: ({ index }) => String(index) },
   { title: 'TIME', text: ({ at }) => at },
   { title: 'BY', text: ({ by }) => by },
-  { title: 'CHANGES', text: changesText },
+  { title: 'CHANGES', text: changesCell },
 ];
 
 async function log(
@@ -192,19 +193,9 @@ async function log(
   return unknown.length === 0 ? EXIT.ok : EXIT.unknown;
 }
 
-function changesText({ changes, sameAs }: LogRow): string {
-  return sameAs === null
-    ? summarizeChanges(changes)
-    : `as config:${sameAs}; ${summarizeChanges(changes)}`;
-}
-
-const CHANGES_SHOWN = 3;
-
-function summarizeChanges(changes: readonly string[]): string {
-  if (changes.length === 0) return 'none';
-  const more = changes.length - CHANGES_SHOWN;
-  const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
-  return more > 0 ? `${shown}; and ${more} more` : shown;
+function changesCell({ changes, sameAs }: LogRow): string {
+  const text = changesText(changes, 'none');
+  return sameAs === null ? text : `as config:${sameAs}; ${text}`;
 }
 
 async function show(session: Session, name: string): Promise<ExitCode> {

@@ -52,3 +52,8 @@ function startOf(text: string, length: number): string {
   const isInPair = (text.codePointAt(length - 1) ?? 0) > 0xff_ff;
   return text.slice(0, isInPair ? length - 1 : length);
 }
+
+/** Replaces each ellipsis with three dots, for an SMS: the GSM alphabet has no ellipsis. */
+export function withDots(text: string): string {
+  return text.replaceAll('…', '...');
+}

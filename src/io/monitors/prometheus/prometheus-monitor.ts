@@ -22,8 +22,8 @@ import { isFailing } from '../../../projections/prometheus/replicas.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { pause } from '../../lib/time/within.ts';
 import { runInTurns } from '../../lib/turns.ts';
-import type { Clock } from '../../ports/system.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
 import type { GroupOutcome, RuleOutcome } from '../../../projections/prometheus/changes.ts';
@@ -91,7 +91,7 @@ async function runGroup(
     if (at > now.at) {
       // Sleep only briefly and then recompute, because log time can jump and another member may evaluate the group
       // meanwhile.
-      await sleep(clock, Math.min(at - now.at, LATE_MS_MAX / 2), signal);
+      await pause(Math.min(at - now.at, LATE_MS_MAX / 2), signal, clock).catch(() => undefined);
       continue;
     }
     triedAt = at;
@@ -195,16 +195,4 @@ function replicaProblem(
     return `group ${group.name}: rule ${name}: the replica ${link} gives no result: ${replicaErrors?.get(failing.id)}`;
   }
   return null;
-}
-
-function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const wake = (): void => {
-      cancel();
-      signal.removeEventListener('abort', wake);
-      resolve();
-    };
-    const cancel = clock.after(delayMs, wake);
-    signal.addEventListener('abort', wake);
-  });
 }

@@ -10,7 +10,7 @@ import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey, markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { fits, inBytes } from '../../lib/text/truncate.ts';
+import { fits, inBytes, withDots } from '../../lib/text/truncate.ts';
 import { cutMessage, cutText, lostNames } from '../text-limits.ts';
 import type { SnsSettings } from './schema.ts';
 
@@ -75,10 +75,6 @@ function subjectOf(text: string, texts: NotificationTexts): string {
   const size = (part: string): number => withDots(part).length;
   const cut = withDots(cutTitle(texts, 'subject', line, { max: SUBJECT_MAX, size }));
   return onOneLine(texts, 'subject', cut);
-}
-
-function withDots(text: string): string {
-  return text.replaceAll('…', '...');
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
-import { fits, type TextLimit } from '../../lib/text/truncate.ts';
+import { fits, withDots, type TextLimit } from '../../lib/text/truncate.ts';
 import { cutMessage } from '../text-limits.ts';
 
 /** Twilio refuses a longer body. */
@@ -72,9 +72,4 @@ export function codeLine(code: string | undefined): string {
 
 function withEnding(text: string, ending: string): string {
   return ending === '' ? text : text.trimEnd() + ending;
-}
-
-/** Replaces the ellipsis, which the GSM alphabet lacks, with three dots. */
-function withDots(text: string): string {
-  return text.replaceAll('…', '...');
 }

@@ -13,7 +13,7 @@ import { scalarText, isFields, type Fields } from '../../../schema/tree.ts';
 import { ProducedPaths } from '../../sharding/series-paths.ts';
 import { itemsOf, patternsOf } from '../../sharding/written.ts';
 import { asOperand, expressionOf, type Translating } from './functions.ts';
-import { hasTagOperator, selectionOfPattern, type Selection } from './tag-conditions.ts';
+import { hasTagOperator, type Selection } from './tag-conditions.ts';
 import { calledFunction, parseTarget } from './target.ts';
 
 /** The maximum length of a pattern or an expression that is translated. A longer string gets a general hint. */
@@ -109,12 +109,9 @@ class Translation {
       noteWithoutSteps: (note) => void this.notesWithoutSteps.add(note),
       combinesSeries: () => void (this.combinesSeries = true),
     };
-    if (calledFunction(text) !== undefined)
-      return expressionOf(parseTarget(text) ?? undefined, into);
-    const selection = hasTagOperator(text)
-      ? selectionOfPattern(text)
-      : { pattern: text, exclude: [] };
-    return selection && into.input(selection);
+    const target =
+      calledFunction(text) === undefined ? ({ kind: 'path', text } as const) : parseTarget(text);
+    return expressionOf(target ?? undefined, into);
   }
 
   /**

@@ -91,8 +91,9 @@ export function* configChangesIn({ after, before }: EntryContext): Steps<readonl
 /** How many changes the text of an event lists. The JSON has all changes. */
 const CHANGES_SHOWN = 3;
 
-function changesText(changes: readonly string[]): string {
-  if (changes.length === 0) return 'no setting has changed';
+/** Lists the first changes of a configuration, and counts the others. Returns `none` if the list is empty. */
+export function changesText(changes: readonly string[], none = 'no setting has changed'): string {
+  if (changes.length === 0) return none;
   const more = changes.length - CHANGES_SHOWN;
   const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
   return more > 0 ? `${shown}; and ${more} more` : shown;
