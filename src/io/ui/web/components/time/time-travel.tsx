@@ -3,12 +3,12 @@
 import { useState } from 'preact/hooks';
 import { pastPoint, earliest, pastUrl, shownAt, travel } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
-import { submitWith } from '../../core/submit.ts';
 import { inputText } from '../../core/time-input.ts';
 import { dateTimeText, spanText, zoneName } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { Icon } from '../icon.tsx';
+import { submitWith } from '../submit.ts';
 import { TimeField } from './time-field.tsx';
 import './time-travel.css';
 

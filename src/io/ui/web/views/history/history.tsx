@@ -4,11 +4,11 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { TimeField } from '../../components/time/time-field.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
-import { submitWith } from '../../core/submit.ts';
 import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';

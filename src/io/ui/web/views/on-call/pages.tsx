@@ -9,13 +9,13 @@ import { Help } from '../../components/help.tsx';
 import { closePage } from '../../components/notifications/escalate.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
+import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
-import { submitWith } from '../../core/submit.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 

@@ -8,7 +8,7 @@ import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { submitWith } from '../../core/submit.ts';
+import { submitWith } from '../../components/submit.ts';
 import { isLocalUrl } from '../definitions/node-url.ts';
 import { named, type Cluster } from './cluster.ts';
 import { androidLink, PUBLIC_SERVER, randomTopic, serverOf, webLink, type Topic } from './ntfy.ts';
