@@ -14,6 +14,7 @@ import {
 } from './notifications/attempt-queue.ts';
 import type { Attempt } from '../commands/notifications/delivery.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../commands/entry-size.ts';
+import { bundleKeyOf, isWaitingForBundle } from './bundles/bundles.ts';
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeats/schedules.ts';
 import { decideDigests } from './on-call/digest-decisions.ts';
@@ -101,7 +102,7 @@ export function* nextCommandsInSteps(
   const schedules = yield* dueSchedules(state, now, options.nextCronTime);
   const reviews = yield* dueReviews(state, now, options.localTimeIn);
   const due = yield* dueAttempts(state, dueBy, options);
-  const attempts = withoutEndedShifts(state, now, due, options);
+  const attempts = oneForEachBundle(state, withoutEndedShifts(state, now, due, options));
   // Reviews come before attempts, because a review may withdraw a notice. Decisions come first, because
   // `firstAttempts` expects their notifications to get the first ids of the entry.
   const commands = [...schedules, ...decisions, ...reviews, ...attempts];
@@ -146,6 +147,15 @@ function withoutEndedShifts(
     if (via?.schedule === undefined || firing.length === 0) return true;
     const reviewAt = get(state.groups, group)?.escalation?.reviewAt ?? Infinity;
     return reviewAt > now || onCall.people(via.schedule).includes(receiver);
+  });
+}
+
+/** Keeps the first attempt among the notifications that wait for the same bundle. It takes the other notifications along. */
+function oneForEachBundle(state: State, attempts: readonly Attempt[]): readonly Attempt[] {
+  const bundles = new Set<string>();
+  return attempts.filter(({ notification }) => {
+    const row = existing(state.notifications, notification);
+    return !isWaitingForBundle(row) || bundles.size < bundles.add(bundleKeyOf(row)).size;
   });
 }
 

@@ -40,7 +40,8 @@ import { upgradeConditions } from './legacy/upgrade.ts';
 import { duringEdit, releaseReplaced } from './life-cycle/successors.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
-import { attempt, notificationDue, outcome } from './notifications/notifications.ts';
+import { attemptOrBundle, outcomeOfMessage, reviewWaitingPages } from './bundles/bundles.ts';
+import { attempt, notificationDue } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { acknowledge, unacknowledge } from './on-call/ack-commands.ts';
 import { narrowHoldsToEnvironments } from './on-call/ack-holds.ts';
@@ -220,6 +221,7 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
   if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
+  if (tx.hasSetSilence && tx.mayHaveRows('allowances')) yield* reviewWaitingPages(tx);
   if (tx.hasEndedObstacle) yield* resendRefusedPages(tx);
   if (tx.changedSchedules.size + tx.changedPolicies.size > 0 || tx.hasEndedInhibition)
     yield* wakeAffected(tx);
@@ -311,6 +313,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
         break;
       case 'notification':
         notificationDue(tx, id);
+        break;
+      case 'allowance':
+        tx.remove('allowances', id);
         break;
       case 'message':
         messageDue(tx, id);
@@ -425,10 +430,10 @@ function* reduce(
       yield* digest(tx, command);
       return;
     case 'attempt':
-      attempt(tx, command);
+      yield* attemptOrBundle(tx, command);
       return;
     case 'outcome':
-      yield* outcome(tx, command);
+      yield* outcomeOfMessage(tx, command);
       return;
     case 'member':
       setMember(tx, command);

@@ -93,6 +93,12 @@ export const RULES = {
     setting: 'a key of Twilio, ntfy or Pushover in global',
     usedBy: ({ source }) => PROVIDER_KEY.test(source),
   },
+  /** Notifications to a person's phone that are beyond its allowance wait, and leave together as a bundle. */
+  bundles: {
+    since: 11,
+    setting: 'bundle of a person',
+    usedBy: ({ config }) => config.receivers.some(({ sendsSingly }) => sendsSingly !== undefined),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

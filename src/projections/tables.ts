@@ -27,6 +27,7 @@ import type { Layout, StoredForm, TableDefinition } from './tables/layout.ts';
 import { MEMBERS } from './tables/members.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
 import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
+import { ALLOWANCES } from './tables/on-call/allowances.ts';
 import { OBSTACLE_ROWS } from './tables/on-call/obstacles.ts';
 import { OVERRIDES } from './tables/on-call/overrides.ts';
 import { POLLS } from './tables/polls.ts';
@@ -89,6 +90,7 @@ export const TABLES = {
   answers: ANSWERS,
   connections: CONNECTIONS,
   digests: DIGESTS,
+  allowances: ALLOWANCES,
   failures: FAILURES,
   obstacles: OBSTACLE_ROWS,
   imported: IMPORTED,

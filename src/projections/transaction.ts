@@ -117,6 +117,8 @@ export class Transaction {
   forgottenBy: ForgottenBy | null = null;
   /** Whether this entry has resolved an alert whose inhibition had paused an escalation. */
   hasEndedInhibition = false;
+  /** Whether this entry has created or changed a silence. */
+  hasSetSilence = false;
   /** Whether this entry has ended an obstacle, so that refused pages may get through. */
   hasEndedObstacle = false;
   /**

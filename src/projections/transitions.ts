@@ -478,7 +478,11 @@ export type GivenUpCause =
   /** The notification was for a person who is no longer on call. */
   | 'off call'
   /** The notification was a notice that is no longer true, or that could not be delivered in time. */
-  | 'notice outdated';
+  | 'notice outdated'
+  /** While the notification waited for a bundle, its alerts were acknowledged, resolved or fired again. */
+  | 'alerts changed'
+  /** The notification is a bundle whose attempt has failed. The notifications that it carried wait again. */
+  | 'bundle failed';
 
 /** A command had no effect. */
 interface CommandIgnored {

@@ -139,11 +139,12 @@ export interface OpenAttempt {
   readonly notification: Notification;
 }
 
-/** Returns the attempts that have started and have no outcome yet. */
+/** Returns the attempts that have started and have no outcome yet. A bundle stands for the notifications that it carries. */
 export function* openAttemptsInSteps(state: State): Steps<readonly OpenAttempt[]> {
   const open: OpenAttempt[] = [];
   for (const [id, notification] of entries(state.notifications)) {
-    if (notification.status === 'trying') open.push({ id, notification });
+    if (notification.status === 'trying' && notification.bundle === undefined)
+      open.push({ id, notification });
     yield;
   }
   return open;

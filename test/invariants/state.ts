@@ -154,6 +154,7 @@ export function checkTimers(state: State): void {
   for (const [key, { expiresAt }] of entries(state.imported)) {
     fold.take(`imported:${key}`, expiresAt);
   }
+  for (const [key, { wakeAt }] of entries(state.allowances)) fold.take(`allowance:${key}`, wakeAt);
   const attempts = new TimersLeft('attemptTimers', state.attemptTimers);
   for (const [id, { status, wakeAt }] of entries(state.notifications)) {
     if (status === 'owed') attempts.take(id, wakeAt);

@@ -12,11 +12,7 @@ import type { Batch, Command } from '../../src/commands/command.ts';
 import type { Config, StateLimits } from '../../src/commands/config/config.ts';
 import { NO_TIME, timesField } from '../../src/commands/input/observe.ts';
 import type { Flush } from '../../src/commands/notifications/decisions.ts';
-import {
-  UNREADABLE_STATUS,
-  type Attempt,
-  type Receipt,
-} from '../../src/commands/notifications/delivery.ts';
+import { UNREADABLE_STATUS, type Receipt } from '../../src/commands/notifications/delivery.ts';
 import { labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { decide } from '../../src/projections/decide.ts';
@@ -26,6 +22,7 @@ import { nextCommands, nextWakeAt } from '../../src/projections/next-commands.ts
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { checkSources } from '../invariants/state.ts';
 import { hasRule } from '../../src/projections/rules.ts';
+import { messageOfAttempt } from '../../src/projections/bundles/bundles.ts';
 import { receiptFor } from '../../src/projections/notifications/notifications.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { seriesGenerationOf } from '../../src/projections/series/series-ids.ts';
@@ -33,7 +30,7 @@ import { DEFAULT_STATE_LIMITS } from '../../src/projections/state-limits.ts';
 import type { NotifiedAlert, State } from '../../src/projections/state.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
 import { Suppressions } from '../../src/projections/suppressors/suppressions.ts';
-import { entries, get } from '../../src/projections/store/table.ts';
+import { entries } from '../../src/projections/store/table.ts';
 import { nextTimer } from '../../src/projections/store/timers.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import { alertView, isFiring, openAttempts, type AlertView } from '../../src/projections/views.ts';
@@ -436,14 +433,10 @@ export class Desk {
     this.commit(...commands);
     for (const decision of decisions) this.#noteWithheld(decision);
     for (const command of commands) {
-      if (command.kind === 'attempt' && this.#isTrying(command)) this.#try(command.notification);
+      // A decision of the same turn may have replaced the notification.
+      const [id] = (command.kind === 'attempt' && messageOfAttempt(this.state, command)) || [];
+      if (id !== undefined) this.#try(id);
     }
-  }
-
-  /** A decision of the same turn may have replaced the notification. */
-  #isTrying({ notification, try: tries }: Attempt): boolean {
-    const row = get(this.state.notifications, notification);
-    return row?.status === 'trying' && row.tries === tries;
   }
 
   #try(id: string): void {

@@ -1,7 +1,7 @@
 /**
  * Describes each type of channel, for all code outside `src/io/notify`. The browser loads this file too.
  *
- * The fold reads `keepsIncidents`, `destinationKeys` and `loginKeys`. For a released type, any change of these traits
+ * The fold reads `isBundled`, `keepsIncidents`, `destinationKeys` and `loginKeys`. For a released type, any change of these traits
  * needs a fold rule, even a change of the order of the keys.
  */
 
@@ -14,6 +14,8 @@ export interface ChannelTraits {
   readonly isTocsinOnly?: true;
   /** Set if the destination is usually the phone or the mailbox of one person. */
   readonly isPersonal?: true;
+  /** Set if each message rings a phone, so that a person's pages are bundled in a storm. */
+  readonly isBundled?: true;
   /** Set if the service keeps one incident for each group key. */
   readonly keepsIncidents?: true;
   /** The settings that select the phone, mailbox, room or service. Each key includes its `_file` variant. */
@@ -66,6 +68,7 @@ const CHANNEL_TRAITS = {
     title: 'ntfy',
     isTocsinOnly: true,
     isPersonal: true,
+    isBundled: true,
     destinationKeys: ['api_url', 'topic'],
     loginKeys: ['api_url', 'token', 'http_config'],
     rateLimitKeys: ['api_url'],
@@ -76,6 +79,7 @@ const CHANNEL_TRAITS = {
   telegram: {
     title: 'Telegram',
     isPersonal: true,
+    isBundled: true,
     destinationKeys: ['chat_id', 'message_thread_id'],
     loginKeys: ['api_url', 'bot_token'],
     rateLimitKeys: ['api_url', 'bot_token', 'bot_token_file'],
@@ -87,6 +91,7 @@ const CHANNEL_TRAITS = {
     formTitle: 'SMS or call (Twilio)',
     isTocsinOnly: true,
     isPersonal: true,
+    isBundled: true,
     destinationKeys: ['to', 'type'],
     loginKeys: ['api_url', 'account_sid', 'auth_token', 'api_key_sid', 'api_key_secret'],
     rateLimitKeys: ['api_url', 'account_sid'],
@@ -122,6 +127,7 @@ const CHANNEL_TRAITS = {
   pushover: {
     title: 'Pushover',
     isPersonal: true,
+    isBundled: true,
     destinationKeys: ['user_key', 'device'],
     loginKeys: ['api_url', 'token'],
     rateLimitKeys: ['token', 'token_file'],

@@ -27,6 +27,7 @@ export const NOTIFY_REASONS = [
   'covered by acknowledgement',
   'taken over',
   'acknowledgement ended',
+  'bundle',
 ] as const;
 
 /** The reasons for not notifying an integration. These strings are stored in the log, so they never change. */
@@ -65,6 +66,9 @@ export function isAckNotice(reason: string): boolean {
 
 /** The reason of the quiet message that announces the alerts which a hold has acknowledged. */
 export const COVERED = 'covered by acknowledgement' satisfies Reason;
+
+/** The reason of a message that carries several notifications to a person's phone: see `projections/bundles`. */
+export const BUNDLE = 'bundle' satisfies Reason;
 
 const fingerprints = list(text(16), LIMITS.alertsPerGroup);
 

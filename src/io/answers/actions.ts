@@ -274,7 +274,11 @@ function* authorsOf(state: State, now: number, alerts: readonly string[]): Steps
   return [...authors];
 }
 
-function newerWarning({ isEscalating, newer }: Coverage): string {
+function newerWarning({ isEscalating, newer, othersInBundle }: Coverage): string {
+  if (othersInBundle > 0) {
+    const others = counted(othersInBundle + newer, 'other alert keeps', 'other alerts keep');
+    return ` ${others} escalating. The link of the message lists all its alerts.`;
+  }
   if (newer === 0) return '';
   const escalation = isEscalating ? ', so the escalation goes on' : '';
   return ` This does not cover ${counted(newer, 'newer alert')} of the group${escalation}.`;

@@ -17,6 +17,7 @@ import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../queries/on-call/acks.ts';
 import { addresseeOf, notificationOf, type Addressee } from './addressee.ts';
+import { ALL_ALERTS, alertsOfPart } from './bundle-parts.ts';
 
 export interface Coverage extends Addressee {
   readonly alerts: readonly string[];
@@ -47,6 +48,8 @@ export interface Coverage extends Addressee {
   readonly hasFiredAgain: boolean;
   /** The number of firing alerts in the group that are neither acknowledged nor silenced, and that the link does not cover. */
   readonly newer: number;
+  /** The number of such alerts that the link's bundle has. They are not counted in `newer`. */
+  readonly othersInBundle: number;
   /** Whether the group has a running escalation. */
   readonly isEscalating: boolean;
   /**
@@ -77,12 +80,18 @@ export function stillAnnounced(state: State, id: string): readonly string[] {
 }
 
 export function* coverageOf(state: State, now: number, link: AckLink): Steps<Coverage> {
-  const row = notificationOf(state, link);
+  const stored = notificationOf(state, link);
+  const isBundle = stored?.carries !== undefined;
+  const row = isBundle
+    ? { ...stored, firing: yield* alertsOfPart(state, stored, link.part) }
+    : stored;
   const known = row === undefined ? undefined : get(state.groups, row.group);
   const withKey =
     known !== undefined && (known.formerText ?? known.text) === row?.groupText
       ? [known]
-      : yield* groupsOf(state, link);
+      : isBundle
+        ? []
+        : yield* groupsOf(state, link);
   const hasMoved = withKey.length === 0 || withKey.some((each) => each.formerText !== undefined);
   // If a reload has regrouped the alerts, use the notification's own list. A merged group may have alerts that were not
   // in the message.
@@ -129,12 +138,15 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     yield;
   }
   const uncovered = new Set<string>();
-  let newer = 0;
-  for (const key of yield* firingAmong(state, now, members)) {
+  const inBundle = new Set(isBundle ? yield* alertsOfPart(state, stored, ALL_ALERTS) : []);
+  let [newer, othersInBundle] = [0, 0];
+  for (const key of yield* firingAmong(state, now, members.concat([...inBundle]))) {
     yield;
     if (alerts.has(key)) continue;
     uncovered.add(key);
-    if (ackInForce(state, now, key) === undefined && !silenced.has(key)) newer++;
+    if (ackInForce(state, now, key) !== undefined || silenced.has(key)) continue;
+    if (inBundle.has(key)) othersInBundle++;
+    else newer++;
   }
   const [reached, tried] = [new Set<string>(), new Set<string>()];
   for (const group of groups) {
@@ -154,6 +166,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     isReturnHeld: yield* wouldHoldAny(state, now, groups, resolved),
     hasFiredAgain: row?.firing.some((key) => uncovered.has(key)) === true,
     newer,
+    othersInBundle,
     isEscalating: groups.some(
       ({ escalation }) => escalation !== undefined && escalation.pause === undefined,
     ),

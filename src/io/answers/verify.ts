@@ -3,10 +3,12 @@
 import { linkKeyOf } from '../../projections/on-call/acks.ts';
 import { LINK_LIFETIME_MS, readToken, type AckLink } from '../lib/ack-links.ts';
 import type { NodeHandle } from '../ports/node.ts';
+import { notificationOf } from './addressee.ts';
+import { isBundleLink } from './bundle-parts.ts';
 
 /**
  * - `unknown`: this cluster has not signed the token.
- * - `expired`: the token is older than a day.
+ * - `expired`: the token is older than a day, or its bundle is no longer known.
  * - `behind`: this member cannot tell yet, because it is catching up or has no leader.
  */
 export type TokenProblem = 'unknown' | 'expired' | 'behind';
@@ -23,5 +25,7 @@ export async function verifyToken(
   const link = key === undefined ? null : readToken(key, token);
   if (link === null) return 'unknown';
   if (link.index > index) return 'behind';
+  // A bundle has no group, so only its row says which alerts it had.
+  if (isBundleLink(link) && notificationOf(state, link) === undefined) return 'expired';
   return node.time().at - link.decidedAt > LINK_LIFETIME_MS ? 'expired' : link;
 }

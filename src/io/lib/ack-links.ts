@@ -29,6 +29,8 @@ export interface AckLink {
    */
   readonly group: string;
   readonly addressee: string;
+  /** For a bundle, the alerts that a person has chosen on its page: see `answers/bundle-parts.ts`. It is not signed. */
+  readonly part?: string | undefined;
 }
 
 /** Hex digits of each part of a token. The signature has 112 bits. */

@@ -6,6 +6,7 @@
  */
 
 import type { Config } from '../../commands/config/config.ts';
+import { BUNDLE } from '../../commands/notifications/decisions.ts';
 import { Canceller } from '../lib/cancellation.ts';
 import type { Interactive } from '../ports/answers.ts';
 import type { Cancellation } from '../ports/cancellation.ts';
@@ -230,7 +231,10 @@ async function textsOf(
   }
   if (!usesSummary(type, delivery.notification, delivery.state?.()))
     return preparedTexts(delivery, context);
-  return preparedTexts({ ...delivery, summary: await runInSlices(summaryOf(delivery)) }, context);
+  const summary = await runInSlices(summaryOf(delivery));
+  // A template file may redefine the default texts for one group. It could not name what the code of a bundle answers.
+  const templates = delivery.notification.reason === BUNDLE ? undefined : delivery.templates;
+  return preparedTexts({ ...delivery, summary, templates }, context);
 }
 
 /** Wraps the way back from a service, so that it takes the settings as the JSON string that the log stores. */

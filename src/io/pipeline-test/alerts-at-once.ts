@@ -50,6 +50,7 @@ export function firstNotifications(
     overrides: [],
     people: [],
     receivers: [],
+    hasBundles: false,
     expect: { pages: [], none: [], withheld: [] },
   };
   const run = runTest(test, config, { localTimeIn });

@@ -30,6 +30,8 @@ export interface PipelineTest {
   readonly endMs: number;
   /** The time between two samples of a series. */
   readonly intervalMs: number;
+  /** Whether the pages of people are bundled. Without that, a test that an earlier release passed still passes. */
+  readonly hasBundles: boolean;
   readonly series: readonly TestSeries[];
   readonly points: readonly TestPoint[];
   readonly alerts: readonly TestAlert[];

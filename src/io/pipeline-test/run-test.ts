@@ -111,7 +111,7 @@ export function runTest(
     { kind: 'lead', node: NODE, previousAt: 0 },
     { kind: 'reducers', version: REDUCERS_MAX },
   ]);
-  log.append(startAt, [config]);
+  log.append(startAt, [test.hasBundles ? config : withoutBundles(config)]);
   leader.start(startAt);
   const evaluations = new RuleEvaluations(test, config.config);
   const expiring = new ExpiringSeries(seriesExpiryMs(log.state));
@@ -137,6 +137,13 @@ export function runTest(
   }
   advanceTo(endMs + 1);
   return log.run(endMs);
+}
+
+function withoutBundles(command: ApplyConfig): ApplyConfig {
+  const receivers = command.config.receivers.map((each) =>
+    each.isPerson === true ? { ...each, sendsSingly: true } : each,
+  );
+  return { ...command, config: { ...command.config, receivers } };
 }
 
 function typesIn({ receivers }: Config): ReadonlySet<string> {

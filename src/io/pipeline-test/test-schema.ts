@@ -297,6 +297,7 @@ const test = fields({
     }),
   ),
   end: maybe(duration),
+  bundle: maybe(flag),
   series: maybe(record(leaf(parseSamples))),
   points: maybe(list(points)),
   alerts: maybe(list(alert)),

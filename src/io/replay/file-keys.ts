@@ -65,7 +65,7 @@ function rotationKeys(rotation: Rotation): object {
 /** Also serves people. The caller adds the integrations, which hold secrets, and the labels. */
 export function receiverKeys(receiver: Omit<Receiver, 'integrations' | 'isPerson' | 'labels'>) {
   const { digest, fallback, name, resolvesAlways, ...ofPerson } = receiver;
-  const { email, shiftNoticeMs, slackId, telegramId, ...unwritten } = ofPerson;
+  const { email, sendsSingly, shiftNoticeMs, slackId, telegramId, ...unwritten } = ofPerson;
   unwritten satisfies NoFields;
   return {
     name,
@@ -73,6 +73,7 @@ export function receiverKeys(receiver: Omit<Receiver, 'integrations' | 'isPerson
     slack_id: slackId,
     telegram_id: telegramId,
     shift_notice: optionalDuration(shiftNoticeMs),
+    bundle: sendsSingly === true ? false : undefined,
     deliver_within: optionalDuration(fallback?.afterMs),
     fallback: fallback?.receiver,
     resolved_contract: resolvesAlways === true ? 'always' : 'unless_muted',

@@ -191,7 +191,7 @@ const ON_CALL = String.raw`
   {{- if .Alerts.Firing }}{{ range .Alerts.Resolved }}Resolved: {{ template "__alert_name" . }}{{ "\n" }}{{ end }}{{ end }}
   {{- if not ${IS_ACK} }}{{ template "__on_call" . }}{{ end }}
 {{- end }}
-{{- define "ntfy.default.priority" }}{{ if ${IS_NOTICE} }}2{{ else if and .Tocsin.Person (or (ne .Status "firing") (eq .NotificationReason "some alerts resolved")) }}2{{ else if ne .Status "firing" }}3{{ else if .Tocsin.Step }}5{{ else }}4{{ end }}{{ end }}
+{{- define "ntfy.default.priority" }}{{ if ${IS_NOTICE} }}2{{ else if and .Tocsin.Person (or (ne .Status "firing") (eq .NotificationReason "some alerts resolved")) }}2{{ else if ne .Status "firing" }}3{{ else if or .Tocsin.Step (eq .NotificationReason "bundle") }}5{{ else }}4{{ end }}{{ end }}
 {{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil ${IS_ACK} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
 {{- define "ntfy.default.click" }}{{ with .Tocsin.AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}{{ end }}
 `;

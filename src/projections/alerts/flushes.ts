@@ -158,10 +158,15 @@ function* createNotifications(
     if (id === null || content === null || isVoid) continue;
     owed[integration] = id;
     if (verdict.isReached === true) after = withSupersededDoubt(after, integration);
-    const before = { doubt: after.doubts?.[integration], repeatIntervalMs: route.repeatIntervalMs };
-    oweNotification(tx, id, content, before);
+    const replacedId = group.owed[integration];
+    const { waitsUntil } = oweNotification(tx, id, content, {
+      doubt: after.doubts?.[integration],
+      repeatIntervalMs: route.repeatIntervalMs,
+      replaced: replacedId === undefined ? undefined : tx.get('notifications', replacedId),
+    });
+    // The wait for a bundle does not count towards the delivery deadline.
     if (isInUse && content.firing.length > 0 && reason !== COVERED)
-      after = withDeadline(tx, after, integration);
+      after = withDeadline(tx, after, integration, Math.max(tx.at, waitsUntil ?? 0));
   }
   return after;
 }

@@ -1,6 +1,7 @@
 /** Creates owed notifications. `notifications.ts` folds the rest of their life cycle. */
 
 import { integrationKey } from '../../commands/config/config.ts';
+import { chargeAllowance } from '../bundles/allowances.ts';
 import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
 import type { Notification, NotificationKey, UncertainDelivery } from '../state.ts';
@@ -22,6 +23,8 @@ export type NotificationContent = Pick<
   | 'resolved'
   | 'onCall'
   | 'expiresAt'
+  | 'carries'
+  | 'unnamed'
 >;
 
 /** What a new notification needs to know about earlier notifications to the same integration. */
@@ -29,32 +32,38 @@ export interface EarlierAttempts {
   /** The earlier attempts whose outcome is unknown, if there are any. */
   readonly doubt: UncertainDelivery | undefined;
   readonly repeatIntervalMs: number;
+  /** The undelivered notification whose place the new notification takes. */
+  readonly replaced?: Notification | undefined;
+  /** For a bundle: true if the integration may already have one of the notifications that the bundle carries. */
+  readonly isCopy?: boolean;
 }
 
 /**
- * Creates an owed notification. Its first attempt is due at once, unless it repeats content that got unreadable
- * responses.
+ * Creates an owed notification. Its first attempt is due at once, unless it waits for a bundle, or repeats
+ * content that got unreadable responses.
  */
 export function oweNotification(
   tx: Transaction,
   id: string,
   content: NotificationContent,
   before: EarlierAttempts,
-): void {
+): Notification {
   const sendResolved = content.reason === 'digest' || sendsResolved(tx, content);
   const mayBeCopy = before.doubt?.isSuperseded !== true;
   const key = mayBeCopy ? inheritedKey(tx, content, before) : null;
   const unreadable = mayBeCopy ? inheritedUnreadable(tx, content, before) : null;
+  const waitsUntil = chargeAllowance(tx, content, before.replaced);
   const row: Notification = {
     status: 'owed',
     ...content,
     ...(key === null ? {} : { key }),
     ...(unreadable === null ? {} : { unreadable: unreadable.copies }),
+    ...(waitsUntil === undefined ? {} : { waitsUntil }),
     alerts: sendResolved ? content.alerts : content.alerts.filter((alert) => !alert.resolved),
-    uncertain: before.doubt !== undefined,
+    uncertain: before.isCopy ?? before.doubt !== undefined,
     decidedAt: tx.at,
     tries: 0,
-    wakeAt: unreadable === null ? tx.at : Math.max(tx.at, unreadable.nextAt),
+    wakeAt: Math.max(tx.at, unreadable?.nextAt ?? 0, waitsUntil ?? 0),
     node: '',
     lastResult: '',
     lastAt: 0,
@@ -62,6 +71,7 @@ export function oweNotification(
   tx.put('notifications', id, row);
   tx.setTimer('attemptTimers', id, row.wakeAt);
   tx.note({ kind: 'notification', id, row, detail: content.reason });
+  return row;
 }
 
 /**

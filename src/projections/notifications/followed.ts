@@ -184,7 +184,7 @@ function markConfirmed(
     after = withoutDeadline(after, integration);
     const next = tx.get('notifications', notifications[0] ?? group.owed[integration] ?? '');
     if (next !== undefined && next.firing.length > 0)
-      after = withDeadline(tx, after, integration, next.decidedAt);
+      after = withDeadline(tx, after, integration, Math.max(next.decidedAt, next.waitsUntil ?? 0));
   }
   tx.put('groups', key, after);
 }

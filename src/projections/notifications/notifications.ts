@@ -57,11 +57,13 @@ const NAMED_ALERTS_KEPT = 1_000_000;
 const FINAL_KEEP_IN_STORM_MS = 60_000;
 /** An unconfirmed notification is kept longer in a storm, because its status is polled only while its row exists. */
 const UNCONFIRMED_KEEP_IN_STORM_MS = 15 * 60_000;
+/** A finished bundle with more than `alerts` alerts is kept for `keepMs`. So is every bundle if the table is crowded. */
+const LARGE_BUNDLE = { alerts: 2_000, keepMs: 3_600_000 };
 /** The number of most recent attempts that a notification records. */
 const ATTEMPTS_KEPT = 10;
 
-/** Folds the start of an attempt. */
-export function attempt(tx: Transaction, command: Attempt): void {
+/** Folds the start of an attempt. `bundle` is the id of the bundle that carries the notification, if there is one. */
+export function attempt(tx: Transaction, command: Attempt, bundle?: string): void {
   const row = tx.get('notifications', command.notification);
   if (row === undefined || row.status !== 'owed' || command.try !== row.tries + 1) {
     ignore(tx, 'attempt', command, row);
@@ -71,7 +73,7 @@ export function attempt(tx: Transaction, command: Attempt): void {
   if (current === null) return void replaceNotification(tx, command.notification, NOTICE_OUTDATED);
   tx.clearTimer('attemptTimers', command.notification, row.wakeAt);
   const trying: Notification = {
-    ...current,
+    ...inBundle(current, bundle),
     status: 'trying',
     tries: command.try,
     wakeAt: 0,
@@ -79,8 +81,14 @@ export function attempt(tx: Transaction, command: Attempt): void {
     lastAt: tx.at,
   };
   tx.put('notifications', command.notification, trying);
-  rememberMessage(tx, command.notification, trying);
+  if (bundle === undefined) rememberMessage(tx, command.notification, trying);
   note(tx, command.notification, trying, `try ${command.try} by ${command.node}`);
+}
+
+function inBundle(row: Notification, bundle: string | undefined): Notification {
+  if (bundle === row.bundle) return row;
+  const { bundle: _former, ...single } = row;
+  return bundle === undefined ? single : { ...row, bundle };
 }
 
 /** Folds the outcome of an attempt. */
@@ -95,6 +103,25 @@ export function* outcome(tx: Transaction, command: Outcome): Steps<void> {
     return;
   }
   settleMessage(tx, row, command);
+  yield* endOpenAttempt(tx, row, command);
+}
+
+/**
+ * Applies the outcome of a bundle to a notification that the bundle carried. Only the bundle itself counts as an attempt of
+ * the integration, and only its status is polled.
+ */
+export function* outcomeInBundle(
+  tx: Transaction,
+  row: Notification,
+  command: Outcome,
+): Steps<void> {
+  if (row.status === 'trying') yield* endOpenAttempt(tx, row, command);
+  else if (row.status === 'unconfirmed' && isFinalOutcome(command))
+    yield* endFollowedAttempt(tx, command.notification, row, command);
+}
+
+function* endOpenAttempt(tx: Transaction, row: Notification, command: Outcome): Steps<void> {
+  const id = command.notification;
   yield* endAttempt(tx, id, row, command);
   if (row.reason === 'digest') return yield* digestOutcome(tx, id, row, command.result);
   if (isNotice(row.reason)) return;
@@ -133,10 +160,11 @@ function* endAttempt(
     lastAt: tx.at,
     ...withAttempt(tx, row, command, lastResult),
   });
-  if (!isOwnFault) yield* noteAttempt(tx, tried, command);
+  const isSingle = row.bundle === undefined;
+  if (!isOwnFault && isSingle) yield* noteAttempt(tx, tried, command);
   if (!isFinalOutcome(command)) {
     finish(tx, id, tried, 'unconfirmed', { acceptance: command });
-    follow(tx, id, command.receipt);
+    if (isSingle) follow(tx, id, command.receipt);
     const told = { at: tx.at, firing: row.firing, resolved: row.resolved, notification: id };
     const before = tx.get('groups', row.group)?.told[row.integration];
     return yield* markNotified(tx, row.group, row.integration, asUnconfirmed(told, before));
@@ -190,7 +218,7 @@ function* endFollowedAttempt(
   tx.put('notifications', id, ended);
   note(tx, id, ended, ended.lastResult, { outcome: command, wasAccepted: true });
   if (ended.status === 'unconfirmed') return;
-  yield* noteAttempt(tx, ended, command, true);
+  if (row.bundle === undefined) yield* noteAttempt(tx, ended, command, true);
   yield* settleGroups(tx, id, ended);
 }
 
@@ -328,7 +356,8 @@ function finish(
     hasRule(tx, 'rowExpiry') &&
     (row.firing.length + row.resolved.length) * size > NAMED_ALERTS_KEPT;
   const briefMs = status === 'unconfirmed' ? UNCONFIRMED_KEEP_IN_STORM_MS : FINAL_KEEP_IN_STORM_MS;
-  const keepMs = isStorm || isLarge ? briefMs : FINAL_KEEP_MS;
+  const keepMs =
+    bundleKeepMs(row, status, isStorm) ?? (isStorm || isLarge ? briefMs : FINAL_KEEP_MS);
   if ((isStorm || isLarge) && hasRule(tx, 'rowExpiry') && tx.facts.keptBrieflyAt !== tx.at) {
     tx.facts = withFields(tx.facts, { keptBrieflyAt: tx.at });
   }
@@ -341,6 +370,22 @@ function finish(
   tx.put('notifications', id, final);
   tx.setTimer('foldTimers', `notification:${id}`, final.wakeAt);
   note(tx, id, final, row.lastResult, ended);
+}
+
+/**
+ * Returns how long a finished bundle is kept, or undefined for any other notification. A bundle has no group, so it can be
+ * answered only while its row exists.
+ */
+function bundleKeepMs(
+  { carries, firing, uncertain, unnamed = [] }: Notification,
+  status: NotificationStatus,
+  isStorm: boolean,
+): number | undefined {
+  if (carries === undefined) return undefined;
+  const isLarge = Math.max(carries.length, firing.length + unnamed.length) > LARGE_BUNDLE.alerts;
+  // A channel that is down leaves a failed bundle behind at each attempt, and nobody has got these bundles.
+  if (status === 'replaced' && !uncertain) return FINAL_KEEP_IN_STORM_MS;
+  return isLarge || isStorm ? LARGE_BUNDLE.keepMs : FINAL_KEEP_MS;
 }
 
 function withoutAuthors(row: Notification): Notification {

@@ -1,6 +1,11 @@
 /** Decides whether a notification is still worth an attempt. */
 
-import { ACK_ENDED, isAckNotice, isNotice } from '../../commands/notifications/decisions.ts';
+import {
+  ACK_ENDED,
+  BUNDLE,
+  isAckNotice,
+  isNotice,
+} from '../../commands/notifications/decisions.ts';
 import type { Notification } from '../state.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
@@ -12,6 +17,7 @@ export const NOTICE_OUTDATED: GivenUp = { cause: 'notice outdated', replacedBy: 
  * created again under the same key does not owe the notifications of its predecessor.
  */
 export function supersededBy(tx: Transaction, id: string, row: Notification): GivenUp | null {
+  if (row.reason === BUNDLE) return { cause: 'bundle failed', replacedBy: null };
   if (row.expiresAt !== undefined) return row.expiresAt <= tx.at ? NOTICE_OUTDATED : null;
   const owed =
     row.reason === 'digest'
@@ -25,10 +31,10 @@ export function supersededBy(tx: Transaction, id: string, row: Notification): Gi
 
 /**
  * Whether an edit has taken the notification out of its group during an attempt. Its integration key may now mean another
- * destination. Digests and notices never have a group.
+ * destination. Digests, bundles and notices never have a group.
  */
 export function isDetached({ group, reason }: Pick<Notification, 'group' | 'reason'>): boolean {
-  return group === '' && reason !== 'digest' && !isNotice(reason);
+  return group === '' && reason !== 'digest' && reason !== BUNDLE && !isNotice(reason);
 }
 
 /**

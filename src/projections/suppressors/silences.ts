@@ -36,6 +36,7 @@ export function setSilence(tx: Transaction, command: SetSilence): void {
     tx.note({ kind: 'ignored', command: 'silence', subject: command.id, why });
     return;
   }
+  tx.hasSetSilence = true;
   const clock = byClientClock(hasRule(tx, 'clockOffsets') ? command.offsetMs : 0);
   const now = clientTimeOf(tx.at, clock);
   const importedAt = hasRule(tx, 'importedTimes') ? command.updatedAt : undefined;

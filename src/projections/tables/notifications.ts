@@ -66,6 +66,17 @@ export interface Notification {
   readonly onCall?: OnCallContext;
   /** Present only for a notice: the log time from which it is outdated, so that no further attempt starts. */
   readonly expiresAt?: number;
+  /** Present if the notification was beyond its allowance: the log time until which it waits for a bundle at most. */
+  readonly waitsUntil?: number;
+  /** The id of the bundle that carried the notification in its latest attempt. Absent if it was sent singly. */
+  readonly bundle?: string;
+  /** Present only for a bundle: the ids of the notifications that it carries. */
+  readonly carries?: readonly string[];
+  /**
+   * Present only for a bundle: the alerts to answer that it counts but does not name. `firing` has the named alerts, which
+   * are all that a code, a key or a button answers.
+   */
+  readonly unnamed?: readonly string[];
 }
 
 /**
@@ -95,6 +106,25 @@ export interface OnCallContext {
   readonly digest?: { readonly groups: number; readonly firing: number; readonly resolved: number };
   /** For a shift notice, what it says about `person` and `schedule`. */
   readonly shift?: ShiftNotice;
+  /** For a bundle, the sets of alike alerts that it names, and the number of all its alerts in each state. */
+  readonly bundle?: {
+    readonly sets: readonly BundledSet[];
+    readonly counts: Readonly<Record<BundledState, number>>;
+  };
+}
+
+/** What a bundle can say about an alert, in the order in which it names them. `ended` means without a recovery. */
+export const BUNDLED_STATES = ['open', 'held', 'acknowledged', 'resolved', 'ended'] as const;
+
+export type BundledState = (typeof BUNDLED_STATES)[number];
+
+export interface BundledSet {
+  readonly state: BundledState;
+  /** Who has the alerts, if they are acknowledged or held. */
+  readonly author?: string;
+  readonly count: number;
+  /** The fingerprints of the first alerts. Only these alerts are in `alerts` of the bundle. */
+  readonly examples: readonly string[];
 }
 
 export interface ShiftNotice {

@@ -12,6 +12,7 @@ import { integrationAt } from '../../../src/io/node/delivery/integrations.ts';
 import { createNotifiers } from '../../../src/io/notify/notifiers.ts';
 import type { Interactive } from '../../../src/io/ports/answers.ts';
 import type { DeliveryResult, Notifier } from '../../../src/io/ports/notifier.ts';
+import { messageOfAttempt } from '../../../src/projections/bundles/bundles.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { NOON, openDesk, type Desk } from '../../http/harness.ts';
@@ -94,12 +95,14 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
     const { node } = this.desk;
     node.decide(['twilio']);
     const results: DeliveryResult[] = [];
-    for (const [id, { status, tries }] of entries(this.state.notifications)) {
-      if (status !== 'owed') continue;
-      const attempt = { notification: id, try: tries + 1 };
-      node.fold([{ kind: 'attempt', ...attempt, node: 'n1' }]);
-      const notification = get(this.state.notifications, id);
+    for (const [owed, { tries, waitsUntil = 0 }] of entries(this.state.notifications)) {
+      if (get(this.state.notifications, owed)?.status !== 'owed' || waitsUntil > node.time().at)
+        continue;
+      const begun = { kind: 'attempt', notification: owed, try: tries + 1, node: 'n1' } as const;
+      node.fold([begun]);
+      const [id, notification] = messageOfAttempt(this.state, begun) ?? [];
       if (notification === undefined) continue;
+      const attempt = { notification: id, try: notification.tries };
       const delivery = {
         id,
         notification,

@@ -72,6 +72,11 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         placeholder: 'e.g. 12h',
         isFolded: true,
       },
+      bundle: {
+        title: 'Bundle a storm',
+        help: 'After five pages or two calls in a row, further pages come together, once a minute. On by default.',
+        isFolded: true,
+      },
       slack_id: {
         title: 'Slack member ID',
         help: 'Whoever presses a button in Slack with this ID is this person.',

@@ -66,7 +66,8 @@ const KNOWN_KEYS = [
   ...DELIVERY_KEYS,
 ];
 
-const PERSON_KEYS = KNOWN_KEYS.toSpliced(2, 0, ...Object.keys(IDENTITY_FIELDS), 'shift_notice');
+const PERSON_FIELDS = { ...IDENTITY_FIELDS, shift_notice: shiftNoticeField, bundle: maybe(flag) };
+const PERSON_KEYS = KNOWN_KEYS.toSpliced(2, 0, ...Object.keys(PERSON_FIELDS));
 
 const afterField = maybe(period);
 const sendAcknowledgedField = maybe(flag);
@@ -83,7 +84,7 @@ export function receiverFields(labels: LabelFields, section: 'receivers' | 'peop
   return fields({
     name: name(LIMITS.name),
     labels: maybe(labels.labels),
-    ...(section === 'people' && { ...IDENTITY_FIELDS, shift_notice: shiftNoticeField }),
+    ...(section === 'people' && PERSON_FIELDS),
     ...Object.fromEntries(integrations),
     ...deliveryFields(labels),
   });
@@ -179,10 +180,14 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
     reader.problem(path, `${needs} that takes urgent pages at once`, hint);
   }
   const integrations = items.flatMap((item) => readItem(item, context) ?? []);
+  const bundle = isPerson
+    ? reader.read(PERSON_FIELDS.bundle, value['bundle'], [...path, 'bundle'])
+    : true;
   const person = isPerson && {
     isPerson,
     ...readIdentities(reader, value, path),
     ...readShiftNotice(reader, value, path, integrations),
+    ...(bundle === false && { sendsSingly: true }),
   };
   const receiver = { name: receiverName, integrations, ...person };
   const labels = readLabels(reader, value, path, receiverName);

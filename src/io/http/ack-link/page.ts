@@ -59,6 +59,7 @@ button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
 .go{color:var(--on-go);background:var(--go);border:0}
 .others{display:flex;gap:.5rem}.others button{margin:1rem 0 .5rem;min-height:3rem;font-size:1rem}
 a{color:var(--go)}
+.bundle li button{margin:.5rem 0 0;min-height:3rem;font-size:1rem}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
 .dim{color:var(--dim)}.good{color:var(--good)}.bad{color:var(--bad)}
 `;
 
@@ -76,7 +77,7 @@ export const POLICY = [
  */
 export type Outcome = 'asked' | 'posted' | { readonly done: string } | { readonly problem: string };
 
-interface PageData extends Coverage {
+export interface PageData extends Coverage {
   readonly state: State;
   readonly now: number;
   readonly outcome: Outcome;
@@ -95,6 +96,7 @@ export function* ackPage({
   newer,
   next,
   now,
+  othersInBundle,
   outcome,
   reached,
   state,
@@ -147,6 +149,7 @@ export function* ackPage({
   const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
+    ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')} of this message</a> to acknowledge</p>` : ''}
     <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
     ${hasForm ? form(timeoutOf(state, shown), author, canAcknowledge, own) : ''}
@@ -188,7 +191,7 @@ function* silenceAuthors(
   return authors;
 }
 
-function outcomeLine(outcome: Outcome): Markup | string {
+export function outcomeLine(outcome: Outcome): Markup | string {
   if (typeof outcome === 'string') return '';
   return 'done' in outcome
     ? html`<p class="good" role="status"><strong>${outcome.done}</strong></p>`
@@ -410,7 +413,12 @@ function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): 
 }
 
 /** Says what is wrong, and where. The place tells the alert apart from the other alerts in `shown`. */
-function summaryOf(state: State, alert: Alert, shown: readonly Alert[], now: number): string {
+export function summaryOf(
+  state: State,
+  alert: Alert,
+  shown: readonly Alert[],
+  now: number,
+): string {
   const { headline, text } = problemOfAlert(state, alert, now);
   // The page names the author of a page by hand on another line.
   if (alert.page !== undefined) return cut(text);

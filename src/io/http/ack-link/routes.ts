@@ -10,6 +10,7 @@ import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { hasRule } from '../../../projections/rules.ts';
 import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { takeAnswer } from '../../answers/answer.ts';
+import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';
 import { verifyToken } from '../../answers/verify.ts';
 import type { AckLink } from '../../lib/ack-links.ts';
 import { nextSteps } from '../../queries/on-call/next-steps.ts';
@@ -21,6 +22,7 @@ import { logTimeNow, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
 import { readTerms } from '../tocsin/acks.ts';
 import { coverageOf, type Coverage } from '../../answers/coverage.ts';
+import { bundlePage } from './bundle-page.ts';
 import { answerCall } from './call.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
 
@@ -45,20 +47,22 @@ export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
 
 async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node } = modules;
-  const link = await verifyToken(node, c.req.param('token') ?? '');
-  if (link === 'unknown') return unknownLink(c);
-  if (link === 'behind') {
+  const verified = await verifyToken(node, c.req.param('token') ?? '');
+  if (verified === 'unknown') return unknownLink(c);
+  if (verified === 'behind') {
     c.header('Retry-After', '1');
     return notice(c, 503, 'Try again', 'This node is catching up, or has no leader.');
   }
-  if (link === 'expired') {
+  if (verified === 'expired') {
     return notice(c, 410, 'This link has expired', 'It works for 24 hours. Use a newer message.');
   }
-  const covered = (): Promise<Coverage> =>
-    c.get('work').steps(coverageOf(node.view().state, logTimeNow(node), link));
+  let link: AckLink = { ...verified, part: c.req.query('part') };
+  const listsBundle = isBundleLink(link) && link.part === undefined;
+  const covered = (part = link.part): Promise<Coverage> =>
+    c.get('work').steps(coverageOf(node.view().state, logTimeNow(node), { ...link, part }));
   let answerInDip: AnswerInDip | undefined = undefined;
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
-    const coverage = await covered();
+    const coverage = await covered(listsBundle ? ALL_ALERTS : link.part);
     if (coverage.hasLeft) return notice(c, 410, 'This link no longer works', HAS_LEFT_TEXT);
     if (coverage.alerts.length === 0 && coverage.hasReplaced) {
       const text =
@@ -75,11 +79,13 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
         endedPage(shown, answerInDip),
         hasTakenEffect(outcome, answerInDip) ? 200 : 410,
       );
-    return c.html(await c.get('work').steps(ackPage(shown)), status);
+    return c.html(await c.get('work').steps((listsBundle ? bundlePage : ackPage)(shown)), status);
   };
   if (c.req.method !== 'POST') return show('asked');
   const form = await formBody(c, FORM_BYTES_MAX);
   if (!form.ok) return show({ problem: form.message }, form.status);
+  // The button of ntfy posts no part, and so answers only what the bundle has named.
+  if (listsBundle) link = { ...link, part: form.value('part') || undefined };
   const action = form.value('action');
   if (action === 'take' || action === 'escalate' || action === 'silence')
     return show(...(await takeOtherAction(c, modules, link, action, form.value('shown'))));
@@ -93,7 +99,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
   if (!terms.ok) return show({ problem: terms.message }, 400);
   const { inDip, isPaused } = await covered();
-  const { refusal } = await takeAnswer(modules, {
+  const { refusal, text } = await takeAnswer(modules, {
     link,
     action: 'acknowledge',
     channel: 'link',
@@ -106,7 +112,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   }
   if (inDip.length > 0)
     answerInDip = { hasEndedPause: isPaused, durationMs: terms.value.durationMs };
-  return show('posted');
+  return show(listsBundle ? { done: text } : 'posted');
 }
 
 /** Whether a request has changed something although none of the link's alerts fires, as an answer during a dip does. */
@@ -126,7 +132,7 @@ async function takeOtherAction(
   action: 'take' | 'escalate' | 'silence' | 'close',
   shown: string,
 ): Promise<readonly [Exclude<Outcome, string>, ContentfulStatusCode]> {
-  const id = `${link.notification} ${link.decidedAt} ${action} ${shown}`;
+  const id = `${link.notification} ${link.decidedAt} ${action} ${shown}${link.part ?? ''}`;
   const { refusal, result, text } = await takeAnswer(modules, {
     link,
     action,

@@ -17,6 +17,7 @@ import {
   type Outcome,
 } from '../../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { messageOfAttempt } from '../../../projections/bundles/bundles.ts';
 import { receiptFor } from '../../../projections/notifications/notifications.ts';
 import { isDetached } from '../../../projections/notifications/superseded.ts';
 import { hasRule } from '../../../projections/rules.ts';
@@ -121,18 +122,18 @@ export class Dispatcher {
     if (outcomes.length > 0) this.#modules.report(outcomes);
   }
 
-  /** Sends the notification of a committed attempt, unless the fold ignored the attempt. */
+  /** Sends the notification or the bundle of a committed attempt, unless the fold ignored the attempt. */
   start(attempt: Attempt): void {
-    const id = attempt.notification;
-    const notification = get(this.#modules.state().notifications, id);
-    if (notification === undefined || !this.#isOpen(id, attempt.try)) return;
+    const message = messageOfAttempt(this.#modules.state(), attempt);
+    if (message === undefined) return;
+    const [id, notification] = message;
+    const { integration, tries } = notification;
     const cancel = new Canceller();
-    const { integration } = notification;
-    this.#underWay.set(attemptKey(id, attempt.try), { integration, cancel });
+    this.#underWay.set(attemptKey(id, tries), { integration, cancel });
     this.#waiting.push(() => {
       // Read the row again, because an edit may have given the integration another key while the attempt waited.
       const current = get(this.#modules.state().notifications, id);
-      void this.#send(id, current?.tries === attempt.try ? current : notification, cancel);
+      void this.#send(id, current?.tries === tries ? current : notification, cancel);
     });
     if (this.#begunCount === 0) this.#begin();
     else if (this.#mayBegin()) this.#beginOne();

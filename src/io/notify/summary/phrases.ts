@@ -56,6 +56,20 @@ export interface Extent {
   readonly characters: number;
 }
 
+/** Returns the text of the first extent that fits, or else the text of the last extent. */
+export function firstFitting(
+  extents: readonly Extent[],
+  textOf: (extent: Extent) => string,
+  fits: (text: string) => boolean,
+): string {
+  let text = '';
+  for (const extent of extents) {
+    text = textOf(extent);
+    if (fits(text)) break;
+  }
+  return text;
+}
+
 export function* listingOf(alerts: readonly NotifiedAlert[]): Steps<Listing> {
   const kinds = new Map<string, Kind>();
   for (const alert of alerts) {

@@ -7,12 +7,13 @@ import { sendsMessages } from '../../../projections/notifications/notices.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
+import { bundleSummaryOf } from './bundle.ts';
 import { hasAlertWithPolicy } from './paged-alerts.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsShortSms } from '../twilio/sms.ts';
-import { NAMED_MAX, type Extent } from './phrases.ts';
+import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
 import { PROBLEM_MAX } from '../../lib/text/problem-text.ts';
 import type { Summarized } from './sections.ts';
 import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
@@ -70,6 +71,8 @@ export function usesSummary(type: string, notification: Notification, state?: St
 
 /** Each text is worded only when a template reads it. */
 export function* summaryOf(delivery: Summarized): Steps<Summary> {
+  const bundle = delivery.notification.onCall?.bundle;
+  if (bundle !== undefined) return yield* bundleSummaryOf(delivery, bundle);
   const story = yield* storyOf(delivery);
   const { firing, leading, notification, phrases, topic } = story;
   const word = (story.owners && OWNED_TAGS[notification.reason]) || topic.toUpperCase();
@@ -91,20 +94,6 @@ export function* summaryOf(delivery: Summarized): Steps<Summary> {
 
 function inSentences(lines: readonly string[]): string {
   return lines.map((line, i) => (i < lines.length - 1 ? sentence(line) : line)).join(' ');
-}
-
-/** Returns the text of the first extent that fits, or else the text of the last extent. */
-function firstFitting(
-  extents: readonly Extent[],
-  textOf: (extent: Extent) => string,
-  fits: (text: string) => boolean,
-): string {
-  let text = '';
-  for (const extent of extents) {
-    text = textOf(extent);
-    if (fits(text)) break;
-  }
-  return text;
 }
 
 /** Returns the sentence that says how to stop the pages of an alert that keeps returning, if the message is such a page. */

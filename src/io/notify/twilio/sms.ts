@@ -3,6 +3,7 @@
  * any other character is used.
  */
 
+import { BUNDLE } from '../../../commands/notifications/decisions.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { fits, withDots, type TextLimit } from '../../lib/text/truncate.ts';
@@ -40,7 +41,9 @@ export function wholeSms(text: string, texts: NotificationTexts, ending: string)
 export function shortSms(text: string, texts: NotificationTexts, ending: string): string {
   const plain = withoutTypography(text);
   const isGsm = GSM.test(plain);
-  const least = (texts.data.Tocsin?.ackURL?.length ?? 0) + WORDS_MIN + ending.length;
+  // A bundle must name every set of alerts that its code answers.
+  const words = texts.data.NotificationReason === BUNDLE ? BODY_MAX : WORDS_MIN;
+  const least = (texts.data.Tocsin?.ackURL?.length ?? 0) + words + ending.length;
   const limit: TextLimit = {
     max:
       Math.min(BODY_MAX, Math.max(least, isGsm ? SHORT_MAX.gsm : SHORT_MAX.other)) - ending.length,

@@ -203,5 +203,7 @@ const GIVEN_UP: Readonly<Record<EventOf<'replaced'>['cause'], string>> = {
   'escalation paused': 'its escalation has paused',
   'notice outdated': 'the notice is outdated',
   'off call': 'its person is no longer on call',
+  'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
+  'bundle failed': 'the notifications of this bundle wait for a new bundle',
   'integration gone': 'its receiver no longer has this channel',
 };

@@ -284,6 +284,8 @@ export const GIVEN_UP = {
   'escalation paused': 'the escalation has paused',
   'notice outdated': 'the notice is outdated',
   'off call': 'the person is no longer on call',
+  'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
+  'bundle failed': 'the notifications of this bundle wait for a new bundle',
   'integration gone': 'the receiver no longer has this channel',
 } as const;
 

@@ -66,6 +66,8 @@ const CAUSES = Object.keys({
   'escalation paused': true,
   'off call': true,
   'notice outdated': true,
+  'alerts changed': true,
+  'bundle failed': true,
   suspended: true,
   'by hand': true,
   'hold ended': true,

@@ -24,13 +24,13 @@ import {
   type Attempt,
   type Outcome,
 } from '../../../commands/notifications/delivery.ts';
+import { messageOfAttempt } from '../../../projections/bundles/bundles.ts';
 import { AttemptQueue, type SendLimits } from '../../../projections/notifications/attempt-queue.ts';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
 import { nextCommands, nextWakeAt, type NextOptions } from '../../../projections/next-commands.ts';
 import { readableCommands } from '../../../projections/readable-commands.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
-import { get } from '../../../projections/store/table.ts';
 import {
   changedTimers,
   nextTimer,
@@ -275,12 +275,13 @@ export class VirtualLeader {
    * Returns the attempt with its modelled outcome. Returns nothing if the fold ignored the attempt, because a decision
    * in the same entry replaced its notification.
    */
-  #begin({ notification: id, try: tries }: Attempt): readonly OpenAttempt[] {
+  #begin(attempt: Attempt): readonly OpenAttempt[] {
     const { log, outcomes } = this.#modules;
-    const notification = get(log.state.notifications, id);
-    if (notification?.status !== 'trying' || notification.tries !== tries) return [];
+    const message = messageOfAttempt(log.state, attempt);
+    if (message === undefined) return [];
+    const [id, notification] = message;
     const begun: ModelledAttempt = { id, notification, at: this.#actsAt };
-    const outcome: Outcome = { ...triedBy(id, tries), ...outcomes(begun) };
+    const outcome: Outcome = { ...triedBy(id, notification.tries), ...outcomes(begun) };
     const [beginsAt, endsAt] = [this.#actsAt, this.#actsAt + outcome.tookMs];
     return [{ outcome, integration: notification.integration, beginsAt, endsAt }];
   }

@@ -23,6 +23,7 @@ import { matcherText } from '../../../../commands/matchers.ts';
 import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
 import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts';
+import { hasOwnTemplate } from '../../../../projections/bundles/allowances.ts';
 import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
@@ -256,6 +257,8 @@ function integrationListsOf(integrations: Receiver['integrations'], names: Pseud
     const destination = names.of('destination', destinationOf(integration));
     const settings = {
       ...channelTraits(type)?.redactedSettings(destination),
+      // The fold bundles no messages of a channel that has its own template.
+      ...(channelTraits(type)?.isBundled && hasOwnTemplate(integration) && { message: 'redacted' }),
       send_resolved: sendResolved,
       send_acknowledged: sendAcknowledged,
       after: optionalDuration(afterMs),

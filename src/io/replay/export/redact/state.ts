@@ -190,7 +190,9 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
   groupText(text, { groups }, { group, reason }) {
     // This notice belongs to no group, but its text has the labels of a group.
     if (isAckNotice(reason) || reason === ACK_ENDED) return MANY_GROUPS_TEXT;
-    return reason === 'digest' || reason === 'shift' ? text : groups(group).text;
+    return reason === 'digest' || reason === 'shift' || reason === 'bundle'
+      ? text
+      : groups(group).text;
   },
   groupLabels: labels,
   receiver: field.receiver,
@@ -198,8 +200,12 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
   alerts: { fingerprint, labels, annotations: emptyList, generatorUrl: emptyString },
   ...field.FIRING_AND_RESOLVED,
   key: { notification: keep },
+  bundle: keep,
+  carries: keep,
+  unnamed: fingerprints,
   node: field.node,
   onCall: {
+    bundle: { sets: { author: field.person, examples: fingerprints } },
     escalation: field.escalation,
     schedule: field.schedule,
     person: field.person,
@@ -264,6 +270,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   }),
   reviewTimers: timersOf(field.schedule),
   followed: tableOf(keep, { receipt: omit }),
+  allowances: tableOf(integration, {}),
   digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
   groups: tableOf(groupKey, GROUP),
   silences: tableOf(keep, field.SILENCE),
@@ -332,6 +339,7 @@ const TIMER_IDS: Readonly<Record<string, StringRedactor | null>> = {
   ack: fingerprint,
   overrides: field.schedule,
   answer: keep,
+  allowance: integration,
   message: null,
   imported: null,
   session: null,

@@ -353,6 +353,8 @@ const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
   'escalation paused': 'its escalation has paused',
   'notice outdated': 'the notice is outdated',
   'off call': 'its person is no longer on call',
+  'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
+  'bundle failed': 'the notifications of this bundle wait for a new bundle',
 };
 
 /** A notification was given up before it was delivered. */

@@ -1,0 +1,144 @@
+/**
+ * Folds the attempts and outcomes of bundles.
+ *
+ * The attempt of a waiting notification takes along all other notifications that wait for the same allowance. The fold
+ * creates one further notification, the bundle, and only the bundle is sent. So links, codes, buttons and the polling of a
+ * status work for a bundle as for any other message.
+ *
+ * A bundle has one attempt, and each of its notifications gets the outcome of that attempt. After a failure they wait
+ * again, and leave in a new bundle. So a code never answers other alerts than its message named.
+ */
+
+import type { Attempt, Outcome } from '../../commands/notifications/delivery.ts';
+import { markFailed } from '../alerts/groups.ts';
+import { oweNotification } from '../notifications/creation.ts';
+import {
+  attempt,
+  outcome,
+  outcomeInBundle,
+  replaceNotification,
+} from '../notifications/notifications.ts';
+import { NOTICE_OUTDATED, withoutOutdated } from '../notifications/superseded.ts';
+import { withoutDeadline } from '../on-call/fallbacks.ts';
+import { wake } from '../on-call/pauses.ts';
+import type { Notification, State } from '../state.ts';
+import { compareStrings } from '../store/compare-strings.ts';
+import { sortInSteps, type Steps } from '../store/steps.ts';
+import { get } from '../store/table.ts';
+import type { Transaction } from '../transaction.ts';
+import type { GivenUp } from '../transitions.ts';
+import { allowanceKindOf, bundlingIntegration, recordDeparture } from './allowances.ts';
+import { bundleContent, bundledAlertsOf, type BundledAlert } from './contents.ts';
+
+const OVERTAKEN: GivenUp = { cause: 'alerts changed', replacedBy: null };
+
+export type NotificationEntry = readonly [id: string, row: Notification];
+
+/** Whether a notification is owed, and will leave with the next bundle of its integration. */
+export function isWaitingForBundle(row: Notification | undefined): boolean {
+  return row?.status === 'owed' && row.waitsUntil !== undefined;
+}
+
+/** Returns a text that is equal exactly for the waiting notifications that leave in the same bundle. */
+export function bundleKeyOf(row: Notification): string {
+  return `${allowanceKindOf(row)} ${row.integration}`;
+}
+
+/**
+ * Returns the message to send for a committed attempt: its notification, or the bundle that carries its notification.
+ * Returns undefined if the fold has ignored the attempt, or if the attempt has already ended.
+ */
+export function messageOfAttempt(
+  { notifications }: Pick<State, 'notifications'>,
+  { notification, try: tries }: Attempt,
+): NotificationEntry | undefined {
+  const own = get(notifications, notification);
+  if (own?.status !== 'trying' || own.tries !== tries || own.carries !== undefined)
+    return undefined;
+  const id = own.bundle ?? notification;
+  const row = get(notifications, id);
+  return row && [id, row];
+}
+
+/** Folds the start of an attempt. A bundle of one notification is sent as that notification. */
+export function* attemptOrBundle(tx: Transaction, command: Attempt): Steps<void> {
+  const row = tx.get('notifications', command.notification);
+  const isNext = row !== undefined && isWaitingForBundle(row) && command.try === row.tries + 1;
+  // An edit may have turned bundles off since the notification began to wait.
+  if (!isNext || bundlingIntegration(tx, row) === undefined) return attempt(tx, command);
+  const ids: string[] = [];
+  const rows: Notification[] = [];
+  const alerts: BundledAlert[] = [];
+  for (const [id, waiting] of yield* waitingWith(tx, row)) {
+    yield* tx.yieldWithTimers('foldTimers');
+    const current = withoutOutdated(tx, waiting);
+    const own = current === null ? [] : yield* bundledAlertsOf(tx, current);
+    if (own.length === 0) {
+      yield* giveUp(tx, id, waiting, current === null ? NOTICE_OUTDATED : OVERTAKEN);
+      continue;
+    }
+    ids.push(id);
+    rows.push(waiting);
+    for (const each of own) alerts.push(each);
+  }
+  const [first, ...others] = rows;
+  // If the notification of this attempt was given up, the leader sends nothing. The others leave with a later attempt.
+  if (first === undefined || !ids.includes(command.notification)) return;
+  recordDeparture(tx, row);
+  if (others.length === 0) return attempt(tx, command);
+  const bundle = tx.newNotificationId();
+  const content = { ...(yield* bundleContent(tx, [first, ...others], alerts)), carries: ids };
+  const isCopy = rows.some(({ uncertain }) => uncertain);
+  oweNotification(tx, bundle, content, { doubt: undefined, repeatIntervalMs: 0, isCopy });
+  attempt(tx, { ...command, notification: bundle, try: 1 });
+  for (const [i, id] of ids.entries()) {
+    yield* tx.yieldWithTimers('attemptTimers');
+    attempt(tx, { ...command, notification: id, try: (rows[i]?.tries ?? 0) + 1 }, bundle);
+  }
+}
+
+/** Returns the notifications that wait for the same bundle as `row`, the oldest first. */
+function* waitingWith(tx: Transaction, row: Notification): Steps<readonly NotificationEntry[]> {
+  const key = bundleKeyOf(row);
+  const waiting = yield* tx.selected(
+    'notifications',
+    (each) => isWaitingForBundle(each) && bundleKeyOf(each) === key,
+  );
+  return yield* sortInSteps(
+    [...waiting],
+    ([a, rowA], [b, rowB]) => rowA.decidedAt - rowB.decidedAt || compareStrings(a, b),
+  );
+}
+
+/** Gives up a waiting notification. Its group has not told the integration, so the next tick decides again. */
+function* giveUp(tx: Transaction, id: string, row: Notification, why: GivenUp): Steps<void> {
+  replaceNotification(tx, id, why);
+  const group = tx.get('groups', row.group);
+  if (group === undefined) return;
+  tx.put('groups', row.group, withoutDeadline(group, row.integration));
+  yield* markFailed(tx, row.group, row.integration, id);
+}
+
+/** Folds the outcome of an attempt. The outcome of a bundle applies to each notification that the bundle carries. */
+export function* outcomeOfMessage(tx: Transaction, command: Outcome): Steps<void> {
+  const { notification: bundle, receipt: _receipt, ...shared } = command;
+  const before = tx.get('notifications', bundle);
+  yield* outcome(tx, command);
+  if (before?.carries === undefined || tx.get('notifications', bundle) === before) return;
+  for (const id of before.carries) {
+    yield* tx.yieldWithTimers('foldTimers');
+    const row = tx.get('notifications', id);
+    if (row?.bundle !== bundle) continue;
+    yield* outcomeInBundle(tx, row, { ...shared, notification: id, try: row.tries });
+  }
+}
+
+/**
+ * Makes the leader decide again about each escalation whose page waits for a bundle. Called at the end of an entry that has
+ * set a silence. Otherwise a person who silences a storm would still get its next bundle, because the fold evaluates no
+ * silences.
+ */
+export function* reviewWaitingPages(tx: Transaction): Steps<void> {
+  for (const { group } of (yield* tx.selected('notifications', isWaitingForBundle)).values())
+    yield wake(tx, group);
+}

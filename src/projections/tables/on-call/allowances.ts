@@ -1,0 +1,34 @@
+/** The table of the allowances that are not full, keyed by the key of a person's integration. */
+
+import { entries, type Table } from '../../store/table.ts';
+import { keyed, section } from '../layout.ts';
+
+/** How many messages an integration may still send singly and at once. Both times are log times. */
+export interface Allowance {
+  /** When the integration will have regained its whole allowance. */
+  readonly fullAt: number;
+  /** When the integration last sent a single message or a bundle. */
+  readonly lastAt: number;
+}
+
+/** An allowance that is absent is full. */
+export interface Allowances {
+  readonly pages?: Allowance;
+  /** The allowance for quiet messages about alerts, and for resolutions. */
+  readonly quiet?: Allowance;
+  /** When the row is removed, which is also the time of its timer in `foldTimers`. */
+  readonly wakeAt: number;
+}
+
+export const ALLOWANCES = {
+  ...keyed<Allowances>(),
+  counted: 'with rows',
+  section: section(
+    'ALLOWANCES',
+    ({ allowances }: { readonly allowances: Table<Allowances> }) => entries(allowances),
+    [
+      { title: 'INTEGRATION', cell: ([key]) => key },
+      { title: 'FULL-AT', cell: ([, { wakeAt }], timeText) => timeText(wakeAt) },
+    ],
+  ),
+} as const;

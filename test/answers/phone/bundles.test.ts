@@ -1,0 +1,125 @@
+/** What a bundle says, and what its code and its link answer. */
+
+import { describe, expect, test } from 'vitest';
+import { NOON } from '../../http/harness.ts';
+import { ANA, EXTERNAL, PhoneDesk } from './phone-desk.ts';
+
+/** Five single pages have used up ana's allowance. Then these alerts fire, and a minute passes. */
+async function bundled(alerts: readonly object[], keys = '') {
+  const phone = await PhoneDesk.open(keys);
+  for (const name of 'VWXYZ') await phone.fire(name);
+  const acked = await phone.desk.post('/tocsin/v1/acks', {
+    filter: '{alertname=~"[V-Z]"}',
+    author: 'x',
+  });
+  expect(acked.status).toBe(200);
+  const endsAt = new Date(NOON + 100 * 3_600_000).toISOString();
+  const annotations = { summary: 'no answer to <ping>' };
+  await phone.desk.post(
+    '/api/v2/alerts',
+    alerts.map((labels) => ({ labels, annotations, endsAt })),
+  );
+  await phone.notify();
+  await phone.desk.clock.advance(60_000);
+  await phone.notify();
+  const text = phone.twilio.textsTo(ANA).at(-1) ?? '';
+  const acknowledged = async () => (await phone.acks()).filter((each) => !/^[V-Z]/.test(each));
+  return { phone, text, acknowledged, path: /\/ack\/\w+/.exec(text)?.[0] ?? '' };
+}
+
+const HOSTS = ['a', 'b', 'c', 'd'].map((host) => ({
+  alertname: 'HostDown',
+  severity: 'critical',
+  host,
+}));
+const SEVEN_SETS = [
+  ...HOSTS,
+  ...['One', 'Two', 'Three', 'Four'].map((alertname) => ({ alertname, severity: 'critical' })),
+  ...['Slow', 'Late'].map((alertname) => ({ alertname, severity: 'warning' })),
+];
+
+const post = (phone: PhoneDesk, path: string, form: Record<string, string> = {}) =>
+  phone.desk.request(path, { method: 'POST', body: new URLSearchParams(form) });
+
+describe('the text of a bundle', () => {
+  test('gives the number of alerts, and names and counts each set', async () => {
+    const { text } = await bundled([
+      ...HOSTS,
+      { alertname: 'DatabaseDown', severity: 'critical', host: 'db-1' },
+    ]);
+    expect(
+      text
+        .replace(/\w{54}/, 'TOKEN')
+        .replace(/\d{6}/, 'CODE')
+        .split('\n'),
+    ).toEqual([
+      'FIRING (5)',
+      'DatabaseDown on db-1 (critical): no answer to <ping>',
+      expect.stringMatching(/^4 alerts: HostDown on \w, \w, \w and 1 more \(critical\): no answer/),
+      `Ack: ${EXTERNAL}/ack/TOKEN`,
+      'Reply CODE to acknowledge',
+    ]);
+  });
+
+  test('names all five sets however long their names are', async () => {
+    const names = [1, 2, 3, 4, 5].map((i) => `Alert${i}${'x'.repeat(60)}`);
+    const { text } = await bundled(names.map((alertname) => ({ alertname })));
+    for (const name of names) expect(text).toContain(name);
+  });
+
+  test('of a call says what a key leaves out', async () => {
+    const { phone } = await bundled(SEVEN_SETS, 'type: call');
+    const { twiml } = phone.twilio.calls.at(-1);
+    expect(twiml).toContain('10 alerts are firing.');
+    expect(twiml).toContain('2 more alerts firing, which a key does not cover.');
+  });
+});
+
+describe('an answer to a bundle', () => {
+  test('by its code covers only the named sets, and the reply says so', async () => {
+    const { acknowledged, phone, text } = await bundled(SEVEN_SETS);
+    expect(text).toContain('2 more alerts firing, see the link.');
+    await phone.lead();
+    expect(await phone.text(ANA, phone.twilio.codeOf(ANA))).toContain(
+      'Acknowledged by ana. 2 other alerts keep escalating.',
+    );
+    expect(await acknowledged()).toHaveLength(8);
+    expect(String(await acknowledged())).not.toMatch(/Slow|Late/);
+  });
+
+  test('by the button of ntfy, which posts no form, covers only the named sets', async () => {
+    const { acknowledged, path, phone } = await bundled(SEVEN_SETS);
+    expect((await post(phone, path)).text).toContain('2 alerts to acknowledge');
+    expect(await acknowledged()).toHaveLength(8);
+  });
+
+  test('on its page covers one alert, one set, or all alerts', async () => {
+    const { acknowledged, path, phone } = await bundled(SEVEN_SETS);
+    const { text } = await phone.desk.get(path);
+    expect(text).toContain('10 alerts to acknowledge');
+    expect(text).toContain('no answer to &#60;ping&#62;');
+    const partOf = (label: string) => new RegExp(`part=([\\w-]+)">${label}`).exec(text)?.[1] ?? '';
+    await post(phone, path, { part: partOf('Slow') });
+    expect(String(await acknowledged())).toMatch(/^Slow[^,]*$/);
+    await post(phone, path, { part: partOf('4 alerts: HostDown') });
+    expect(await acknowledged()).toHaveLength(5);
+    expect((await post(phone, path, { part: 'all' })).text).toContain(
+      'All alerts are acknowledged',
+    );
+    expect(await acknowledged()).toHaveLength(10);
+  });
+
+  test('cannot choose an alert that the bundle did not have', async () => {
+    const { acknowledged, path, phone } = await bundled(HOSTS.slice(1).concat({ alertname: 'B' }));
+    await phone.fire('Later');
+    const all = (await phone.desk.get('/api/v2/alerts?filter=alertname=Later')).json();
+    await post(phone, path, { part: all[0].fingerprint });
+    expect(await acknowledged()).toEqual([]);
+  });
+
+  test('has the other actions on the page of a part', async () => {
+    const { path, phone } = await bundled(SEVEN_SETS);
+    const { text } = await post(phone, `${path}?part=all`, { action: 'escalate', shown: '1' });
+    expect(text).toContain('Escalated to ben.');
+  });
+});

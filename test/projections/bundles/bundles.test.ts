@@ -1,0 +1,217 @@
+/** A storm reaches a person's phone as a few single pages, and then as one bundle a minute. */
+
+import { describe, expect, it } from 'vitest';
+import { labelValue } from '../../../src/commands/labels.ts';
+import { entries } from '../../../src/projections/store/table.ts';
+import { fold, pageBytes } from '../../support/scenario-fold.ts';
+import { ack, end, MINUTE } from '../on-call/desk.ts';
+import {
+  channel,
+  got,
+  lastRow,
+  pages,
+  problem,
+  SMS,
+  storm,
+  stormConfig,
+  stormDesk,
+} from './storm-desk.ts';
+
+const statuses = (desk) =>
+  [...entries(desk.state.notifications)].flatMap(([, row]) => (row.bundle ? row.status : []));
+
+describe('the allowance', () => {
+  it('sends five pages at once, and the others together a minute later', () => {
+    const desk = storm(stormDesk(), 0, 20).at('10:00');
+    expect(got(desk)).toEqual([...pages(5, '0:00'), '1:00 bundle of 15']);
+    expect(statuses(desk)).toEqual(Array(15).fill('delivered'));
+    expect(pageBytes(fold(desk.log).state)).toEqual(pageBytes(desk.state));
+  });
+
+  it('places two calls at once', () => {
+    const integrations = [channel('twilio', { type: 'call' })];
+    const desk = storm(stormDesk(stormConfig({ integrations })), 0, 20).at('10:00');
+    expect(got(desk)).toEqual([...pages(2, '0:00'), '1:00 bundle of 18']);
+  });
+
+  it('regains one page every three minutes, and sends a bundle of one as a page', () => {
+    const desk = storm(stormDesk(), 0, 6).at('3:00');
+    storm(desk, 6, 9).at('4:10');
+    storm(desk, 9, 10).at('5:30');
+    expect(got(desk)).toEqual([
+      ...pages(5, '0:00'),
+      '1:00 page',
+      '3:00 page',
+      '4:00 bundle of 2',
+      '5:00 page',
+    ]);
+  });
+
+  it('lets a page leave at once if the last message is over a minute old', () => {
+    const desk = storm(storm(stormDesk(), 0, 5).at('1:30'), 5, 6);
+    expect(got(desk).at(-1)).toBe('1:30 page');
+  });
+
+  it('is full again after a quarter of an hour, and leaves no row', () => {
+    const desk = storm(stormDesk(), 0, 5);
+    for (let i = 0; i < 5; i++) ack(desk, problem(i));
+    expect(desk.at('15:00').state.allowances.size).toBe(0);
+    expect(got(storm(desk, 5, 10)).slice(5)).toEqual(pages(5, '15:00'));
+  });
+
+  it('is not used up by the ticks of a page that a channel does not take', () => {
+    const route = { ...stormConfig().route, groupIntervalMs: 5_000 };
+    const desk = stormDesk(stormConfig({}, { route })).answers(SMS, ...Array(40).fill(500));
+    storm(desk, 0, 1).at('1:00').answers(SMS).at('1:10');
+    expect(got(storm(desk, 1, 5)).slice(1)).toEqual(pages(4, '1:10'));
+  });
+
+  it('does not let the ticks of a group prolong the wait of its page', () => {
+    const route = { ...stormConfig().route, groupIntervalMs: 25_000 };
+    const desk = storm(stormDesk(stormConfig({}, { route })), 0, 8).at('3:00');
+    expect(got(desk).slice(5)).toEqual(['1:00 bundle of 3']);
+  });
+
+  it('of resolutions is separate, and its bundle is quiet', () => {
+    const integrations = [channel('ntfy', {}, { sendResolved: true })];
+    const desk = storm(stormDesk(stormConfig({ integrations })), 0, 20).at('2:00');
+    for (let i = 0; i < 20; i++) end(desk, problem(i));
+    storm(desk.at('5:30'), 20, 21).at('6:00');
+    expect(got(desk, 'ana/ntfy[0]').slice(6)).toEqual([
+      ...pages(5, '5:00'),
+      '5:30 page',
+      '6:00 bundle of 15',
+    ]);
+    expect(lastRow(desk)).toMatchObject({
+      firing: [],
+      onCall: { isQuiet: true, bundle: { counts: { resolved: 15 } } },
+    });
+  });
+});
+
+describe('never bundled are', () => {
+  const template = '{{ .CommonLabels.alertname }}';
+  it.each([
+    ['a person with bundle: false', { sendsSingly: true }, SMS],
+    ['a webhook', { integrations: [channel('webhook')] }, 'ana/webhook[0]'],
+    ['an e-mail', { integrations: [channel('email')] }, 'ana/email[0]'],
+    ['a receiver', { isPerson: undefined }, SMS],
+    ['a fixed text', { integrations: [channel('twilio', { message: 'Wake up' })] }, SMS],
+    [
+      'a template in any key',
+      { integrations: [channel('ntfy', { topic: template })] },
+      'ana/ntfy[0]',
+    ],
+  ])('%s', (_, ana, integration) => {
+    expect(got(storm(stormDesk(stormConfig(ana)), 0, 9), integration)).toEqual(pages(9, '0:00'));
+  });
+
+  it('pages before the upgrade is finalized', () => {
+    expect(got(storm(stormDesk(stormConfig(), 10), 0, 9))).toEqual(pages(9, '0:00'));
+  });
+
+  it('pages by hand', () => {
+    const desk = storm(stormDesk(), 0, 9).at('0:10');
+    const labels = ['alertname', 'TocsinPage', 'id', 'p1', 'to', 'ana'];
+    desk.append({ kind: 'page', labels, to: 'ana', summary: 'help', author: 'ben' });
+    expect(got(desk).at(-1)).toBe('0:10 page');
+  });
+});
+
+describe('a bundle', () => {
+  const namesOf = (desk) =>
+    lastRow(desk).onCall.bundle.sets.map(({ count, examples: [first] }) => {
+      const { labels } = desk.notifications
+        .at(-1)
+        .alerts.find((each) => each.fingerprint === first);
+      return `${count} ${labelValue(labels, 'alertname')} ${labelValue(labels, 'env')}`.trim();
+    });
+
+  it('names five sets, the gravest first and then the smallest, and answers only these', () => {
+    const desk = storm(stormDesk(), 0, 25);
+    storm(desk, 30, 31, { alertname: 'Slow', severity: 'warning' });
+    storm(desk, 31, 34, { env: 'prod' });
+    storm(desk, 34, 36, { alertname: 'Odd', severity: 'whatever' });
+    storm(desk, 36, 37, { alertname: 'DatabaseDown' });
+    storm(desk, 37, 67, { alertname: 'Fire', severity: 'disaster' }).at('1:00');
+    expect(namesOf(desk)).toEqual(['30 Fire', '1 DatabaseDown', '2 Odd', '3 Down prod', '20 Down']);
+    const { firing, onCall, unnamed } = lastRow(desk);
+    expect([onCall.bundle.counts.open, firing.length, unnamed.length]).toEqual([57, 56, 1]);
+  });
+
+  it('has only the alerts that are still open', () => {
+    const desk = storm(stormDesk(), 0, 5);
+    storm(desk, 5, 9).at('0:30');
+    end(ack(desk, problem(5)), problem(6)).at('1:00');
+    expect(got(desk).at(-1)).toBe('1:00 bundle of 2');
+  });
+
+  it('is not sent after the person has silenced the storm', () => {
+    const desk = storm(stormDesk(), 0, 20).at('0:30');
+    desk.silence('s1', ['alertname=Down'], { until: '1:00:00' }).at('30:00');
+    expect(got(desk)).toEqual(pages(5, '0:00'));
+  });
+
+  it('stops no clock of an escalation', () => {
+    const desk = storm(stormDesk(), 0, 20).at('16:00');
+    expect(got(desk, 'ben/twilio[0]')).toEqual([...pages(5, '15:00'), '16:00 bundle of 15']);
+  });
+
+  it('survives a restart and a failover', () => {
+    const desk = storm(stormDesk(), 0, 20).at('0:20').dies().at('0:25').restarts().leads('node-2');
+    expect(got(storm(desk, 20, 22).at('2:00')).slice(5)).toEqual(['1:00 bundle of 17']);
+  });
+
+  it('is sent again, marked, if the leader died during its attempt', () => {
+    const desk = storm(stormDesk(), 0, 20).answers(SMS, 'dies after').at('1:05').leads('node-2');
+    expect(got(desk.at('2:00')).slice(5)).toEqual([
+      '1:00 bundle of 15',
+      '1:05 bundle of 15, marked',
+    ]);
+  });
+
+  it('that fails counts as one failure, and its pages leave in a new bundle with the pages that came since', () => {
+    const desk = storm(stormDesk(), 0, 20).answers(SMS, { retryAfterMs: 20_000 }).at('1:10');
+    expect([...entries(desk.state.failures)].map(([, { count }]) => count)).toEqual([1]);
+    expect(got(storm(desk, 20, 22).at('2:30')).slice(5)).toEqual(['1:20 bundle of 17']);
+  });
+});
+
+describe('the outcome of a bundle', () => {
+  const withFallback = () =>
+    stormDesk(stormConfig({ fallback: { receiver: 'backup', afterMs: MINUTE / 2 } }));
+  const fallbacks = (desk) => got(desk, 'backup/webhook[0]');
+
+  it('brings no fallback for the time that its pages have waited', () => {
+    expect(fallbacks(storm(withFallback(), 0, 20).at('10:00'))).toEqual([]);
+  });
+
+  it('brings the fallback and the next step of each page if it is a rejection', () => {
+    const desk = storm(withFallback(), 0, 8).answers(SMS, 400).at('1:00');
+    expect(fallbacks(desk)).toEqual(pages(3, '1:00'));
+    expect(got(desk, 'ben/twilio[0]')).toEqual(pages(3, '1:00'));
+  });
+
+  it.each([
+    ['delivered', 0],
+    ['rejected', 3],
+  ])('is polled once, and the status %s reaches each page', (result, fallen) => {
+    const desk = storm(withFallback(), 0, 8).answers(SMS, 'accepted').at('1:05');
+    expect([desk.state.followed.size, ...statuses(desk)]).toEqual([
+      1,
+      ...Array(3).fill('unconfirmed'),
+    ]);
+    const notification = desk.notifications.at(-1).id;
+    desk.append({
+      kind: 'outcome',
+      notification,
+      try: 1,
+      result,
+      status: 0,
+      detail: '',
+      tookMs: 1,
+    });
+    expect(statuses(desk)).toEqual(Array(3).fill(result));
+    expect(fallbacks(desk.at('5:00'))).toHaveLength(fallen);
+  });
+});
