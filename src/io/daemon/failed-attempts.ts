@@ -14,7 +14,8 @@ export function warnOfFailedAttempts({ transitions }: AppliedEntry, logger: Logg
   for (const transition of transitions) {
     if (transition.kind !== 'notification') continue;
     const { detail, id, outcome, row } = transition;
-    if (outcome === undefined) continue;
+    // A bundle is logged once, and not for each notification that it carries.
+    if (outcome === undefined || row.bundle !== undefined) continue;
     if (outcome.result === 'delivered') {
       if (!outcome.detail.includes(REFUSED_DETAIL) || !row.integration.includes('/email['))
         continue;

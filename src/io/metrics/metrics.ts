@@ -364,7 +364,8 @@ function countEntry(
     if (command.kind === 'observe') counts.observations.inc(command.ids.length);
   }
   for (const transition of transitions) {
-    if (transition.kind !== 'notification') continue;
+    // A bundle counts as one notification.
+    if (transition.kind !== 'notification' || transition.row.bundle !== undefined) continue;
     const integration = typeOf(transition.row.integration);
     alertmanager?.notified(integration, transition);
     if (transition.acceptance !== undefined) counts.accepted.inc({ integration });

@@ -23,6 +23,7 @@ import { readInstant } from './posted-override.ts';
 const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
   escalations: { ack_timeout: 'policyAckTimeouts' },
   schedules: { announce: 'shiftAnnouncements' },
+  people: { bundle: 'bundles' },
 };
 
 function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {
