@@ -79,6 +79,24 @@ export const notificationSchema = z.object({
     .describe(
       'The escalation step, fallback or digest of the notification, as in the key `tocsin` of a webhook.',
     ),
+  waitsUntil: optionalTime
+    .optional()
+    .describe(
+      'Present if the notification was beyond its allowance: until when it waits for a bundle at most.',
+    ),
+  bundle: z
+    .string()
+    .optional()
+    .describe('The id of the bundle that carried the notification in its last attempt.'),
+  carries: z
+    .number()
+    .optional()
+    .describe('For a bundle, the number of notifications that it carries.'),
+  unnamed: fingerprints
+    .optional()
+    .describe(
+      'For a bundle, the alerts that it only counts. `firing` has the alerts that it names.',
+    ),
 });
 
 export type NotificationAnswer = z.infer<typeof notificationSchema>;

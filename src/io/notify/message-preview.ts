@@ -40,11 +40,15 @@ interface MessagePreview {
   readonly problem: string | null;
 }
 
-/** Returns the preview, or null if there is no notification with this id. Never rejects. */
+/**
+ * Returns the preview, or null if there is no notification with this id. If a bundle has carried the notification, it is
+ * the preview of that bundle. Never rejects.
+ */
 export async function previewMessage(
-  { clusterId, externalUrl, id }: PreviewOptions,
+  { clusterId, externalUrl, id: asked }: PreviewOptions,
   { notifiers, state }: PreviewModules,
 ): Promise<MessagePreview | null> {
+  const id = get(state.notifications, asked)?.bundle ?? asked;
   const row = get(state.notifications, id);
   if (row === undefined) return null;
   const command = state.config?.command;
@@ -56,7 +60,7 @@ export async function previewMessage(
     return previewWithProblem(`${row.integration} is no longer part of the configuration`);
   }
   const alerts = row.alerts.length > 0 ? row.alerts : await runInSlices(alertsNow(state, row));
-  const missing = new Set([...row.firing, ...row.resolved]).size - alerts.length;
+  const missing = new Set(shownAlertsOf(row)).size - alerts.length;
   if (alerts.length === 0) return previewWithProblem('its alerts are forgotten');
   const delivery: Delivery = {
     id,
@@ -92,6 +96,11 @@ export async function previewMessage(
   }
 }
 
+/** Returns the fingerprints of the alerts from which a message is rendered. A bundle needs only its examples. */
+function shownAlertsOf({ firing, onCall, resolved }: Notification): readonly string[] {
+  return onCall?.bundle?.sets.flatMap(({ examples }) => examples) ?? [...firing, ...resolved];
+}
+
 function previewWithProblem(problem: string): MessagePreview {
   return { messages: [], isExact: false, missing: 0, problem };
 }
@@ -100,13 +109,10 @@ function previewWithProblem(problem: string): MessagePreview {
  * Looks up the alerts of a finished notification in the current state. Such a notification keeps only their
  * fingerprints.
  */
-function* alertsNow(
-  state: State,
-  { firing, resolved }: Notification,
-): Steps<readonly NotifiedAlert[]> {
-  const ended = new Set(resolved);
+function* alertsNow(state: State, row: Notification): Steps<readonly NotifiedAlert[]> {
+  const ended = new Set(row.resolved);
   const alerts: NotifiedAlert[] = [];
-  for (const fingerprint of [...firing, ...resolved]) {
+  for (const fingerprint of shownAlertsOf(row)) {
     const alert = get(state.alerts, fingerprint);
     yield;
     if (alert === undefined) continue;

@@ -18,6 +18,7 @@ import { INITIAL_STATE } from '../../projections/initial.ts';
 import { rowAt, rowsOf } from '../../projections/store/pages.ts';
 import { silenceStatus } from '../../projections/suppressors/silences.ts';
 import type { Alert, State } from '../../projections/state.ts';
+import { hasRule } from '../../projections/rules.ts';
 import { entries, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import type { Override } from '../../projections/tables/on-call/overrides.ts';
@@ -30,6 +31,7 @@ import type { Recording } from '../replay/recording/recording.ts';
 import { stateAt, stateBeforeLog, type StateAt } from '../replay/recording/state-at.ts';
 import { IntakeNotes } from './incident-intakes.ts';
 import { addInputs, isAlignedIn } from './incident-series.ts';
+import { sentAlertsOf } from './run-test.ts';
 
 /** The recorded inputs and deliveries of a range of the log. All times are epoch milliseconds. */
 export interface Incident {
@@ -53,6 +55,8 @@ export interface Incident {
   /** The overrides, oldest first. Some may lie outside the range. */
   readonly overrides: readonly RecordedOverride[];
   readonly tries: readonly RecordedAttempt[];
+  /** Whether the recorded cluster bundled the pages of people. */
+  readonly hasBundles: boolean;
   /** Sentences that describe what a test cannot reproduce. */
   readonly remarks: readonly string[];
 }
@@ -158,6 +162,7 @@ export async function readIncident(
     config: fileCommandOf(config),
     series: series.value,
     aligned,
+    hasBundles: hasRule(fold.state ?? begin.state, 'bundles'),
     ...notes.inputs(),
   });
 }
@@ -243,7 +248,7 @@ class IncidentNotes {
     return this.names.size + inputs + this.#acks.length;
   }
 
-  inputs(): Omit<Incident, 'aligned' | 'config' | 'from' | 'series' | 'to'> {
+  inputs(): Omit<Incident, 'aligned' | 'config' | 'from' | 'hasBundles' | 'series' | 'to'> {
     return {
       alerts: this.#alerts,
       definitions: [...this.#definitions.values()],
@@ -322,7 +327,7 @@ class IncidentNotes {
         this.#remarks.add('a person paged somebody by hand: a test cannot do that');
         return;
       case 'notification':
-        this.#noteTry(transition, at);
+        if (transition.row.bundle === undefined) this.#noteTry(transition, at, after);
         return;
       case 'config':
         if (this.#hasConfig) {
@@ -401,9 +406,12 @@ class IncidentNotes {
       wasAccepted,
     }: Extract<Transition, { readonly kind: 'notification' }>,
     at: number,
+    after: State | null,
   ): void {
     if (row.status === 'trying') {
-      const firing = row.alerts.filter(({ resolved }) => !resolved);
+      const firing = (after === null ? row.alerts : sentAlertsOf(after, row)).filter(
+        ({ resolved }) => !resolved,
+      );
       this.#sent.set(
         id,
         firing.map(({ labels }) => labels),

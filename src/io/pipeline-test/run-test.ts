@@ -13,7 +13,7 @@ import type { LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { Projection } from '../../projections/projection.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import { get } from '../../projections/store/table.ts';
-import type { Notification, State } from '../../projections/state.ts';
+import type { Notification, NotifiedAlert, State } from '../../projections/state.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import {
   delivering,
@@ -236,7 +236,8 @@ class RecordedLog implements VirtualLog {
   }
 
   #notificationOf({ id, notification }: ModelledAttempt, at: number): SentNotification {
-    const { alerts, integration, reason, receiver } = notification;
+    const { integration, reason, receiver } = notification;
+    const alerts = sentAlertsOf(this.state, notification);
     const labelsOf = (isResolved: boolean): readonly Labels[] =>
       alerts.filter(({ resolved }) => resolved === isResolved).map(({ labels }) => labels);
     return {
@@ -274,6 +275,7 @@ class RecordedLog implements VirtualLog {
         return;
       case 'notification': {
         const { id, row } = transition;
+        if (row.carries !== undefined) return;
         if (row.status === 'owed' || row.status === 'trying') this.#open.set(id, row);
         else this.#open.delete(id);
         return;
@@ -281,6 +283,16 @@ class RecordedLog implements VirtualLog {
       default:
     }
   }
+}
+
+/** Returns the alerts of a message whose attempt is running. A bundle has all the alerts that it names or counts. */
+export function sentAlertsOf(state: State, row: Notification): readonly NotifiedAlert[] {
+  if (row.carries === undefined) return row.alerts;
+  const listed = new Set([...row.firing, ...(row.unnamed ?? [])]);
+  const isQuiet = row.onCall?.isQuiet === true;
+  return row.carries
+    .flatMap((id) => get(state.notifications, id)?.alerts ?? [])
+    .filter(({ fingerprint, resolved }) => isQuiet || resolved || listed.delete(fingerprint));
 }
 
 function decisionOf(

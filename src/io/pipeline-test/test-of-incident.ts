@@ -68,7 +68,7 @@ export function testOfIncident(name: string, incident: Incident): PipelineTest {
     startAt,
     endMs,
     intervalMs,
-    hasBundles: false,
+    hasBundles: incident.hasBundles,
     series: placed.map(({ name: each, samples }) => ({ name: each, samples })),
     points: placed.flatMap(({ points }) => points).slice(0, POINTS_MAX),
     alerts: alerts.map(({ from: firesAt, labels, to: endsAt }) => {

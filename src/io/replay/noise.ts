@@ -56,7 +56,7 @@ export interface NoiseRow extends Partial<PeopleCounts> {
    * longer `for` would not help.
    */
   quietForMs: number | null;
-  /** The number of notifications that were delivered. */
+  /** The number of notifications that were delivered. A bundle counts once, here and in the other columns. */
   notified: number;
   /** The number of messages whose first attempt failed. Further attempts with the same content are not counted. */
   failed: number;
@@ -117,6 +117,8 @@ export class Noise {
 
   /** The recent decisions that have already been counted in `pages`, keyed by person, group and log index. */
   readonly #paged = new Set<string>();
+  /** The rows in which the bundle of the last outcome has been counted. The outcomes of one bundle follow each other. */
+  #bundle = { id: '', counted: new Set<RowTotals>(), paged: new Set<RowTotals>() };
   #hasPeople = false;
   /** When old episodes were last forgotten. To do so at each resolution would cost the square of a storm. */
   #forgotAt = 0;
@@ -301,15 +303,25 @@ export class Noise {
     const isPage =
       page !== undefined && result === 'delivered' && this.#isNewPage(event, page.person);
     this.#hasPeople ||= person !== undefined;
-    for (const { people, row } of this.#rowsOf(labels, [receiverOf(integration)], at, person)) {
+    if (event.bundle !== this.#bundle.id)
+      this.#bundle = { id: event.bundle ?? '', counted: new Set(), paged: new Set() };
+    const { counted, paged } = this.#bundle;
+    for (const totals of this.#rowsOf(labels, [receiverOf(integration)], at, person)) {
+      const { people, row } = totals;
+      // A bundle is one message and one page, however many notifications it carries.
+      if (isPage && !paged.has(totals)) {
+        paged.add(totals);
+        people.pages++;
+        if (isAsleep) people.nightPages++;
+      }
+      if (counted.has(totals)) continue;
+      counted.add(totals);
       if (isFirstFailure) row.failed++;
       if (result === 'unknown') row.uncertain++;
       if (result !== 'delivered') continue;
       row.notified++;
       if (isNeedless) row.needless++;
       if (isAsleep) row.asleep++;
-      if (isPage) people.pages++;
-      if (isPage && isAsleep) people.nightPages++;
     }
   }
 

@@ -7,6 +7,7 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { definitionKey } from '../../../commands/config/definitions.ts';
+import { isWaitingForBundle } from '../../../projections/bundles/bundles.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { Notification, State } from '../../../projections/state.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -52,7 +53,7 @@ export function messageCommand(io: CommandIo): Command {
 const HELP = `
 tocsin explain shows the index of a log entry as #47. The command renders the text again, from the
 alerts, templates and configuration at the time when the notification was decided. Secrets are
-hidden, and long texts are shortened.
+hidden, and long texts are shortened. For a notification that a bundle carried, it shows the bundle.
 
 Exit codes:
   0  success
@@ -98,7 +99,8 @@ async function printMessages(
 ): Promise<ExitCode> {
   const ids = id === null ? await notificationsAt(recording, index) : [id];
   const exits: ExitCode[] = [];
-  for (const each of ids) exits.push(await printMessage(recording, each, format, io));
+  const shown = new Set<string>();
+  for (const each of ids) exits.push(await printMessage(recording, each, format, io, shown));
   if (ids.length > 0) return worstOf(exits);
   await new Output(io.stderr).lines([
     `error: entry ${index} does not concern a notification (hint: ${HINT})`,
@@ -115,18 +117,32 @@ async function notificationsAt(recording: Recording, index: number): Promise<rea
   const ids = new Set<string>();
   for await (const event of run.events()) {
     const isAbout = event.what === 'notify' || event.what === 'attempt' || event.what === 'outcome';
-    if (isAbout && event.notification !== null) ids.add(event.notification);
+    if (isAbout && event.notification !== null)
+      ids.add(('bundle' in event ? event.bundle : undefined) ?? event.notification);
   }
   return [...ids];
 }
 
+/** Returns the bundle in which a waiting notification left, or undefined if it left alone or not at all. */
+async function bundleOf(recording: Recording, id: string): Promise<string | undefined> {
+  const range = { from: { kind: 'index', index: Number.parseInt(id, 10) }, to: null } as const;
+  const run = new Replay(recording, { range, alertFilter: null, onProgress: () => undefined });
+  for await (const event of run.events()) {
+    const hasLeft = event.what === 'attempt' || event.what === 'replaced';
+    if (hasLeft && event.notification === id) return event.bundle;
+  }
+  return undefined;
+}
+
+/** `shown` collects the bundles that have been printed, because many notifications share one bundle. */
 async function printMessage(
   recording: Recording,
   id: string,
   format: Flags['output'],
-  { stderr, stdout }: Terminals,
+  io: Terminals,
+  shown: Set<string>,
 ): Promise<ExitCode> {
-  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
+  const [out, diagnostics] = [new Output(io.stdout), new Output(io.stderr)];
   const index = Number.parseInt(id, 10);
   const point = { kind: 'index', index } as const;
   const damages: string[] = [];
@@ -142,6 +158,12 @@ async function printMessage(
     ]);
     return damages.length > 0 ? EXIT.corrupt : EXIT.unknown;
   }
+  const isWaiting = found !== null && isWaitingForBundle(get(found.state.notifications, id));
+  const bundle = isWaiting ? await bundleOf(recording, id) : undefined;
+  if (bundle !== undefined)
+    return shown.has(bundle)
+      ? EXIT.ok
+      : printMessage(recording, bundle, format, io, shown.add(bundle));
   const message = found === null ? null : await messageIn(found.state, id, recording);
   if (found === null || message === null) {
     await diagnostics.lines([`error: there is no notification ${id} (hint: ${HINT})`]);

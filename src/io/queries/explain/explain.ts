@@ -177,6 +177,8 @@ function* notificationsOf(
   const found = new Map<string, NotificationEntry[]>();
   for (const entry of entries(state.notifications)) {
     yield;
+    // Each notification names its bundle.
+    if (entry[1].carries !== undefined) continue;
     for (const fingerprint of new Set([...entry[1].firing, ...entry[1].resolved])) {
       if (!fingerprints.has(fingerprint)) continue;
       addToList(found, fingerprint, entry);

@@ -57,6 +57,8 @@ function* finishedByIntegration(state: State): Steps<ReadonlyMap<string, Finishe
   const all = new Map<string, FinishedCounts>();
   for (const [, row] of entries(state.notifications)) {
     yield;
+    // A bundle counts as one notification.
+    if (row.bundle !== undefined) continue;
     const finished = all.get(row.integration);
     if (finished !== undefined) finished.add(row);
     else {

@@ -75,6 +75,9 @@ export function notificationJson(state: State, id: string, row: Notification): N
       ...each,
     })),
     ...(row.onCall && { onCall: withoutAuthors(row.onCall) }),
+    ...(row.waitsUntil !== undefined && { waitsUntil: timeOrNull(row.waitsUntil) }),
+    ...(row.bundle !== undefined && { bundle: row.bundle }),
+    ...(row.carries && { carries: row.carries.length, unnamed: row.unnamed ?? [] }),
   };
 }
 
@@ -85,7 +88,14 @@ export function notificationJson(state: State, id: string, row: Notification): N
 function withoutAuthors(
   onCall: NonNullable<Notification['onCall']>,
 ): NonNullable<NotificationAnswer['onCall']> {
-  const { acknowledged: _acknowledged, held: _held, heldUntil, isQuiet, ...context } = onCall;
+  const {
+    acknowledged: _acknowledged,
+    bundle: _bundle,
+    held: _held,
+    heldUntil,
+    isQuiet,
+    ...context
+  } = onCall;
   return {
     ...context,
     ...(heldUntil !== undefined && { heldUntil: new Date(heldUntil).toISOString() }),

@@ -8,6 +8,7 @@
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Reason } from '../../../commands/notifications/decisions.ts';
 import { matcherText } from '../../../commands/matchers.ts';
+import { isWaitingForBundle } from '../../../projections/bundles/bundles.ts';
 import type { AlertingState, LastNotified, Notification } from '../../../projections/state.ts';
 import { UNDELIVERED_DETAIL } from '../../../commands/notifications/delivery.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -63,7 +64,12 @@ export type Blocker =
       readonly isQuiet?: boolean;
     }
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
-  | { readonly kind: 'queued'; readonly decidedAt: number }
+  /** `waitsUntil` is present if the notification waits for a bundle. */
+  | {
+      readonly kind: 'queued';
+      readonly decidedAt: number;
+      readonly waitsUntil?: number | undefined;
+    }
   /** A service accepted the notification at `at`, but has not reported that it reached a person. */
   | { readonly kind: 'unconfirmed'; readonly at: number }
   | {
@@ -176,7 +182,9 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
         ? `${subject} waits for group_wait or for the next tick of its group`
         : `${subject} waits for the next tick of its group at ${time(blocker.decidesAt)}`;
     case 'queued':
-      return `decided at ${time(blocker.decidedAt)}, not delivered yet`;
+      return blocker.waitsUntil === undefined
+        ? `decided at ${time(blocker.decidedAt)}, not delivered yet`
+        : `decided at ${time(blocker.decidedAt)}, and waits for a bundle until ${time(blocker.waitsUntil)}`;
     case 'unconfirmed':
       return `tried at ${time(blocker.at)}: the service has accepted the message, and its delivery is unconfirmed`;
     case 'refused':
@@ -244,8 +252,14 @@ export function causeText(recorded: string, state: AlertingState | null): string
 }
 
 /** Returns the blocker for a notification that is queued or being sent. */
-export function deliveryBlocker({ decidedAt, lastResult, status, tries }: Notification): Blocker {
-  if (lastResult === '') return { kind: 'queued', decidedAt };
+export function deliveryBlocker(row: Notification): Blocker {
+  const { decidedAt, lastResult, status, tries } = row;
+  if (lastResult === '')
+    return {
+      kind: 'queued',
+      decidedAt,
+      ...(isWaitingForBundle(row) && { waitsUntil: row.waitsUntil }),
+    };
   return { kind: 'failed', decidedAt, tries: status === 'trying' ? tries - 1 : tries, lastResult };
 }
 

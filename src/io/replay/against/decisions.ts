@@ -63,6 +63,7 @@ export class Decisions {
     for (const [id, row] of rows) {
       const { decidedAt: at, firing, integration, reason, resolved, status } = row;
       const key = nameOf(integration, row.group);
+      if (row.carries !== undefined) continue;
       this.#undelivered.delete(key);
       if (status === 'delivered' || status === 'unconfirmed' || status === 'replaced') continue;
       const episodes = [...firing, ...resolved].map((fingerprint) => this.#episodeOf(fingerprint));

@@ -15,16 +15,25 @@ export interface Delivery extends Message {
 export const WAITING = { result: 'waiting', endedAt: 0 } as const;
 
 export class Deliveries<M extends Delivery> {
-  /** The messages, in the order of their first decisions. */
-  readonly all: M[] = [];
+  #all: M[] = [];
+  /** The dropped messages that are still in `#all`. Removing each at once would cost the square of a storm. */
+  readonly #dropped = new Set<M>();
   /** The number of messages beyond the limit. They are counted but not kept. */
   more = 0;
+  readonly #beyond = new WeakSet<M>();
   /** Waiting messages, by the id of their current notification. */
   readonly #waiting = new Map<string, M>();
   readonly #messagesMax: number;
 
   constructor(messagesMax: number) {
     this.#messagesMax = messagesMax;
+  }
+
+  /** The messages, in the order of their first decisions. */
+  get all(): M[] {
+    if (this.#dropped.size > 0) this.#all = this.#all.filter((each) => !this.#dropped.has(each));
+    this.#dropped.clear();
+    return this.#all;
   }
 
   waiting(id: string): M | undefined {
@@ -34,7 +43,10 @@ export class Deliveries<M extends Delivery> {
   add(id: string, message: M): M {
     this.#waiting.set(id, message);
     if (this.all.length < this.#messagesMax) this.all.push(message);
-    else this.more++;
+    else {
+      this.#beyond.add(message);
+      this.more++;
+    }
     return message;
   }
 
@@ -51,6 +63,15 @@ export class Deliveries<M extends Delivery> {
     else if (result === 'unknown' && message !== undefined) message.isUncertain = true;
     if (result === 'delivered') this.#end(id, 'delivered', at);
     if (result === 'rejected') this.#end(id, 'refused', at);
+  }
+
+  /** Removes a waiting message that its receiver never gets as a message of its own, because a bundle carries it. */
+  drop(id: string): void {
+    const message = this.#waiting.get(id);
+    this.#waiting.delete(id);
+    if (message === undefined) return;
+    if (this.#beyond.delete(message)) this.more--;
+    else this.#dropped.add(message);
   }
 
   onGivenUp(id: string, at: number): void {

@@ -5,6 +5,7 @@
  * While a receiver is down, its group makes a new decision at every tick. These decisions count as one waiting message.
  */
 
+import { BUNDLE } from '../../../commands/notifications/decisions.ts';
 import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
@@ -67,6 +68,8 @@ export class Notifications {
   moreAttempts = 0;
   #named = 0;
   #attempts = 0;
+  /** The message that stands for the bundle of the last event, and its alerts. The events of one bundle follow each other. */
+  #bundle = { key: '', firing: [] as string[], resolved: [] as string[] };
 
   /** The numbers of delivered and undelivered messages in the range, including messages beyond the limit. */
   get totals(): { readonly delivered: number; readonly undelivered: number } {
@@ -92,7 +95,9 @@ export class Notifications {
    */
   begin(state: AlertingState): void {
     const open = [...entries(state.notifications)]
-      .filter(([, { status }]) => status === 'owed' || status === 'trying')
+      .filter(
+        ([, { reason, status }]) => reason !== BUNDLE && (status === 'owed' || status === 'trying'),
+      )
       .sort(([a], [b]) => Number.parseFloat(a) - Number.parseFloat(b) || compareStrings(a, b));
     for (const [id, row] of open) {
       if (this.#deliveries.waiting(id) !== undefined) continue;
@@ -110,11 +115,13 @@ export class Notifications {
   }
 
   onAccepted(event: EventOf<'accepted'>, state: AlertingState | null): void {
+    if (this.#joinsBundle(event, state)) return;
     this.#messageOf(event, state).detail = event.detail;
     this.#deliveries.onAccepted(event.notification, event.at);
   }
 
   onOutcome(event: EventOf<'outcome'>, state: AlertingState | null): void {
+    if (this.#joinsBundle(event, state)) return;
     const { at, notification, result, status } = event;
     const message = this.#messageOf(event, state);
     const detail = [isReceiverStatus(status) ? String(status) : '', event.detail]
@@ -131,6 +138,29 @@ export class Notifications {
     ofReceiver.take(result, at);
     message.detail = detail;
     this.#deliveries.onOutcome(notification, result, at);
+  }
+
+  /**
+   * Merges the notifications of a bundle into one message, as the person got them. The first notification stands for the
+   * bundle. Returns true for each further notification, whose event then needs no other handling.
+   */
+  #joinsBundle(event: EventOf<'accepted' | 'outcome'>, state: AlertingState | null): boolean {
+    if (event.bundle === undefined) return false;
+    const key = `${event.index} ${event.what} ${event.bundle}`;
+    // After a failed attempt, the notifications wait again, and each may end in another way.
+    const isSent = event.what === 'accepted' || ['delivered', 'rejected'].includes(event.result);
+    const isFirst = key !== this.#bundle.key;
+    const message = isFirst
+      ? this.#messageOf(event, state)
+      : this.#deliveries.waiting(event.notification);
+    if (isFirst) this.#bundle = { key, firing: [], resolved: [] };
+    if (!isSent || message === undefined) return !isFirst;
+    const { firing, resolved } = this.#bundle;
+    for (const each of message.firing) firing.push(each);
+    for (const each of message.resolved) resolved.push(each);
+    if (isFirst) Object.assign(message, { reason: BUNDLE, firing, resolved });
+    else this.#deliveries.drop(event.notification);
+    return !isFirst;
   }
 
   onGivenUp(event: EventOf<'replaced'>, state: AlertingState | null): void {

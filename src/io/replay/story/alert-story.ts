@@ -45,6 +45,7 @@ import {
   joinsLate,
   newProgress,
   noteAccepted,
+  noteBundle,
   notifiedTimes,
   owedLines,
   type Progress,
@@ -282,9 +283,10 @@ export class AlertStory {
     }
   }
 
-  onAttempt({ at, firing, integration }: EventOf<'attempt'>, state: AlertingState | null): void {
-    const progress = this.#progressOf(integration, state);
-    if (firing.includes(this.fingerprint)) progress.clock?.move('receiver', at);
+  onAttempt(event: EventOf<'attempt'>, state: AlertingState | null): void {
+    const progress = this.#progressOf(event.integration, state);
+    if (event.firing.includes(this.fingerprint)) progress.clock?.move('receiver', event.at);
+    noteBundle(progress, event, { fingerprint: this.fingerprint, state });
   }
 
   onAccepted(event: EventOf<'accepted'>, state: AlertingState | null): void {

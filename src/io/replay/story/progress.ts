@@ -18,7 +18,12 @@ import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { BLOCKING_REASONS, withheldBlocker } from '../../queries/why-not/blocker.ts';
 import type { Unrecovered } from '../../api/stories.ts';
 import { reasonWithoutRecovery, unrecoveredIn } from '../../queries/wording/endings.ts';
-import { integrationName, readableReason, receiverOf } from '../../queries/wording/names.ts';
+import {
+  integrationName,
+  readableReason,
+  receiverOf,
+  roundedSpan,
+} from '../../queries/wording/names.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';
 
@@ -45,7 +50,12 @@ export interface Progress {
   /** The last line about this integration. Further events that say the same are counted in it. */
   open: Line | null;
   /** The notification that has been decided and not yet delivered. */
-  owed: { readonly at: number; readonly index: number; readonly reason: string } | null;
+  owed: {
+    readonly at: number;
+    readonly index: number;
+    readonly reason: string;
+    readonly waitsUntil?: number | undefined;
+  } | null;
   /** The ids of the notifications that have failed since the last delivery. */
   readonly failed: Set<string>;
   /** For each notification that a service has accepted but not confirmed, its reason, keyed by notification id. */
@@ -148,14 +158,42 @@ function isTakenElsewhere(fingerprint: string, state: AlertingState | null): boo
 /** Records that a decision owes a notification to the integration. `reason` is the worded reason of the decision. */
 export function noteOwed(
   progress: Progress,
-  { at, index, resolved }: EventOf<'notify' | 'withhold'>,
+  { at, index, resolved, waitsUntil }: EventOf<'notify' | 'withhold'>,
   { fingerprint, state }: AlertInState,
   reason: string,
 ): void {
   const hasUnrecovered = resolved.some((each) => unrecoveredIn(state, each) !== undefined);
   progress.unrecovered = unrecoveredIn(state, fingerprint);
-  progress.owed = { at, index, reason: hasUnrecovered ? reasonWithoutRecovery(reason) : reason };
+  progress.owed = {
+    at,
+    index,
+    reason: hasUnrecovered ? reasonWithoutRecovery(reason) : reason,
+    waitsUntil,
+  };
 }
+
+/** Adds to the reason of the owed notification how long it has waited, and which bundle carries it in this attempt. */
+export function noteBundle(
+  progress: Progress,
+  { at, bundle }: EventOf<'attempt'>,
+  { fingerprint, state }: AlertInState,
+): void {
+  const { owed } = progress;
+  if (owed === null || (bundle ?? owed.waitsUntil) === undefined) return;
+  const row = state === null ? undefined : get(state.notifications, bundle ?? '');
+  const size = Object.values(row?.onCall?.bundle?.counts ?? {}).reduce(
+    (sum, each) => sum + each,
+    0,
+  );
+  const carrier = `in bundle ${bundle}${size === 0 ? '' : ` of ${counted(size, 'alert')}`}`;
+  const naming = row?.unnamed?.includes(fingerprint) ? ', which only counted this alert' : '';
+  const how =
+    bundle === undefined ? 'for a bundle, and was sent alone' : `and left ${carrier}${naming}`;
+  const [reason] = owed.reason.split(WAITED);
+  progress.owed = { ...owed, reason: `${reason}${WAITED}${roundedSpan(at - owed.at)} ${how}` };
+}
+
+const WAITED = '; it waited ';
 
 /** Records the outcome of an attempt, and adds the line that says so. */
 export function noteOutcome(
@@ -270,8 +308,13 @@ export function* owedLines(
   for (const [integration, { failed, owed }] of byIntegration) {
     if (owed === null || failed.size > 0) continue;
     const receiver = integrationName(integration, state);
-    const text = `is to be notified (${owed.reason}), and has not been yet`;
-    yield [owed, { what: 'owed', receiver, text, blocker: { kind: 'queued', decidedAt: owed.at } }];
+    const { at: decidedAt, reason, waitsUntil } = owed;
+    const wait = waitsUntil === undefined ? 'has not been yet' : 'waits for a bundle';
+    const text = `is to be notified (${reason}), and ${wait}`;
+    yield [
+      owed,
+      { what: 'owed', receiver, text, blocker: { kind: 'queued', decidedAt, waitsUntil } },
+    ];
   }
 }
 

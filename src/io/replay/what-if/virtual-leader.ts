@@ -267,6 +267,16 @@ export class VirtualLeader {
         if (command.kind === 'attempt') begun.push(...this.#begin(command));
       }
     }
+    this.#addUnderWay(begun);
+  }
+
+  /** Answers an attempt of the caller's last entry, which has the time `at`, if the caller will append no outcome for it. */
+  adopt(attempt: Attempt, at: number): void {
+    this.#actsAt = Math.max(this.#actsAt, at);
+    this.#addUnderWay(this.#begin(attempt));
+  }
+
+  #addUnderWay(begun: readonly OpenAttempt[]): void {
     if (begun.length === 0) return;
     this.#underWay = [...this.#underWay, ...begun].sort((a, b) => a.endsAt - b.endsAt);
   }

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import {
+  BUNDLE,
   isNotice,
   type Flush,
   type Reason,
@@ -58,12 +59,14 @@ export const decision = defineEvent(
       .optional(),
     /** If this integration is notified as a fallback: the integration that missed its delivery deadline. */
     fallbackFor: z.string().optional(),
+    /** Until when the notification waits for a bundle at most; absent if it is sent at once. */
+    waitsUntil: timeField.optional(),
   },
   {
     stage: 'decision',
     subject: ({ integration }) => integration,
     text(
-      { fallbackFor, firing, group, muted, reason, resolved, unrecovered = [], via },
+      { fallbackFor, firing, group, muted, reason, resolved, unrecovered = [], via, waitsUntil },
       causeText,
     ) {
       const recovered = resolved.length - unrecovered.length;
@@ -75,6 +78,7 @@ export const decision = defineEvent(
         ...(recovered === 0 ? [] : [`${recovered} resolved`]),
         ...(unrecovered.length === 0 ? [] : [`${unrecovered.length} ended without a recovery`]),
         ...(muted.length === 0 ? [] : [`${muted.length} ${mutedPhrase(causes)}`]),
+        ...(waitsUntil === undefined ? [] : [`waits for a bundle until ${timeText(waitsUntil)}`]),
       ];
       // Hide the route's position at the start of the group key. It only serves to make the key unique.
       return [
@@ -177,36 +181,50 @@ function ownAlerts({ muted }: Flush, id: string | null, at: number, state: State
   if (state === null || id === null) return {};
   const row = get(state.notifications, id);
   if (row?.decidedAt !== at) return {};
-  const { firing, resolved } = row;
+  const { firing, resolved, waitsUntil = 0 } = row;
   const ends = new Set(muted.length === 0 ? [] : resolved);
-  return { firing, resolved, muted: muted.filter(({ fingerprint }) => !ends.has(fingerprint)) };
+  const stillMuted = muted.filter(({ fingerprint }) => !ends.has(fingerprint));
+  return { firing, resolved, muted: stillMuted, ...(waitsUntil > at && { waitsUntil }) };
 }
 
 function verdictFields({ fallbackFor, via }: Partial<Verdict> = {}) {
   return { ...(via && { via }), ...(fallbackFor !== undefined && { fallbackFor }) };
 }
 
-/** If the state is unknown, all fields except `notification` are empty. */
+/**
+ * If the state is unknown, all fields except `notification` are empty. A bundle has no events of its own: each
+ * notification that it carries has them.
+ */
 const NOTIFICATION_FIELDS = {
   notification: z.string(),
   integration: z.string(),
   group: z.string(),
   firing: fingerprints,
   resolved: fingerprints,
+  /** The id of the bundle that carried the notification in its latest attempt; absent if it was sent singly. */
+  bundle: z.string().optional(),
 };
 
-type Content = Pick<Notification, 'firing' | 'group' | 'integration' | 'resolved'>;
+type Content = Pick<Notification, 'bundle' | 'firing' | 'group' | 'integration' | 'resolved'>;
 
 const UNKNOWN: Content = { integration: '', group: '', firing: [], resolved: [] };
 
-function notificationFields(id: string, { firing, group, integration, resolved }: Content) {
-  return { notification: id, integration, group, firing, resolved };
+function notificationFields(id: string, { bundle, firing, group, integration, resolved }: Content) {
+  const fields = { notification: id, integration, group, firing, resolved };
+  return bundle === undefined ? fields : { ...fields, bundle };
+}
+
+function notificationText(event: { notification: string; bundle?: string | undefined }): string {
+  return `notification ${event.notification}${event.bundle ? ` in bundle ${event.bundle}` : ''}`;
 }
 
 const ABOUT_NOTIFICATION = {
-  subject: ({ integration, notification }: ReturnType<typeof notificationFields>) =>
+  subject: ({
+    integration,
+    notification,
+  }: Readonly<Record<'integration' | 'notification', string>>) =>
     integration === '' ? notification : integration,
-  concerns: ({ firing, resolved }: Content, alerts: SelectedAlerts) =>
+  concerns: ({ firing, resolved }: Pick<Content, 'firing' | 'resolved'>, alerts: SelectedAlerts) =>
     alerts.hasAny(firing) || alerts.hasAny(resolved),
 };
 
@@ -227,10 +245,10 @@ export const attempt = defineEvent(
   {
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
-    text: (event) => `try ${event.try} by ${event.node}, notification ${event.notification}`,
+    text: (event) => `try ${event.try} by ${event.node}, ${notificationText(event)}`,
     fromTransition: {
       notification({ id, row }, position) {
-        if (row.status !== 'trying') return [];
+        if (row.status !== 'trying' || row.reason === BUNDLE) return [];
         const { node, tries, uncertain } = row;
         const fields = { try: tries, node, possibleDuplicate: uncertain, key: keyOf(id, row) };
         return [
@@ -269,11 +287,11 @@ export const accepted = defineEvent(
   {
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
-    text: ({ detail, notification, tookMs, try: tries }) =>
-      `unconfirmed: ${detail} (${tookMs} ms, try ${tries} of notification ${notification})`,
+    text: (event) =>
+      `unconfirmed: ${event.detail} (${event.tookMs} ms, try ${event.try} of ${notificationText(event)})`,
     fromTransition: {
       notification({ acceptance, id, row }, position, { before }) {
-        if (acceptance === undefined) return [];
+        if (acceptance === undefined || row.reason === BUNDLE) return [];
         const { detail, tookMs, try: tries } = acceptance;
         const about = withUnrecovered(notificationFields(id, row), before);
         return [{ ...position, what: 'accepted', ...about, try: tries, detail, tookMs }];
@@ -305,15 +323,16 @@ export const outcome = defineEvent(
   {
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
-    text({ detail, nextTryAt, notification, result, status, tookMs, try: tries }) {
+    text(event) {
+      const { detail, nextTryAt, result, status, tookMs, try: tries } = event;
       const code = isReceiverStatus(status) ? `${result} ${status}` : result;
       const answer = detail === '' ? code : `${code}: ${detail}`;
       const next = nextTryAt === 0 ? '' : `; next try at ${timeText(nextTryAt)}`;
-      return `${answer} (${tookMs} ms, try ${tries} of notification ${notification}${next})`;
+      return `${answer} (${tookMs} ms, try ${tries} of ${notificationText(event)}${next})`;
     },
     fromTransition: {
       notification({ id, outcome: command, row }, position, { before }) {
-        if (command === undefined) return [];
+        if (command === undefined || row.reason === BUNDLE) return [];
         const fields = outcomeFields(command, row.status === 'owed' ? row.wakeAt : 0);
         return [
           {
@@ -379,7 +398,7 @@ export const replaced = defineEvent(
     },
     fromTransition: {
       notification: ({ givenUp, id, row }, position, { before }) =>
-        givenUp === undefined
+        givenUp === undefined || row.reason === BUNDLE
           ? []
           : [
               {

@@ -157,7 +157,15 @@ export class Messages {
       }
       const message = this.#deliveries.waiting(id);
       if (message === undefined) continue;
-      if (givenUp !== undefined) this.#onGivenUp(id, message, givenUp.replacedBy, at);
+      // The person gets the bundle, and not the notifications that it carries. After a failure, they wait for a new bundle.
+      const isCarried = row.bundle !== undefined && (acceptance ?? outcome) !== undefined;
+      if (
+        isCarried
+          ? row.status !== 'owed' && givenUp === undefined
+          : givenUp?.cause === 'bundle failed'
+      )
+        this.#deliveries.drop(id);
+      else if (givenUp !== undefined) this.#onGivenUp(id, message, givenUp.replacedBy, at);
       else if (row.status === 'trying') {
         message.tries++;
         if (message.triedAt === 0) message.triedAt = at;
@@ -184,7 +192,8 @@ export class Messages {
     const refused = row.reason === 'escalation step' ? undefined : this.#refused.get(name);
     const before = this.#deliveries.waiting(id) ?? refused;
     this.#refused.delete(name);
-    const { alerts, decidedAt, firing, resolved } = row;
+    const { alerts, decidedAt, resolved, unnamed } = row;
+    const firing = unnamed === undefined ? row.firing : row.firing.concat(unnamed);
     const firingEpisodes = firing.map((fingerprint) => this.#episodes.of(fingerprint, decidedAt));
     const unrecovered = unrecoveredAmong(state, resolved);
     const content = { firing, resolved, unrecovered, alerts, firingEpisodes };

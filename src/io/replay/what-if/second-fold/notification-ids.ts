@@ -18,7 +18,7 @@ export class NotificationIds {
     this.#toA.clear();
     // oxlint-disable-next-line walks/in-steps -- once, by a tool
     for (const [id, { status }] of entries(state.notifications)) {
-      if (status === 'owed' || status === 'trying' || status === 'unconfirmed') this.#pair(id, id);
+      if (status === 'owed' || status === 'trying' || status === 'unconfirmed') this.pair(id, id);
     }
   }
 
@@ -43,7 +43,7 @@ export class NotificationIds {
       const ids = inB.get(own);
       for (const [integration, id] of inA.get(recorded) ?? []) {
         const other = ids?.get(integration);
-        if (other !== undefined) this.#pair(id, other);
+        if (other !== undefined) this.pair(id, other);
       }
     }
   }
@@ -55,7 +55,7 @@ export class NotificationIds {
   ): void {
     for (const integration of integrations) {
       const [recorded, own] = [a, b].map(({ digests }) => get(digests, integration)?.owed);
-      if (typeof recorded === 'string' && typeof own === 'string') this.#pair(recorded, own);
+      if (typeof recorded === 'string' && typeof own === 'string') this.pair(recorded, own);
     }
   }
 
@@ -67,7 +67,7 @@ export class NotificationIds {
     const inB = newNotices(transitions.b);
     for (const [content, id] of inB.size === 0 ? [] : newNotices(transitions.a)) {
       const other = inB.get(content);
-      if (other !== undefined) this.#pair(id, other);
+      if (other !== undefined) this.pair(id, other);
     }
   }
 
@@ -78,7 +78,7 @@ export class NotificationIds {
     this.#toB.delete(recorded);
   }
 
-  #pair(recorded: string, own: string): void {
+  pair(recorded: string, own: string): void {
     this.#toB.set(recorded, own);
     this.#toA.set(own, recorded);
   }

@@ -11,6 +11,7 @@ import type { Batch, Command } from '../../../../commands/command.ts';
 import type { Digest, Flush } from '../../../../commands/notifications/decisions.ts';
 import type { Attempt, Outcome } from '../../../../commands/notifications/delivery.ts';
 import { isSameCron } from '../../../../commands/input/heartbeats.ts';
+import { messageOfAttempt } from '../../../../projections/bundles/bundles.ts';
 import { heartbeatsOf } from '../../../../projections/heartbeats/definitions.ts';
 import type { LocalTimeIn } from '../../../../projections/suppressors/muting.ts';
 import { Projection } from '../../../../projections/projection.ts';
@@ -170,6 +171,7 @@ export class SecondFold {
       this.#ids.pairDecisions(keptPairs(outcomes), { a: transitions, b: own });
       this.#ids.pairNotices({ a: transitions, b: own });
       this.#ids.pairDigests(keptDigests, { a: after, b: this.state });
+      this.#pairBundles(commands, after, batch.at);
       // An entry may end with attempts for its own decisions. Their notification ids in B are known only now.
       const attempts = this.#firstAttempts(batch, after, index);
       if (attempts.length === 0) return own;
@@ -364,6 +366,29 @@ export class SecondFold {
     return digest;
   }
 
+  /**
+   * Pairs the bundles that the attempts among B's `commands` have begun in both folds. The waiting notifications can differ,
+   * so that only one fold sends a bundle. B's own leader then answers B's attempt.
+   */
+  #pairBundles(commands: readonly Command[], after: State, at: number): void {
+    for (const attempt of commands.filter((each) => each.kind === 'attempt')) {
+      const [own] = messageOfAttempt(this.state, attempt) ?? [];
+      const notification = this.#ids.inA(attempt.notification);
+      if (own === undefined || notification === undefined) continue;
+      const [recorded] = messageOfAttempt(after, { ...attempt, notification }) ?? [];
+      if (
+        recorded !== undefined &&
+        (recorded === notification) === (own === attempt.notification)
+      ) {
+        this.#ids.pair(recorded, own);
+      } else {
+        this.#separate(notification);
+        this.#leader.adopt(attempt, at);
+        this.#underWay++;
+      }
+    }
+  }
+
   /** Returns B's version of the attempts that began in the same entry as their decisions. */
   #firstAttempts({ at, commands }: Batch, after: State, index: number): readonly Attempt[] {
     return commands.flatMap((command) => {
@@ -385,11 +410,17 @@ export class SecondFold {
     if (id === undefined || row === undefined) return null;
     const isKept = command.kind === 'outcome' || this.#modules.receivers.keeps(row, position.at);
     if (!isKept) this.#modules.onChange();
-    if (!isKept || !isNext(command, row)) {
+    const waitsAlike = command.kind === 'outcome' || this.#waitsAlike(recorded, row);
+    if (!isKept || !waitsAlike || !isNext(command, row)) {
       this.#separate(recorded);
       return null;
     }
     return id === recorded ? command : { ...command, notification: id };
+  }
+
+  /** Whether a notification of B waits for a bundle exactly as long as the recorded notification does. */
+  #waitsAlike(recorded: string, { waitsUntil }: Notification): boolean {
+    return get(this.#a.notifications, recorded)?.waitsUntil === waitsUntil;
   }
 
   /** Detaches a notification from the record. From now on, B's own leader handles it. */
@@ -434,7 +465,8 @@ export class SecondFold {
     const recorded = this.#ids.inA(id);
     if (recorded === undefined) return false;
     const [a, b] = [get(this.#a.notifications, recorded), get(this.state.notifications, id)];
-    return a?.status === status && a.tries === b?.tries;
+    if (a?.status !== status || a.tries !== b?.tries) return false;
+    return status === 'trying' || this.#waitsAlike(recorded, b);
   }
 
   #reportDifference(position: LogPosition, command: Command, why: string): void {

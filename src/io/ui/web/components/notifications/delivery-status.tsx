@@ -71,7 +71,15 @@ export function DeliveryStatus({
 /** Returns the reason of a notification, such as `escalation step 2 of ops, low urgency`. */
 export function reasonText(notification: NotificationAnswer): string {
   const urgency = notification.onCall?.urgency === 'low' ? ', low urgency' : '';
-  return bareReasonText(notification) + onCallText(notification) + urgency;
+  return (
+    bareReasonText(notification) + onCallText(notification) + urgency + bundleText(notification)
+  );
+}
+
+function bundleText({ bundle, carries, status, waitsUntil }: NotificationAnswer): string {
+  if (carries !== undefined) return `, with ${counted(carries, 'notification')}`;
+  if (status === 'owed' && waitsUntil !== undefined) return ', waits for a bundle';
+  return bundle === undefined ? '' : ', in a bundle';
 }
 
 /** Returns the reason alone. It says `resolved` only if all ended alerts are known to have recovered. */

@@ -63,8 +63,11 @@ export function Item({ isOfPerson, isOpen, notification }: ItemProps) {
   );
 }
 
-function countText({ endings, firing, resolved }: NotificationAnswer): string {
-  return Object.entries({ firing: firing.length, ...(endings ?? { resolved: resolved.length }) })
+function countText({ endings, firing, resolved, unnamed = [] }: NotificationAnswer): string {
+  return Object.entries({
+    firing: firing.length + unnamed.length,
+    ...(endings ?? { resolved: resolved.length }),
+  })
     .flatMap(([word, count]) => (count ? `${count} ${word}` : []))
     .join(', ');
 }
@@ -132,9 +135,11 @@ function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
 
 /**
  * Renders the message of a notification. For a finished notification it is requested as of the entry that decided it,
- * because the current state may no longer have its alerts.
+ * because the current state may no longer have its alerts. A notification that a bundle carried shows that bundle.
  */
-function Message({ id, index, status }: NotificationAnswer) {
+function Message({ bundle, id: ownId, status }: NotificationAnswer) {
+  const id = bundle ?? ownId;
+  const index = Number.parseInt(id, 10);
   const path = `tocsin/v1/notifications/${encodeURIComponent(id)}/message`;
   const isOpen = status === 'owed' || status === 'trying';
   const then = useData<MessageAnswer>(isOpen ? null : withQuery(path, { at: index }));
