@@ -28,7 +28,7 @@ it('each row of the table has a line in the registry', () => {
 });
 
 it('a type that this build does not know has no traits', () => {
-  expect(['pigeon', 'constructor'].map(channelTraits)).toEqual([undefined, undefined]);
+  expect(['unknown', 'constructor'].map(channelTraits)).toEqual([undefined, undefined]);
 });
 
 it('the settings that make up a destination', () => {

@@ -46,9 +46,7 @@ export interface SettingsWarning {
 
 /** The settings of one type, in the file and as they are stored. */
 export interface IntegrationSchema<Settings> {
-  /**
-   * The name of the type, such as `webhook` for `webhook_configs`. It is stored in the log, so it must never change.
-   */
+  /** The name of the type, such as `webhook` for `webhook_configs`. The log stores it, so it must never change. */
   readonly type: ChannelType;
   /** The default of `send_resolved`, as in Alertmanager. */
   readonly sendResolved: boolean;
