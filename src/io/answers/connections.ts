@@ -6,7 +6,7 @@
 import { CONNECTIONS_MAX, type ReportConnections } from '../../commands/notifications/delivery.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import type { InteractiveIntegration } from '../../projections/answers/interactive.ts';
-import { obstacleKeysOf } from '../../projections/notifications/obstacles.ts';
+import { obstacleKeysOf, obstaclesOf } from '../../projections/notifications/obstacles.ts';
 import type { State } from '../../projections/state.ts';
 import { get } from '../../projections/store/table.ts';
 import type { Interactive } from '../ports/answers.ts';
@@ -24,7 +24,7 @@ export interface ConnectionsModules extends Omit<KeptConnectionModules, keyof Ob
 
 /** A connection that the configuration asks for. */
 interface Wanted {
-  /** The integrations that share the connection. The first one provides the settings. */
+  /** The integrations that share the connection. They may have different credentials for the same account. */
   readonly integrations: [InteractiveIntegration, ...InteractiveIntegration[]];
   readonly interactive: Interactive;
   /** Why the connection cannot be opened at all, such as a token file that is unreadable. */
@@ -87,20 +87,32 @@ export class Connections {
       const wanted = this.#wanted.get(name);
       if (wanted === undefined || !isMine(wanted)) return true;
       // A connection that works is kept through a reload, so that no answer falls into a gap.
-      return connection.problem() !== null && wanted.integrations[0].settings !== settings;
+      return connection.problem() !== null && this.#openerOf(wanted).settings !== settings;
     });
     for (const [name] of closing) this.#open.delete(name);
     await Promise.all(closing.map(([, { connection }]) => connection.close()));
     for (const [name, wanted] of this.#wanted) {
       if (!isMine(wanted) || this.#open.has(name)) continue;
-      const [{ settings }] = wanted.integrations;
-      const modules = { ...this.#modules, ...this.#obstacleModules(wanted) };
+      const opener = this.#openerOf(wanted);
+      const { settings } = opener;
+      const modules = { ...this.#modules, ...this.#obstacleModules(opener, wanted.interactive) };
       const connection = new KeptConnection(wanted.interactive, settings, modules);
       this.#open.set(name, { connection, settings });
     }
   }
 
-  #obstacleModules({ integrations: [opener], interactive }: Wanted): ObstacleModules {
+  /**
+   * Returns the integration whose settings open a connection. It is the first integration whose credentials have not
+   * been refused, so that answers arrive as soon as one copy of a revoked token is replaced.
+   */
+  #openerOf({ integrations }: Wanted): InteractiveIntegration {
+    const { state } = this.#modules.node.view();
+    const hasGoodLogin = (each: InteractiveIntegration): boolean =>
+      obstaclesOf(state, each).every(({ obstacle }) => obstacle !== 'invalid-credentials');
+    return integrations.find(hasGoodLogin) ?? integrations[0];
+  }
+
+  #obstacleModules(opener: InteractiveIntegration, interactive: Interactive): ObstacleModules {
     const { node } = this.#modules;
     const login = obstacleKeysOf(opener).get('invalid-credentials');
     return {

@@ -214,6 +214,18 @@ test('a token that Twilio revokes shows for everybody who shares it, and hides n
   expect(summary(await listed())).toEqual(['ana/twilio[0] unsubscribed']);
 });
 
+test("a reply is taken as soon as one person's copy of a revoked token is replaced", async () => {
+  const { listed, obstacles, reload, twilio, until } = await open((source) =>
+    source.replaceAll(AUTH_TOKEN, 'revoked'),
+  );
+  await obstacles(1);
+  // Ana comes first in the file, and keeps the revoked token.
+  reload((source) => source.replace(/(name: ben, .*)revoked/, `$1${AUTH_TOKEN}`));
+  twilio.reply(BEN, 'hello');
+  await until(() => twilio.textsTo(BEN).length > 0);
+  expect(summary(await listed())).toEqual(['ana/twilio[0] invalid-credentials']);
+});
+
 test('a blocked Telegram bot shows with the channel that is left, until it is unblocked', async () => {
   const telegram = await started(new TelegramMock());
   const own = telegram.keys(7).replace(', interactive: true', '');
