@@ -87,6 +87,11 @@ export const RULES = {
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */
   returnsEndDepartures: { since: 11 },
+  /**
+   * A refused page is sent again when its own channel gets new credentials, even if other channels keep the old
+   * credentials. A reload also sends it again if the credentials are in a file.
+   */
+  replacedCredentials: { since: 11 },
   /** `global` can have providers. An older leader would read the people of the API again without their providers. */
   providers: {
     since: 11,

@@ -119,7 +119,7 @@ export class Transaction {
   hasEndedInhibition = false;
   /** Whether this entry has created or changed a silence. */
   hasSetSilence = false;
-  /** Whether this entry has ended an obstacle, so that refused pages may get through. */
+  /** Whether this entry may have freed an integration of an obstacle, so that refused pages may get through. */
   hasEndedObstacle = false;
   /**
    * The fingerprints of alerts that have fired again, and may still be in groups of routes that no longer match them.

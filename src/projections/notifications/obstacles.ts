@@ -13,6 +13,7 @@ import { OBSTACLES, type Obstacle } from '../../commands/notifications/obstacles
 import { settingsOf } from '../config/settings.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { destinationOf } from '../reload/destinations.ts';
+import { hasRule } from '../rules.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
@@ -145,6 +146,8 @@ export function endObstacles(
 /** Removes the obstacles about settings that no integration of a new configuration has. */
 export function* forgetObstacles(tx: Transaction, { receivers }: Config): Steps<void> {
   if (tx.base.obstacles.size === 0) return;
+  // One integration may have got new credentials, while the obstacle stays for the integrations that have not.
+  if (hasRule(tx, 'replacedCredentials')) tx.hasEndedObstacle = true;
   const inUse = new Set<string>();
   for (const { integrations } of receivers) {
     for (const each of integrations) yield obstacleKeysOf(each).forEach((key) => inUse.add(key));

@@ -3,23 +3,27 @@
  * next round, which can be hours away.
  */
 
+import { channelTraits } from '../../commands/config/channel-traits.ts';
 import type { Reach } from '../../commands/notifications/decisions.ts';
-import { hasObstacle } from '../notifications/obstacles.ts';
+import { settingsOf } from '../config/settings.ts';
+import { hasObstacle, rowKeyOf } from '../notifications/obstacles.ts';
 import { withStepsDue } from '../reload/notified.ts';
+import { hasRule } from '../rules.ts';
 import type { Group, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
+import { recipientOf } from './directory.ts';
 
-/** Called at the end of an entry that has ended an obstacle. A paused escalation pages anyway when it resumes. */
+/** Called at the end of an entry that may have ended an obstacle. A paused escalation pages anyway when it resumes. */
 export function* resendRefusedPages(tx: Transaction): Steps<void> {
   const isDue = ({ dueAt, integration, isOffCall, status }: Reach): boolean =>
     status === 'refused' &&
     dueAt === 0 &&
     isOffCall !== true &&
     hasFailedDuringObstacle(tx.base, integration) &&
-    !hasObstacle(tx, integration, (key) => tx.get('obstacles', key));
+    !isStillObstructed(tx, integration);
   const dueIn = ({ escalation }: Group): readonly string[] =>
     escalation === undefined || escalation.pause !== undefined
       ? []
@@ -34,6 +38,28 @@ export function* resendRefusedPages(tx: Transaction): Steps<void> {
     const escalation = { ...group.escalation, index: tx.index };
     tx.put('groups', key, withStepsDue(tx, { ...group, escalation }, dueIn(group)));
   }
+}
+
+/**
+ * Whether an obstacle is known to remain. The fold cannot see the content of a file. So a reload gives refused
+ * credentials another try if they are in a file, and their obstacle ends if that try gets through.
+ */
+function isStillObstructed(tx: Transaction, integration: string): boolean {
+  const isReload = tx.config?.index === tx.index && hasRule(tx, 'replacedCredentials');
+  const retried =
+    isReload && hasCredentialsInFile(tx, integration)
+      ? rowKeyOf(tx, integration, 'invalid-credentials')
+      : undefined;
+  return hasObstacle(tx, integration, (key) =>
+    key === retried ? undefined : tx.get('obstacles', key),
+  );
+}
+
+function hasCredentialsInFile({ config }: Transaction, key: string): boolean {
+  const integration = config && recipientOf(config.command.config, key)?.integration;
+  if (!integration) return false;
+  const { loginKeys = [] } = channelTraits(integration.type) ?? {};
+  return loginKeys.some((name) => (settingsOf(integration)[`${name}_file`] ?? '') !== '');
 }
 
 /** Whether an attempt has failed since one of the integration's obstacles began. An earlier refusal had another cause. */

@@ -61,3 +61,50 @@ it('a page that was refused before the obstacle began is not sent again', () => 
   obstacle(site, false, 'invalid-credentials');
   expect(ended(site.at('2:00')).at('29:00').ledger('ana')).toEqual([]);
 });
+
+describe('with a revoked token that two people share', () => {
+  const sms = (name: string, token: string) =>
+    `twilio_configs: [{api_url: 'http://127.0.0.1:1/', account_sid: AC${'0'.repeat(32)}, ${token}, from: Ops, to: '+1500555000${name.length}'}]`;
+  const fileWith = (ofAna: string, ofDoris = ofAna) =>
+    edited(
+      FILE,
+      [`[${PUSH}, ${CALL}]`, `[${PUSH}], ${sms('ana', ofAna)}`],
+      ['people:\n', `people:\n  - {name: doris, ${sms('doris', ofDoris)}}\n`],
+    );
+  const [OLD, NEW, IN_FILE] = ['auth_token: old', 'auth_token: new', 'auth_token_file: token'];
+
+  /** Ana's push is delivered at 0:00, and her SMS is refused. */
+  function refusedSms(token: string, reducers?: number): Site {
+    const site = new Site(fileWith(token), reducers, ['webhook', 'twilio']);
+    const revoked = { integration: SMS, obstacle: 'invalid-credentials', isGone: false } as const;
+    return site
+      .append({ kind: 'obstacle', ...revoked })
+      .answers(SMS, 401)
+      .push(A)
+      .at('2:00');
+  }
+  const SMS = 'ana/twilio[0]';
+  const pagesOfAna = (site: Site) =>
+    site
+      .at('9:00')
+      .messages.filter(({ integration }) => integration.startsWith('ana/'))
+      .map(({ at, integration }) => `${site.clock(at)} ${integration}`);
+  const [PUSHED, RESENT] = [`0:00 ${ANA}`, `2:00 ${SMS}`];
+
+  it('a refused SMS is sent again when only its own copy of the token is replaced', () => {
+    const site = refusedSms(OLD).reload(fileWith(NEW, OLD)).at('3:00').reload(fileWith(NEW));
+    expect(pagesOfAna(site)).toEqual([PUSHED, RESENT]);
+  });
+
+  it("a refused SMS is not sent again when only the other person's copy is replaced", () => {
+    expect(pagesOfAna(refusedSms(OLD).reload(fileWith(OLD, NEW)))).toEqual([PUSHED]);
+  });
+
+  it('a reload tries a refused SMS again if its token is in a file, which may have changed', () => {
+    expect(pagesOfAna(refusedSms(IN_FILE).reload(fileWith(IN_FILE)))).toEqual([PUSHED, RESENT]);
+  });
+
+  it('nothing is sent again before the upgrade is finalized', () => {
+    expect(pagesOfAna(refusedSms(OLD, 10).reload(fileWith(NEW, OLD)))).toEqual([PUSHED]);
+  });
+});

@@ -85,10 +85,10 @@ export interface Message extends ReceivedNotification {
 export class Site extends Desk {
   readonly messages: Message[] = [];
 
-  constructor(text = FILE, reducers?: number) {
+  constructor(text = FILE, reducers?: number, integrationTypes = ['webhook', 'pagerduty']) {
     super({
       config: null,
-      integrationTypes: ['webhook', 'pagerduty'],
+      integrationTypes,
       ...(reducers && { reducers }),
     });
     this.notifications.push = (sent) => {
