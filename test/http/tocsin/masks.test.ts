@@ -106,6 +106,18 @@ describe('a tagged mask', () => {
     expect(stored()).toEqual([{ ...B, http_config: { proxy_url: 'http://u:passB@proxy:2' } }]);
   });
 
+  test('is left out of a plain export where all channels of a type have the same secret', async () => {
+    const login = { http_config: { basic_auth: { username: 'u', password: 'shared' } } };
+    const channels = [A, B].map((each) => ({ ...each, ...login }));
+    const { exported, save, stored } = await open('people', channels);
+    const [a, b] = await exported();
+    const shown = { http_config: { basic_auth: { username: 'u', password: '<secret>' } } };
+    const url = expect.stringMatching(/^<secret \w{8}>$/);
+    expect([a, b]).toEqual([0, 1].map(() => ({ url, ...shown })));
+    await save(b);
+    expect(stored()).toEqual([channels[1]]);
+  });
+
   test('is shown for a receiver only on request', async () => {
     const { desk, exported, path } = await open('receivers', [A, B]);
     expect(await exported()).toEqual([PLAIN, PLAIN]);

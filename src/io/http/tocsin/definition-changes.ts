@@ -26,6 +26,7 @@ import {
 } from '../../api/definitions.ts';
 import { API } from '../../api/operations.ts';
 import type { DefinitionsChanged, ValidatedDraft, WantedChange } from '../../ports/definitions.ts';
+import { withNeededTags } from '../../lib/text/needed-tags.ts';
 import { dependentsOf, inUseText, lossesWithoutSubscription } from '../../queries/dependents.ts';
 import { definitionWarnings } from '../../queries/shards/shard-writes.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
@@ -61,22 +62,23 @@ function* exportText(state: State, modules: HttpModules, isTagged: boolean): Gen
   for (const kind of DEFINITION_KINDS) {
     let heading = `${kind}:\n`;
     for (const row of definedRows(state, kind)) {
-      const tagKey = isTagged || hasSimilarChannels(row) ? linkKeyOf(state) : undefined;
-      yield heading + modules.definitionYaml(definedItem(row, modules, tagKey).json);
+      const json = exportedJson(row, modules, linkKeyOf(state), isTagged);
+      yield heading + modules.definitionYaml(json);
       heading = '';
     }
   }
 }
 
-/**
- * Whether the row is a person with several channels of one type. Such channels often differ only in their secrets and
- * their delays, so their masks always get tags. The masks of a receiver stay plain, because programs look for `<secret>`.
- */
-function hasSimilarChannels({ kind, text }: DefinitionRow): boolean {
-  if (kind !== 'people') return false;
-  return Object.entries(JSON.parse(text) as object).some(
-    ([key, list]) => key.endsWith('_configs') && Array.isArray(list) && list.length > 1,
-  );
+/** The masks of a receiver stay plain unless the client asks for tags, because programs look for `<secret>`. */
+function exportedJson(
+  row: DefinitionRow,
+  modules: HttpModules,
+  tagKey: string | undefined,
+  isTagged: boolean,
+): string {
+  const jsonWith = (key?: string): string => definedItem(row, modules, key).json;
+  if (isTagged) return jsonWith(tagKey);
+  return row.kind === 'people' ? withNeededTags(jsonWith(), jsonWith(tagKey)) : jsonWith();
 }
 
 async function put(
