@@ -7,7 +7,7 @@ import { convert } from '../../../src/io/importer/write/convert.ts';
 import { definitionsText } from '../../../src/io/importer/write/file-text.ts';
 import { accountOf, FETCHED_AT, person, PHONE, rule, secretFor, templateOf } from './accounts.ts';
 
-it('the template of the guide gives a push message, an SMS and a call, and needs nothing in global', () => {
+it('the template of the guide gives a push message, an SMS and a call, with the keys of global that the starter file has as comments', () => {
   const guide = readFileSync('docs/guides/moving-in.md', 'utf8');
   const [, example = ''] = /```yaml\n(# person\.yml\n[^]*?)```/.exec(guide) ?? [];
   const ana = person('ana', {
@@ -28,8 +28,10 @@ it('the template of the guide gives a push message, an SMS and a call, and needs
       ],
     },
   ]);
+  expect(conversion.globalKeys).toEqual(['twilio_account_sid', 'twilio_auth_token', 'twilio_from']);
+  const starter = readFileSync('examples/starter.yml', 'utf8');
   const file =
-    readFileSync('examples/starter.yml', 'utf8') +
+    starter.replace(/^# global:\n(?:# .*\n)+/m, (lines) => lines.replaceAll(/^# /gm, '')) +
     definitionsText(conversion, 'Opsgenie', FETCHED_AT);
   expect(readConfig(file, { file: 'tocsin.yml' })).toMatchObject({ ok: true, warnings: [] });
 });
