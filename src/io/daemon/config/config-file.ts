@@ -40,6 +40,7 @@ import {
   type ReadDetails,
 } from './configuration.ts';
 import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
+import { movedTopicWarnings } from './moved-topics.ts';
 import { strandedOverrideWarnings } from './stranded-overrides.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 import { StartupError } from '../process/startup-error.ts';
@@ -263,7 +264,7 @@ export class ConfigFile implements NodeConfiguration {
     if (this.#outcomes.size > OUTCOMES_KEPT) this.#outcomes.delete(oldest);
   }
 
-  /** Logs and returns the warnings about alerts that no longer wake anybody, and about a pager that has moved. */
+  /** Logs and returns the warnings about alerts that no longer wake anybody, and about shifts and topics that have moved. */
   async #warnOfOnCallChanges(
     before: State | undefined,
     after: State,
@@ -279,7 +280,14 @@ export class ConfigFile implements NodeConfiguration {
         : await runInTurns(clock, movedShiftWarnings(from, to, now));
     const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, after));
-    const warnings = [...lost, ...unrouted, ...moved, ...steps];
+    const { source } = after.config.command;
+    const global =
+      source === before.config.command.source
+        ? null
+        : await this.globalOf(source).catch(() => null);
+    const topics =
+      global === null ? [] : await runInTurns(clock, movedTopicWarnings(before, after, global));
+    const warnings = [...lost, ...unrouted, ...moved, ...steps, ...topics];
     this.#warn(warnings);
     return warnings;
   }

@@ -3,6 +3,8 @@
 import { exclusive, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
 
+export const NTFY_PUBLIC_URL = 'https://ntfy.sh/';
+
 export const TOPIC = /^[\w-]{1,64}$/;
 export const TOPIC_RULE = 'must be 1 to 64 letters, digits, - and _';
 
@@ -35,7 +37,7 @@ export const ntfySchema = integrationSchema({
     click: template,
   },
   defaults: {
-    api_url: 'https://ntfy.sh/',
+    api_url: NTFY_PUBLIC_URL,
     title: '{{ template "ntfy.default.title" . }}',
     message: '{{ template "ntfy.default.message" . }}',
     priority: '{{ template "ntfy.default.priority" . }}',
