@@ -2,6 +2,7 @@
 
 import { expect, it, onTestFinished } from 'vitest';
 import { configFile, isReady, scratch, start, tocsin, until } from '../blackbox/program.ts';
+import { startCompany } from '../answers/phone/company.ts';
 import { ANA, BEN } from '../answers/phone/phone-desk.ts';
 import { TwilioMock } from '../answers/phone/twilio-mock.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
@@ -52,4 +53,30 @@ schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2020-01-01T
   await run('check', 'receiver', 'ana');
   const warning = page.getByRole('region', { name: 'People who cannot be reached' });
   await textOf(warning).toMatch(/^ben cannot be reached by SMS\. Pages still go out by Call\./);
+});
+
+it.skipIf(CHROMIUM === '')('a revoked token that 19 people hold is one banner', async () => {
+  const { node } = await startCompany('each channel');
+  const browser = await openBrowser();
+  onTestFinished(() => browser.close());
+  const { page } = await openPage(browser, node.url('/'));
+  const banners = page.locator('.unreachable, .undelivered');
+  await textOf(banners.first()).toBe(
+    '19 people cannot be reached by SMS or Call: Twilio refuses the credentials as wrong or revoked. ' +
+      'To fix it, replace the auth_token or API key in global or in each channel, and send a test. ' +
+      'No other channel works for sam. ' +
+      'Other channels still reach ana (on call), ben, cem and 15 more. ' +
+      'Answers cannot arrive either, so acknowledge here.',
+  );
+  expect(await banners.count()).toBe(1);
+  await expectUsableOnScreens(page);
+
+  await node.define('receivers/chat', { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] });
+  await node.define('definitions/subscriptions/chat', {
+    matchers: ['severity="critical"'],
+    receiver: 'chat',
+  });
+  await textOf(page.getByRole('region', { name: 'Failing channels' })).toMatch(
+    /^chat's webhook [^']*$/,
+  );
 });

@@ -80,6 +80,14 @@ const monitorSchema = z.object({
     .describe('Another monitor that produces a series with the same name.'),
 });
 
+const failingListSchema = z.object({
+  count: z.number(),
+  first: z
+    .array(failingIntegrationSchema)
+    .readonly()
+    .describe('The first 10, the longest failure first.'),
+});
+
 const namesSchema = z.object({
   count: z.number(),
   names: z.array(z.string()).readonly().describe('The first 10.'),
@@ -144,13 +152,13 @@ export const attentionSchema = z.object({
     .describe(
       'Alerts that fire, are not muted and are not dropped on purpose, but that no channel and no policy will notify. Absent if there are none.',
     ),
-  failingIntegrations: z
-    .object({
-      count: z.number(),
-      first: z
-        .array(failingIntegrationSchema)
-        .readonly()
-        .describe('The first 10, the longest failure first.'),
+  failingIntegrations: failingListSchema
+    .extend({
+      withoutObstacle: failingListSchema
+        .optional()
+        .describe(
+          'The failing channels that `unreachable` does not explain. Absent if no failing channel has an obstacle.',
+        ),
     })
     .optional()
     .describe('Channels whose last attempt to deliver failed. Absent if there are none.'),

@@ -172,7 +172,7 @@ function troubleLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): readonl
     ...reachLines(seen),
     ...expiredLines(seen),
     ...fullIntakeLines(seen),
-    ...(seen.attention?.unreachable?.first ?? []).flatMap(unreachableLines),
+    ...unreachableLines(seen.attention?.unreachable?.first ?? []),
     ...failingLines(
       'CANNOT NOTIFY',
       failing.filter(({ owed }) => owed > 0),

@@ -1,6 +1,13 @@
 /** Words what the commands say about a person or receiver that has a channel through which no message can get. */
 
 import type { Unreachable } from '../../api/unreachable.ts';
+import {
+  affectedText,
+  byOtherChannels,
+  causesOf,
+  isOnCall,
+  type SharedCause,
+} from '../../lib/text/shared-causes.ts';
 import { cellText } from '../shared/render-table.ts';
 
 /** Returns a short summary for a table cell. */
@@ -13,8 +20,31 @@ function othersText(keys: readonly string[]): string {
   return keys.length === 0 ? 'no other channel works' : `pages still go to ${keys.join(', ')}`;
 }
 
-/** Returns the paragraph of `tocsin status`, which ends with an empty line. */
-export function unreachableLines({
+/** Returns the paragraphs of `tocsin status`, one for each cause. Each paragraph ends with an empty line. */
+export function unreachableLines(entries: readonly Unreachable[]): readonly string[] {
+  const { shared, single } = causesOf(entries);
+  return [...shared.flatMap(sharedCauseLines), ...single.flatMap(ownCauseLines)];
+}
+
+function sharedCauseLines(cause: SharedCause<Unreachable>): readonly string[] {
+  const { withOther, withoutOther } = byOtherChannels(cause);
+  const lineOf = (words: string, entries: readonly Unreachable[]): readonly string[] => {
+    const names = entries.map((each) => cellText(each.name) + (isOnCall(each) ? ' (on call)' : ''));
+    return names.length === 0 ? [] : [`  ${words} ${names.join(', ')}`];
+  };
+  const times = cause.affected.flatMap(({ channels }) =>
+    channels.flatMap(({ since }) => since ?? []),
+  );
+  return [
+    `channels of ${affectedText(cause)} cannot be reached since ${times.sort()[0] ?? '?'}: ${cause.problem}`,
+    `  to fix it, ${cellText(cause.fix)}`,
+    ...lineOf('no other channel works for', withoutOther),
+    ...lineOf('other channels still reach', withOther),
+    '',
+  ];
+}
+
+function ownCauseLines({
   channels,
   name,
   otherChannels,

@@ -7,6 +7,7 @@ import { deliveriesInSteps } from '../../../projections/notifications/deliveries
 import type { State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
 import type { DefinitionItem } from '../../api/definitions.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
@@ -20,6 +21,7 @@ import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
 import { unreachableOf } from './schedules.ts';
 import { downConnections } from '../../../projections/answers/connections.ts';
+import { hasObstacle } from '../../../projections/notifications/obstacles.ts';
 
 /**
  * Returns a function that gives the status of a monitor by name, or null if the applied configuration has no such
@@ -66,7 +68,14 @@ export function* attention(
   const first = (all: readonly string[]) => ({ count: all.length, names: all.slice(0, NAMES_MAX) });
   const deliveries = state.failures.size === 0 ? [] : yield* deliveriesInSteps(state);
   const undelivered = deliveries.filter(({ failures }) => failures > 0);
-  const longest = undelivered.slice(0, NAMES_MAX).map((each) => failingChannel(each));
+  const isObstructed = ({ integration }: { readonly integration: string }): boolean =>
+    hasObstacle(state, integration, (key) => get(state.obstacles, key));
+  const withoutObstacle =
+    state.obstacles.size === 0 ? undelivered : undelivered.filter((each) => !isObstructed(each));
+  const longest = (all: typeof undelivered) => ({
+    count: all.length,
+    first: all.slice(0, NAMES_MAX).map((each) => failingChannel(each)),
+  });
   const down = downConnections(state).map((each) => ({ ...each, since: timeOrNull(each.since) }));
   const at = { ...stateAtTime(modules), state };
   const reachingNobody = yield* alertsReachingNobody(at);
@@ -83,8 +92,13 @@ export function* attention(
     ...(failedReloads > 0 && { failedReloads }),
     ...(reachingNobody !== null && { reachingNobody }),
     ...(unstaffed.length > 0 && { unstaffedPolicies: unstaffed }),
-    ...(longest.length > 0 && {
-      failingIntegrations: { count: undelivered.length, first: longest },
+    ...(undelivered.length > 0 && {
+      failingIntegrations: {
+        ...longest(undelivered),
+        ...(withoutObstacle.length < undelivered.length && {
+          withoutObstacle: longest(withoutObstacle),
+        }),
+      },
     }),
     ...(unreachable.length > 0 && {
       unreachable: { count: unreachable.length, first: unreachable.slice(0, UNREACHABLE_MAX) },

@@ -16,6 +16,8 @@ export function obstacleWords(
   const traits = channelTraits(integration.type);
   const service = traits?.obstacleNouns ? traits.title : 'the service';
   const { credentials = 'credentials', recipient = 'recipient' } = traits?.obstacleNouns ?? {};
+  // Each service that has its own nouns can also have its credentials in `global`.
+  const places = traits?.obstacleNouns ? ' in global or in each channel' : '';
   switch (obstacle) {
     case 'unsubscribed': {
       const { from } = settingsOf(integration);
@@ -30,7 +32,7 @@ export function obstacleWords(
     case 'invalid-credentials':
       return [
         `${service} refuses the credentials as wrong or revoked`,
-        `replace the ${credentials}, and send a test`,
+        `replace the ${credentials}${places}, and send a test`,
       ];
     case 'forbidden':
       return [

@@ -6,7 +6,10 @@
  */
 
 import { Icon } from '../../components/icon.tsx';
-import { UnreachableWarning } from '../../components/notifications/unreachable.tsx';
+import {
+  hasRefusedLogin,
+  UnreachableWarning,
+} from '../../components/notifications/unreachable.tsx';
 import {
   downConnections,
   expiredAlerts,
@@ -78,9 +81,10 @@ function NoLongerReported() {
   );
 }
 
+/** A channel with an obstacle is left out, because {@link UnreachableWarning} reports its cause. */
 function FailingChannels() {
-  const failing = failingIntegrations.value;
-  if (failing === undefined) return null;
+  const failing = failingIntegrations.value?.withoutObstacle ?? failingIntegrations.value;
+  if (failing === undefined || failing.count === 0) return null;
   const named = failing.first.slice(0, NAMED_MAX);
   return (
     // This is no live region, because a screen reader would then announce each change of a duration.
@@ -108,8 +112,9 @@ function FailingChannels() {
   );
 }
 
+/** A connection whose credentials are refused is left out, because {@link UnreachableWarning} reports it. */
 function DownConnections() {
-  const down = downConnections.value;
+  const down = downConnections.value.filter(({ integration }) => !hasRefusedLogin(integration));
   if (down.length === 0) return null;
   return (
     <section class="undelivered" aria-label="Answers that cannot arrive">
