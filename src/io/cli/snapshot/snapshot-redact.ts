@@ -5,9 +5,11 @@
 
 import type { AppliedConfig, State } from '../../../projections/state.ts';
 import type { KeysAndRows } from '../../../projections/store/row-page.ts';
+import { runToCompletion } from '../../../projections/store/steps.ts';
 import { changedTable, entries, get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
 import { LINK_KEY, type Secret } from '../../../projections/tables/secrets.ts';
+import { maskedConfig } from '../../replay/masked-config.ts';
 
 export const HIDDEN_SECRET: Secret = { value: '<secret>' };
 
@@ -16,58 +18,24 @@ export type Redact = (source: string) => string;
 
 export function redactedConfig(applied: AppliedConfig, redact: Redact): AppliedConfig {
   const { config, externalUrl, source, templates } = applied.command;
-  const receivers = config.receivers.map((receiver) => ({
-    ...receiver,
-    integrations: receiver.integrations.map((integration) => ({
-      ...integration,
-      settings: redactSettings(
-        ['receivers', `${integration.type}_configs`],
-        integration.settings,
-        redact,
-      ),
-    })),
-  }));
-  const monitors = config.monitors.map((monitor) => ({
-    ...monitor,
-    settings: redactSettings(['monitors', monitor.type], monitor.settings, redact),
-    ...(monitor.ruleGroups && {
-      ruleGroups: monitor.ruleGroups.map((group) =>
-        group.params === undefined ? group : { ...group, params: '<secret>' },
-      ),
-    }),
-  }));
-  const heartbeats = config.heartbeats?.map(withoutKeyHash);
-  const intakes = config.intakes?.map(withoutKeyHash);
-  const hosted = config.hostedGraphite;
-  const hostedGraphite = hosted && {
-    ...(hosted.prefix && { prefix: { ...hosted.prefix, hash: '<secret>' } }),
-    ...(hosted.graphiteUrl !== undefined && { graphiteUrl: redact(hosted.graphiteUrl) }),
-  };
+  const masked = maskedConfig(config, {
+    secret: () => '<secret>',
+    url: redact,
+    settings: ({ settings }, keys) => redactSettings(keys, settings, redact),
+  });
   return {
     ...applied,
     command: {
       ...applied.command,
       source: redact(source),
       externalUrl: externalUrl === null ? null : redact(externalUrl),
-      config: {
-        ...config,
-        receivers,
-        monitors,
-        ...(heartbeats && { heartbeats }),
-        ...(intakes && { intakes }),
-        ...(hostedGraphite && { hostedGraphite }),
-      },
+      config: runToCompletion(masked),
       // Show only the length of a template. It may contain a URL or a token at any position.
       ...(templates === undefined
         ? {}
         : { templates: templates.map(({ name, text }) => ({ name, text: lengthOf(text) })) }),
     },
   };
-}
-
-/** Hides the hash of a key, because a weak key could be guessed from its hash. */
-function withoutKeyHash<Keyed extends { readonly keyHash: string }>(item: Keyed): Keyed {
-  return item.keyHash === '' ? item : { ...item, keyHash: '<secret>' };
 }
 
 export function redactedDefinition(row: DefinitionRow, redact: Redact): DefinitionRow {

@@ -9,7 +9,7 @@
  */
 
 import { createHmac } from 'node:crypto';
-import type { Config, Receiver } from '../../../commands/config/config.ts';
+import type { Receiver } from '../../../commands/config/config.ts';
 import { settingsOf } from '../../../projections/config/settings.ts';
 import { obstacleKeysOf } from '../../../projections/notifications/obstacles.ts';
 import type { AppliedConfig, State } from '../../../projections/state.ts';
@@ -20,6 +20,7 @@ import type { ObstacleRow } from '../../../projections/tables/on-call/obstacles.
 import { LINK_KEY } from '../../../projections/tables/secrets.ts';
 import { shownDefinition } from '../../config/definitions/written.ts';
 import { redactSecrets, SECRET, withoutUrlSecrets } from '../../config/redact.ts';
+import { maskedConfig, maskedList } from '../masked-config.ts';
 
 /** A configuration as the journal keeps it. `sourceTag` is the keyed hash of the file's text, if there is a key. */
 export type MaskedCommand = AppliedConfig['command'] & { readonly sourceTag?: string };
@@ -60,62 +61,20 @@ export class Masks {
   *#applied({ at, command, index }: AppliedConfig): Steps<AppliedConfig> {
     const { config, externalUrl, source, templates } = command;
     if (source !== this.#file.source) this.#file = { source, redacted: redactSecrets(source) };
+    const mask = (text: string): string => this.#mask(text);
+    const masks = { secret: mask, url: mask, settings: this.#settings.bind(this) };
     const masked: MaskedCommand = {
       ...command,
       source: this.#file.redacted,
       ...(this.#key !== undefined && { sourceTag: this.#mask(source) }),
       externalUrl: externalUrl && withoutUrlSecrets(externalUrl, SECRET),
-      config: yield* this.#config(config),
+      config: yield* maskedConfig(config, masks, this.#items),
       // A template may have a URL or a token at any position.
       ...(templates && {
-        templates: yield* this.#list(templates, ({ text }) => ({ text: this.#mask(text) })),
+        templates: yield* maskedList(templates, this.#items, ({ text }) => ({ text: mask(text) })),
       }),
     };
     return { index, at, command: masked };
-  }
-
-  *#config(config: Config): Steps<Config> {
-    const { heartbeats, hostedGraphite, intakes, monitors, receivers } = config;
-    const { graphiteUrl, prefix } = hostedGraphite ?? {};
-    const withoutKey = ({ keyHash }: Keyed): Keyed => ({ keyHash: this.#mask(keyHash) });
-    return {
-      ...config,
-      receivers: yield* this.#list(receivers, ({ integrations }) => ({
-        integrations: integrations.map((each) => ({ ...each, settings: this.#settings(each) })),
-      })),
-      monitors: yield* this.#list(monitors, (each) => ({
-        settings: this.#settings(each),
-        ...(each.ruleGroups && {
-          ruleGroups: each.ruleGroups.map((group) =>
-            group.params === undefined ? group : { ...group, params: this.#mask(group.params) },
-          ),
-        }),
-      })),
-      ...(heartbeats && { heartbeats: yield* this.#list(heartbeats, withoutKey) }),
-      ...(intakes && { intakes: yield* this.#list(intakes, withoutKey) }),
-      ...(hostedGraphite && {
-        hostedGraphite: {
-          ...(prefix && { prefix: { ...prefix, hash: this.#mask(prefix.hash) } }),
-          ...(graphiteUrl !== undefined && { graphiteUrl: this.#mask(graphiteUrl) }),
-        },
-      }),
-    };
-  }
-
-  /** Returns the items with the fields that `maskedFields` returns for each item. */
-  *#list<Each extends object>(
-    items: readonly Each[],
-    maskedFields: (item: NoInfer<Each>) => Partial<NoInfer<Each>>,
-  ): Steps<readonly Each[]> {
-    const known = this.#items.get(items);
-    if (known !== undefined) return known as readonly Each[];
-    for (const item of items) {
-      if (!this.#items.has(item))
-        yield void this.#items.set(item, { ...item, ...maskedFields(item) });
-    }
-    const masked = items.map((item) => this.#items.get(item) as Each);
-    this.#items.set(items, masked);
-    return masked;
   }
 
   #settings(item: { readonly settings: string }): string {
@@ -134,10 +93,6 @@ export class Masks {
     const hash = createHmac('sha256', `journal ${this.#key}`).update(text).digest('base64url');
     return hash.slice(0, TAG_LENGTH);
   }
-}
-
-interface Keyed {
-  readonly keyHash: string;
 }
 
 /** Returns the obstacles under the keys that the masked settings give. Their own keys are hashes of credentials. */

@@ -1,0 +1,65 @@
+/** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
+
+import type { Config } from '../../commands/config/config.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+
+export interface ConfigMasks {
+  /** Masks a whole value. The hash of a key is masked too, because a weak key could be guessed from its hash. */
+  readonly secret: (text: string) => string;
+  readonly url: (url: string) => string;
+  /** Masks the JSON settings of an integration or a monitor. `keys` lead to these settings in the file. */
+  readonly settings: (item: { readonly settings: string }, keys: readonly string[]) => string;
+}
+
+/** `cache` holds the masked form of each list and item, so that an unchanged list or item is masked only once. */
+export function* maskedConfig(
+  config: Config,
+  { secret, settings, url }: ConfigMasks,
+  cache = new WeakMap<object, object>(),
+): Steps<Config> {
+  const { heartbeats, hostedGraphite, intakes, monitors, receivers } = config;
+  const { graphiteUrl, prefix } = hostedGraphite ?? {};
+  const withoutKey = ({ keyHash }: { keyHash: string }) => ({
+    keyHash: keyHash && secret(keyHash),
+  });
+  return {
+    ...config,
+    receivers: yield* maskedList(receivers, cache, ({ integrations }) => ({
+      integrations: integrations.map((each) => ({
+        ...each,
+        settings: settings(each, ['receivers', `${each.type}_configs`]),
+      })),
+    })),
+    monitors: yield* maskedList(monitors, cache, (each) => ({
+      settings: settings(each, ['monitors', each.type]),
+      ...(each.ruleGroups && {
+        ruleGroups: each.ruleGroups.map((group) =>
+          group.params === undefined ? group : { ...group, params: secret(group.params) },
+        ),
+      }),
+    })),
+    ...(heartbeats && { heartbeats: yield* maskedList(heartbeats, cache, withoutKey) }),
+    ...(intakes && { intakes: yield* maskedList(intakes, cache, withoutKey) }),
+    ...(hostedGraphite && {
+      hostedGraphite: {
+        ...(prefix && { prefix: { ...prefix, hash: secret(prefix.hash) } }),
+        ...(graphiteUrl !== undefined && { graphiteUrl: url(graphiteUrl) }),
+      },
+    }),
+  };
+}
+
+/** Returns the items with the fields that `maskedFields` returns for each item. */
+export function* maskedList<Item extends object>(
+  items: readonly Item[],
+  cache: WeakMap<object, object>,
+  maskedFields: (item: NoInfer<Item>) => Partial<NoInfer<Item>>,
+): Steps<readonly Item[]> {
+  const known = cache.get(items);
+  if (known !== undefined) return known as readonly Item[];
+  for (const item of items)
+    if (!cache.has(item)) yield void cache.set(item, { ...item, ...maskedFields(item) });
+  const masked = items.map((item) => cache.get(item) as Item);
+  cache.set(items, masked);
+  return masked;
+}
