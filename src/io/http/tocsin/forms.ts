@@ -11,6 +11,7 @@ import type { FormField, FormKind } from '../../ports/forms.ts';
 import { shiftJson, shiftsBetween } from '../../queries/on-call/schedules.ts';
 import { setupSigns } from '../../queries/setup-signs.ts';
 import { setupOf } from '../../queries/setup.ts';
+import type { policyKeys } from '../../replay/file-keys.ts';
 import { jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -19,9 +20,15 @@ import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
 import { readInstant } from './posted-override.ts';
 
+/** The keys that policies have gained since reducer version 10. Each needs a fold rule, or an older member would exit. */
+type NewPolicyKey = Exclude<
+  keyof ReturnType<typeof policyKeys>,
+  'name' | 'steps' | 'urgency' | 'ack_hold' | 'resume_within'
+>;
+
 /** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
 const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
-  escalations: { ack_timeout: 'policyAckTimeouts' },
+  escalations: { ack_timeout: 'policyAckTimeouts' } satisfies Record<NewPolicyKey, Rule>,
   schedules: { announce: 'shiftAnnouncements' },
   people: { bundle: 'bundles' },
 };

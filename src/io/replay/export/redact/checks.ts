@@ -3,12 +3,13 @@
  * names.
  */
 
-import type { Condition } from '../../../../commands/config/config.ts';
+import type { Check, Condition } from '../../../../commands/config/config.ts';
 import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../../commands/config/expression-checks.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
+import type { NoFields } from '../../../../commands/schema.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';
 import type { Context } from './context.ts';
@@ -18,16 +19,23 @@ export function checkOf(check: AnyCheck, context: Context): object {
   const own = [...labelPairs(check.labels)].filter(([label]) => label !== 'alertname');
   return {
     name: names.value('alertname', check.name),
-    ...(isPlain(check)
-      ? {
-          series: patterns.glob(check.series),
-          ...conditionOf(check.condition),
-          for: durationText(check.forMs),
-          ...(check.staleAfterMs && { stale_after: durationText(check.staleAfterMs) }),
-        }
-      : expressionKeysOf(check, context)),
+    ...(isPlain(check) ? plainKeysOf(check, context) : expressionKeysOf(check, context)),
     ...(check.exclude && { exclude: check.exclude.map((pattern) => patterns.glob(pattern)) }),
     labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
+  };
+}
+
+function plainKeysOf(
+  check: Omit<Check, 'annotations' | 'exclude' | 'labels' | 'name'>,
+  { patterns }: Context,
+): object {
+  const { condition, forMs, series, staleAfterMs, ...unwritten } = check;
+  unwritten satisfies NoFields;
+  return {
+    series: patterns.glob(series),
+    ...conditionOf(condition),
+    for: durationText(forMs),
+    ...(staleAfterMs && { stale_after: durationText(staleAfterMs) }),
   };
 }
 
