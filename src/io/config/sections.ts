@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import type { DefinitionKind } from '../../commands/config/definitions.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { checkFields } from './checks/fields.ts';
 import { deliveryFailuresFields } from './sections/delivery-failures.ts';
@@ -56,4 +57,4 @@ export const SECTIONS = {
   hosted_graphite: hostedGraphiteFields,
   shard: shardFields,
   ...IGNORED_SECTIONS,
-};
+} satisfies Record<DefinitionKind, unknown> & Record<string, unknown>;

@@ -1,7 +1,11 @@
 /** Declares what the node sends to its history thread to preview a check, and the limits of a preview. */
 
 import type { Config, StateLimits } from '../../commands/config/config.ts';
-import type { Definition, DefinitionChange } from '../../commands/config/definitions.ts';
+import type {
+  Definition,
+  DefinitionChange,
+  ReferredKind,
+} from '../../commands/config/definitions.ts';
 import { compileFormula } from '../../projections/conditions/formula.ts';
 import { globOfCheck } from '../../projections/match/exclusions.ts';
 import type { Glob } from '../../projections/match/glob.ts';
@@ -36,14 +40,9 @@ export interface PresentSeries {
 type Item = Readonly<Record<string, unknown>>;
 
 /** The definitions in a preview request, as JSON values. */
-export interface WrittenPreview {
-  readonly check: Item;
-  readonly receivers?: readonly Item[] | undefined;
-  readonly time_intervals?: readonly Item[] | undefined;
-  readonly people?: readonly Item[] | undefined;
-  readonly schedules?: readonly Item[] | undefined;
-  readonly escalations?: readonly Item[] | undefined;
-}
+export type WrittenPreview = { readonly check: Item } & {
+  readonly [Kind in ReferredKind]?: readonly Item[] | undefined;
+};
 
 export interface PreviewedCheck {
   readonly name: string;
