@@ -4,7 +4,7 @@
  * command that pings, or the alert that a body would give.
  */
 
-import { REFERRED_KINDS, type DefinitionKind } from '../../../../../../commands/config/kinds.ts';
+import type { DefinitionKind, ReferredKind } from '../../../../../../commands/config/kinds.ts';
 import type { DefinitionItem, IntakeStatus } from '../../../../../api/definitions.ts';
 import type { FormField, FormKind } from '../../../../../api/forms.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
@@ -212,11 +212,14 @@ function referredKinds({ fields = [], item, refersTo = [] }: FormField): readonl
 /** Loads the names of the kinds that `form` refers to, and keeps them up to date. */
 function useNames(form: FormField): Draft['names'] {
   const wanted = referredKinds(form);
-  // The list of kinds is constant, so every render calls the same hooks.
-  return Object.assign(
-    {},
-    ...REFERRED_KINDS.map((kind) => useNamesOf(kind, wanted)),
-  ) as Draft['names'];
+  const byKind: Record<ReferredKind, Draft['names']> = {
+    receivers: useNamesOf('receivers', wanted),
+    people: useNamesOf('people', wanted),
+    schedules: useNamesOf('schedules', wanted),
+    escalations: useNamesOf('escalations', wanted),
+    time_intervals: useNamesOf('time_intervals', wanted),
+  };
+  return Object.assign({}, ...Object.values(byKind)) as Draft['names'];
 }
 
 function useNamesOf(kind: DefinitionKind, wanted: readonly DefinitionKind[]): Draft['names'] {
