@@ -83,6 +83,8 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.schedules?.some(({ announce }) => announce !== undefined) === true,
   },
+  /** An alert counts how often it has returned since a person acknowledged it. */
+  returnCounts: { since: 11 },
   /** An acknowledgement by the sender of an intake begins no hold. */
   sendersBeginNoHolds: { since: 11 },
   /** An alert that fires again is no longer departed from the groups that it joins, also without definitions of the API. */

@@ -97,6 +97,29 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await expect.poll(acked).toEqual([]);
   });
 
+  it('acknowledges until 09:00 after a plain acknowledgement, and until a time that is typed', async () => {
+    const endsAt = async (): Promise<string> => {
+      const [{ expiresAt = null } = {}] = await get<AckAnswer[]>('acks');
+      if (expiresAt === null) return 'never';
+      expect(Date.parse(expiresAt) - Date.now()).toBeLessThan(25 * 3_600_000);
+      return page.evaluate((at) => new Date(at).toTimeString().slice(0, 5), expiresAt);
+    };
+    await open('#/alerts', 360);
+    await row('web-1').getByText('DiskFull').click();
+    await button('Acknowledge').click();
+    await button('Unacknowledge').waitFor();
+    await button(/^Until 09:00 (today|tomorrow)$/).click();
+    await expect.poll(endsAt).toBe('09:00');
+    await expectUsable(page);
+    await button('Change comment or duration').click();
+    await page.getByLabel('Or until a time of day').fill('07:30');
+    expect(await page.getByLabel('Duration, such as').inputValue()).toBe('');
+    await button('Save').click();
+    await expect.poll(endsAt).toBe('07:30');
+    await button('Unacknowledge').click();
+    await expect.poll(acked).toEqual([]);
+  });
+
   it('names the policy in the heading of an alert, beside the receiver', async () => {
     await open('#/alerts', 1280);
     await row('db-1').getByText('DatabaseDown').click();

@@ -35,6 +35,12 @@ export const alertDetailsSchema = z.object({
     .describe(
       'Since when the series of the alert have had no reading. Present once that has lasted for `stale_after` of its check.',
     ),
+  keepsReturning: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if the alert has resolved and fired again at least twice since it was acknowledged.',
+    ),
   isStale: z
     .literal(true)
     .optional()

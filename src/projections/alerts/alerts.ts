@@ -184,12 +184,11 @@ function mergePush(tx: Transaction, before: Alert | undefined, pushed: Alert): A
 export function withLinks(row: Alert, before: Alert | undefined): Alert {
   if (before === undefined) return row;
   const { awaitedBy, continuedIn, formerOrigins, others, replaces } = before;
-  const { ackEndOwedTo, dip, expiredAck, hasPausedEscalation, hasReturned } = before;
+  const { ackEndOwedTo, dip, expiredAck, hasPausedEscalation, hasReturned, returnsSinceAck } =
+    before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
-  if (
-    (link ?? dip ?? ackEndOwedTo ?? expiredAck ?? hasPausedEscalation ?? hasReturned) === undefined
-  )
-    return row;
+  const mark = ackEndOwedTo ?? expiredAck ?? hasPausedEscalation ?? hasReturned ?? returnsSinceAck;
+  if ((link ?? dip ?? mark) === undefined) return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
@@ -201,6 +200,7 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(expiredAck !== undefined && !isNewOccurrence && { expiredAck }),
     ...(hasPausedEscalation !== undefined && { hasPausedEscalation }),
     ...(hasReturned !== undefined && !isNewOccurrence && { hasReturned }),
+    ...(returnsSinceAck !== undefined && { returnsSinceAck }),
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),
   };

@@ -52,7 +52,10 @@ export function withDip(tx: Transaction, key: string, ended: Alert): Alert {
  * the acknowledgement has a duration, it is kept as suspended.
  */
 export function withAckInDip(tx: Transaction, alert: Alert, ack: Ack): Alert {
-  const { dip: _dip, ...rest } = alert;
+  const { dip: _dip, ...withoutDip } = alert;
+  const rest = hasRule(tx, 'returnCounts')
+    ? { ...withoutDip, returnsSinceAck: alert.returnsSinceAck ?? 0 }
+    : withoutDip;
   if (ack.outlastsDips !== true) return rest;
   return { ...rest, dip: { awaitedUntil: 0, suspended: { ack, until: tx.at + DIP_MS_MAX } } };
 }
@@ -63,6 +66,11 @@ export function withAckInDip(tx: Transaction, alert: Alert, ack: Ack): Alert {
  */
 export function withHandBack(alert: Alert, handBack: HandBack): Alert {
   return { ...alert, dip: { awaitedUntil: dipEndOf(alert), handBack } };
+}
+
+/** Whether an acknowledged alert has returned twice. A further acknowledgement without a duration would hardly last. */
+export function keepsReturning({ returnsSinceAck = 0 }: Alert): boolean {
+  return returnsSinceAck >= 2;
 }
 
 /** Returns the last steps that the suspended acknowledgement or the hand-back of a resolved alert has recorded. */

@@ -58,5 +58,9 @@ export function afterFiring(tx: Transaction, key: string, before: Alert | undefi
 function markReturn(tx: Transaction, key: string, before: Alert | undefined): void {
   if (before?.resolved !== true || before.replacedBy !== undefined) return;
   const alert = hasRule(tx, 'returnMarks') ? tx.get('alerts', key) : undefined;
-  if (alert !== undefined) tx.put('alerts', key, { ...alert, hasReturned: true });
+  if (alert === undefined) return;
+  const count = before.returnsSinceAck !== undefined && {
+    returnsSinceAck: before.returnsSinceAck + 1,
+  };
+  tx.put('alerts', key, { ...alert, hasReturned: true, ...count });
 }

@@ -60,6 +60,8 @@ export interface Alert extends ByClientClock {
   readonly ackEndOwedTo?: string;
   /** Present if this occurrence began while the resolved row of the previous occurrence was still kept. */
   readonly hasReturned?: true;
+  /** How often the alert has fired again since it first resolved under an acknowledgement. Absent before that resolution. */
+  readonly returnsSinceAck?: number;
   /** When the sender of an intake last reported a new or worse problem. The alert is news to whoever was told earlier. */
   readonly renewedAt?: number;
   /** Present on a firing alert that has paused an escalation by inhibiting its alerts. */

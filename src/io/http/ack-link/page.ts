@@ -7,10 +7,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { byAlertLabels } from '../../../projections/alerts/alert-order.ts';
-import { ackTimeoutMsOf } from '../../../projections/on-call/acks.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -35,6 +33,7 @@ import { alertTexts } from '../../template/alert-texts.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN } from '../../answers/wording.ts';
+import { ackForm, type ReaderClock } from './ack-form.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
@@ -42,7 +41,6 @@ const NAMES_SHOWN = 3;
 const TEXT_MAX = 400;
 /** A runbook URL that is longer than this is shown as truncated text. */
 const URL_MAX = 2_048;
-const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
 
 const STYLE = `
 :root{color-scheme:light dark;--page:#fff;--text:#16181d;--dim:#565c68;--line:#c9cdd6;--go:#0b57d0;--on-go:#fff;--good:#146c2e;--bad:#b3261e}
@@ -57,6 +55,7 @@ label{display:block;margin-top:.75rem;color:var(--dim)}
 button,input,select{display:block;width:100%;min-height:3rem;padding:.5rem;font:inherit;color:var(--text);background:var(--page);border:1px solid var(--line);border-radius:.5rem}
 button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
 .go{color:var(--on-go);background:var(--go);border:0}
+.minor{min-height:3rem;font-size:1rem}
 .others{display:flex;gap:.5rem}.others button{margin:1rem 0 .5rem;min-height:3rem;font-size:1rem}
 a{color:var(--go)}
 .bundle li button{margin:.5rem 0 0;min-height:3rem;font-size:1rem}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
@@ -80,6 +79,7 @@ export type Outcome = 'asked' | 'posted' | { readonly done: string } | { readonl
 export interface PageData extends Coverage {
   readonly state: State;
   readonly now: number;
+  readonly clock: ReaderClock;
   readonly outcome: Outcome;
   /** The log index of `state`. A form sends it back, so that a form which is submitted twice takes effect once. */
   readonly index: number;
@@ -90,6 +90,7 @@ export interface PageData extends Coverage {
 export function* ackPage({
   alerts,
   author,
+  clock,
   hasReplaced,
   index,
   isEscalating,
@@ -145,14 +146,14 @@ export function* ackPage({
   );
   const canAcknowledge = open.length + held.length + silenced.length > 0;
   const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
-  const hasForm = canAcknowledge || (own !== undefined && outcome !== 'posted');
+  const hasForm = canAcknowledge || own !== undefined;
   const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
     ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')} of this message</a> to acknowledge</p>` : ''}
     <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
-    ${hasForm ? form(timeoutOf(state, shown), author, canAcknowledge, own) : ''}
+    ${hasForm ? ackForm({ state, clock, author, alerts: shown, hasOpen: canAcknowledge, own }) : ''}
     ${canTakeOver ? takeOverForm(index, author, names) : ''}
     ${otherActions(index, escalateLabel(next, author))}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
@@ -263,16 +264,17 @@ export interface AnswerInDip {
 
 /** Renders the page for a link whose alerts have all resolved or expired. */
 export function endedPage(
-  { now, outcome, state, ...coverage }: PageData,
+  { clock, now, outcome, state, ...coverage }: PageData,
   answer: AnswerInDip | undefined,
 ): string {
   const [title, text] =
     answer === undefined ? endedTexts(coverage, now) : answeredTexts(coverage, answer);
+  const [{ author }, alerts] = [coverage, coverage.inDip.slice(0, ALERTS_SHOWN)];
   const body = html`<h1>${title}</h1>
     ${outcomeLine(outcome)}
     <p>${text}</p>
     ${newerWarning(coverage)}
-    ${coverage.isPaused ? form(timeoutOf(state, coverage.inDip.slice(0, ALERTS_SHOWN)), coverage.author, true, undefined) : ''}`;
+    ${coverage.isPaused ? ackForm({ state, clock, author, alerts, hasOpen: true, own: undefined }) : ''}`;
   return page(title, body);
 }
 
@@ -291,7 +293,7 @@ function answeredTexts(
   const onReturn =
     durationMs === null
       ? withoutDuration
-      : `If they fire again within ${DIP_TEXT}, they stay acknowledged until ${durationText(durationMs)} from now.`;
+      : `If they fire again within ${DIP_TEXT}, they stay acknowledged until ${roundedText(durationMs)} from now.`;
   return [
     hasEndedPause ? 'Escalation ended' : `Acknowledged by ${author}`,
     `The alerts of this message are not firing now.${done} ${onReturn}`,
@@ -318,35 +320,6 @@ function endedTexts(coverage: Coverage, now: number): TitleAndText {
       ? ''
       : ` An acknowledgement still covers a return after less than ${DIP_TEXT}. ${ackText(waitingAck, now)}`;
   return ['Nothing to acknowledge', ended + onReturn];
-}
-
-/** Returns the longest `ack_timeout` among the alerts, or Infinity if one of the alerts has no timeout. */
-function timeoutOf(state: State, alerts: readonly string[]): number {
-  return Math.max(0, ...alerts.map((each) => ackTimeoutMsOf(state, existing(state.alerts, each))));
-}
-
-/** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
-function form(timeoutMs: number, author: string, hasOpen: boolean, own: Ack | undefined): Markup {
-  // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
-  // duration survives a dip.
-  const usual = `until it resolves${timeoutMs === Infinity ? '' : `, at most ${durationText(timeoutMs)}`}`;
-  return html`<form method="post">
-    <button class="${hasOpen ? 'go' : ''}">
-      ${hasOpen ? `Acknowledge as ${author}` : 'Change comment and duration'}
-    </button>
-    <label for="comment">Comment (optional)</label>
-    <input
-      id="comment"
-      name="comment"
-      maxlength="${ACK_COMMENT_MAX}"
-      value="${own?.comment ?? ''}"
-    />
-    <label for="duration">Duration</label>
-    <select id="duration" name="duration">
-      <option value="">${usual}</option>
-      ${DURATIONS.map((each) => html`<option>${each}</option>`)}
-    </select>
-  </form>`;
 }
 
 interface ItemData {
@@ -403,10 +376,15 @@ function runbookLine(state: State, alert: Alert): Markup | string {
 }
 
 /** Describes an acknowledgement with relative times, because the page does not know the reader's time zone. */
+/** Words a duration, rounded up to whole minutes. */
+function roundedText(ms: number): string {
+  return durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
+}
+
 function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): string {
-  const minutes = (ms: number): string => durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
-  const when = now - at < MINUTE_MS ? 'just now' : `${minutes(now - at)} ago`;
-  const until = expiresAt === 0 ? 'until it resolves' : `for another ${minutes(expiresAt - now)}`;
+  const when = now - at < MINUTE_MS ? 'just now' : `${roundedText(now - at)} ago`;
+  const until =
+    expiresAt === 0 ? 'until it resolves' : `for another ${roundedText(expiresAt - now)}`;
   if (isHeld === true)
     return `Held by ${author} ${until}. After that it escalates, unless somebody acknowledges it.`;
   return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;

@@ -18,11 +18,11 @@ import { stateAtTime } from '../alertmanager/routes.ts';
 import { onlyMethods, refusalResponse } from '../body/answers.ts';
 import { formBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
-import { logTimeNow, type HttpModules } from '../modules.ts';
+import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
-import { readTerms } from '../tocsin/acks.ts';
 import { coverageOf, type Coverage } from '../../answers/coverage.ts';
 import { bundlePage } from './bundle-page.ts';
+import { readAckForm, zoneOfRecipient } from './ack-form.ts';
 import { answerCall } from './call.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
 
@@ -73,7 +73,11 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     const next = await c
       .get('work')
       .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));
-    const shown = { ...moment, index, next, outcome, ...coverage };
+    const clock = {
+      at: clientTime(node),
+      zone: zoneOfRecipient(moment.state, link, coverage.author),
+    };
+    const shown = { ...moment, clock, index, next, outcome, ...coverage };
     if (coverage.alerts.length === 0)
       return c.html(
         endedPage(shown, answerInDip),
@@ -96,7 +100,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   }
   if (action !== '' && action !== 'acknowledge')
     return show({ problem: 'action must be acknowledge, take, escalate, silence or close' }, 400);
-  const terms = readTerms(form.value('comment'), form.value('duration').trim() || undefined);
+  const terms = readAckForm((field) => form.value(field), clientTime(node));
   if (!terms.ok) return show({ problem: terms.message }, 400);
   const { inDip, isPaused } = await covered();
   const { refusal, text } = await takeAnswer(modules, {

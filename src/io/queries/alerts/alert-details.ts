@@ -15,6 +15,7 @@ import {
   routeOfGroup,
   routingOf,
 } from '../../../projections/match/routing.ts';
+import { keepsReturning } from '../../../projections/on-call/dips.ts';
 import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
 import {
   policyOf,
@@ -244,6 +245,7 @@ class DetailsFinder {
       ...(isAlertStale(state, fingerprint, now) && { isStale: true }),
       ...(alert.origin?.kind === 'heartbeat' && { job: jobProblemOf(state, alert, now) }),
       ...(intake !== undefined && { intake }),
+      ...(keepsReturning(alert) && { keepsReturning: true }),
       ...(canClose(alert) && { canClose: true }),
       failing: [...failing.values()].sort((a, b) => compareStrings(a.failingSince, b.failingSince)),
       escalation:

@@ -20,6 +20,14 @@ export function mondayOf(day: string): string {
   return daysAfter(day, -((new Date(day).getUTCDay() + 6) % 7));
 }
 
+/** Returns when the user's clock next shows a time of day such as `09:00`. */
+export function nextTimeOfDay(time: string, from: number): number {
+  const [today = NaN, tomorrow = NaN] = [0, 1].map(
+    (days) => inputTime(`${daysAfter(dayOf(from), days)}T${time}`) ?? NaN,
+  );
+  return today > from ? today : tomorrow;
+}
+
 export function startOf(day: string): number {
   return inputTime(`${day}T00:00`) ?? NaN;
 }

@@ -34,10 +34,14 @@ export function mayAcknowledge(): boolean {
   return why === null;
 }
 
-/** Acknowledges alerts in the user's name, with the server's default duration. */
-export function acknowledge(alerts: readonly string[], action: AckAction = 'add'): void {
+/** Acknowledges alerts in the user's name. Without a duration in `terms`, the server's default applies. */
+export function acknowledge(
+  alerts: readonly string[],
+  action: AckAction = 'add',
+  terms: Terms = {},
+): void {
   withAuthor((author) =>
-    postAcks(alerts, { author }, action).catch((error) =>
+    postAcks(alerts, { ...terms, author }, action).catch((error) =>
       showMessage(messageOf(error), { isProblem: true }),
     ),
   );

@@ -75,7 +75,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
           </div>
         )}
         <div class="bar">
-          <AckButtons rows={[row]} />
+          <AckButtons rows={[row]} morning={details?.keepsReturning ? 'first' : 'second'} />
           {canChange && groups.some(({ policy }) => policy !== undefined) && (
             <Button icon="up" needs="silence" onClick={() => escalate([fingerprint])}>
               Escalate

@@ -1,0 +1,136 @@
+/**
+ * Renders and reads the form with which the page of a link acknowledges: for the usual time, for a duration, or until a
+ * time of day.
+ *
+ * The form sends a time of day as an instant. So a form that is submitted late, or again, is refused, and does not
+ * acknowledge until the same time of the next day.
+ */
+
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
+import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
+import { configOf } from '../../../projections/match/routing.ts';
+import { ackTimeoutMsOf } from '../../../projections/on-call/acks.ts';
+import { keepsReturning } from '../../../projections/on-call/dips.ts';
+import type { State } from '../../../projections/state.ts';
+import { existing } from '../../../projections/store/table.ts';
+import type { Ack } from '../../../projections/tables/on-call/acks.ts';
+import type { AckTerms } from '../../actions/acknowledge.ts';
+import { notificationOf } from '../../answers/addressee.ts';
+import type { AckLink } from '../../lib/ack-links.ts';
+import { bad } from '../../lib/parsed.ts';
+import { DAY_MS, durationText, HOUR_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
+import { html, type Markup } from '../../template/markup.ts';
+import type { Query } from '../alertmanager/query.ts';
+import { readTerms } from '../tocsin/acks.ts';
+import { readInstant } from '../tocsin/posted-override.ts';
+
+const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
+/** The time of day that has a button of its own. */
+const MORNING = '09:00';
+
+/** The time for the person who reads the page. */
+export interface ReaderClock {
+  /** The wall-clock time. */
+  readonly at: number;
+  readonly zone: string;
+}
+
+/**
+ * Returns the time zone of the schedule through which the link's recipient was paged, or else of a schedule in which the
+ * recipient takes turns. For any other recipient, it returns the zone that all schedules share, or else UTC.
+ */
+export function zoneOfRecipient(state: State, link: AckLink, recipient: string): string {
+  const { schedules = [] } = configOf(state).command.config;
+  const pagedThrough = notificationOf(state, link)?.onCall?.schedule;
+  const own =
+    schedules.find(({ name }) => name === pagedThrough) ??
+    schedules.find(({ rotations }) => peopleInRotations(rotations).includes(recipient));
+  const [shared = 'UTC', ...others] = new Set(schedules.map(({ zone }) => zone));
+  return own?.zone ?? (others.length === 0 ? shared : 'UTC');
+}
+
+interface FormData {
+  readonly state: State;
+  readonly clock: ReaderClock;
+  readonly author: string;
+  /** The fingerprints of the alerts that the page shows. */
+  readonly alerts: readonly string[];
+  /** False if the form can only change the reader's own acknowledgement. */
+  readonly hasOpen: boolean;
+  readonly own: Ack | undefined;
+}
+
+/** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
+export function ackForm({ alerts, author, clock, hasOpen, own, state }: FormData): Markup {
+  const rows = alerts.map((each) => existing(state.alerts, each));
+  const timeoutMs = Math.max(0, ...rows.map((each) => ackTimeoutMsOf(state, each)));
+  // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
+  // duration survives a dip.
+  const usual = `until it resolves${timeoutMs === Infinity ? '' : `, at most ${durationText(timeoutMs)}`}`;
+  const hours = comingHours(clock);
+  const morning = hours.find(({ text }) => text.startsWith(MORNING));
+  const isMorningFirst = morning !== undefined && hasOpen && rows.some(keepsReturning);
+  const usualButton = html`<button class="${hasOpen && !isMorningFirst ? 'go' : ''}">
+    ${hasOpen ? `Acknowledge as ${author}` : 'Change comment and duration'}
+  </button>`;
+  const morningButton =
+    morning === undefined
+      ? ''
+      : html`<button
+          class="${isMorningFirst ? 'go' : 'minor'}"
+          name="until"
+          value="${morning.instant}"
+        >
+          Acknowledge until ${morning.text} (${clock.zone})
+        </button>`;
+  const advice = html`<p>
+    An alert keeps returning after it was acknowledged. An acknowledgement until a time also covers
+    its returns.
+  </p>`;
+  return html`<form method="post">
+    ${isMorningFirst ? [advice, morningButton, usualButton] : [usualButton, morningButton]}
+    <label for="comment">Comment (optional)</label>
+    <input
+      id="comment"
+      name="comment"
+      maxlength="${ACK_COMMENT_MAX}"
+      value="${own?.comment ?? ''}"
+    />
+    <label for="duration">Duration</label>
+    <select id="duration" name="duration">
+      <option value="">${usual}</option>
+      ${DURATIONS.map((each) => html`<option>${each}</option>`)}
+      <optgroup label="Time in ${clock.zone}">
+        ${hours.map(({ instant, text }) => html`<option value="${instant}">until ${text}</option>`)}
+      </optgroup>
+    </select>
+  </form>`;
+}
+
+/** Returns the next 24 full hours of the reader's clock, without an hour that the clock skips. */
+function comingHours({ at, zone }: ReaderClock): readonly { instant: string; text: string }[] {
+  const localNow = at + offsetAt(at, zone);
+  return Array.from(
+    { length: 24 },
+    (_, i) => (Math.floor(localNow / HOUR_MS) + i + 1) * HOUR_MS,
+  ).flatMap((local) => {
+    const instant = instantsOf(local, zone).find((each) => each > at);
+    if (instant === undefined) return [];
+    const isToday = Math.floor(local / DAY_MS) === Math.floor(localNow / DAY_MS);
+    const text = `${new Date(local).toISOString().slice(11, 16)} ${isToday ? 'today' : 'tomorrow'}`;
+    return { instant: new Date(instant).toISOString(), text };
+  });
+}
+
+/** Reads the submitted form at the wall-clock time `now`. `valueOf` returns an empty string for a missing field. */
+export function readAckForm(valueOf: (field: string) => string, now: number): Query<AckTerms> {
+  const [comment, duration] = [valueOf('comment'), valueOf('duration').trim()];
+  // The list of durations also has times, and only a time has a colon.
+  const until = valueOf('until').trim() || (duration.includes(':') ? duration : '');
+  if (until === '') return readTerms(comment, duration || undefined);
+  const end = readInstant('until', until);
+  if (!end.ok) return bad('until must be a time with its zone, such as 2027-01-05T09:00:00+01:00');
+  if (end.value < now + SECOND_MS) return bad('That time has passed. Choose another time.');
+  return readTerms(comment, `${Math.ceil((end.value - now) / SECOND_MS)}s`);
+}
