@@ -145,8 +145,10 @@ function withoutEndedShifts(
   return attempts.filter(({ notification }) => {
     const { firing, group, onCall: via, receiver } = existing(state.notifications, notification);
     if (via?.schedule === undefined || firing.length === 0) return true;
-    const reviewAt = get(state.groups, group)?.escalation?.reviewAt ?? Infinity;
-    return reviewAt > now || onCall.people(via.schedule).includes(receiver);
+    const { nextAt = Infinity, pause, reviewAt } = get(state.groups, group)?.escalation ?? {};
+    // `reviewAt` is absent if the next step comes before the change of shifts.
+    const decidesAt = reviewAt ?? (pause === undefined ? nextAt : Infinity);
+    return decidesAt > now || onCall.people(via.schedule).includes(receiver);
   });
 }
 
