@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freezeStates } from '../../src/projections/transaction.ts';
 import { thorough } from '../support/thorough.ts';
-import { hasHolds, hasLowUrgency, hasNotices, hasSms, runOnCall } from './on-call.ts';
+import { hasBundles, hasHolds, hasLowUrgency, hasNotices, hasSms, runOnCall } from './on-call.ts';
 
 const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
 
@@ -16,8 +16,9 @@ const SEEDS = thorough(
     ...seedsFrom(201, 8),
     ...seedsFrom(251, 4),
     ...seedsFrom(301, 4),
+    ...seedsFrom(403, 5),
   ],
-  [2, 151, 204, 251, 301],
+  [2, 151, 204, 251, 301, 403],
 );
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
@@ -45,6 +46,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'start of a shift told to a receiver',
   ],
   301: ['delivered: digest'],
+  403: ['bundle accepted', 'bundle delivered'],
 };
 
 beforeAll(() => freezeStates(false));
@@ -64,5 +66,6 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   expect(counts.has('attempt of low urgency')).toBe(hasLowUrgency(seed));
   expect(counts.has('unconfirmed: escalation step')).toBe(hasSms(seed));
   expect(counts.has('delivered: shift')).toBe(hasNotices(seed));
-  expect(counts.has('delivered: acknowledged')).toBe(hasNotices(seed));
+  expect(counts.has('delivered: acknowledged')).toBe(hasNotices(seed) || hasBundles(seed));
+  expect(counts.has('bundle accepted')).toBe(hasBundles(seed));
 });

@@ -65,7 +65,39 @@ const WITH_SMS: Config = {
       type: FOLLOWED_TYPE,
       settings: JSON.stringify({ ...(JSON.parse(webhook.settings) as object), interactive: true }),
     }));
-    return { ...each, integrations, fallback: { receiver: 'mail', afterMs: 5_000 } };
+    const fallback = { receiver: 'mail', afterMs: 5_000 };
+    return { ...each, integrations, fallback, sendsSingly: true };
+  }),
+};
+
+/**
+ * The same as `ON_CALL`, but every person also gets SMS, which are bundled. Their webhooks stay, because the laws do not
+ * expect a step that comes early after all its channels have rejected it.
+ */
+const WITH_BUNDLES: Config = {
+  ...ON_CALL,
+  receivers: ON_CALL.receivers.map((each) => {
+    if (each.isPerson !== true) return each;
+    const url = `http://127.0.0.1:1/${each.name}/sms`;
+    const settings = JSON.stringify({
+      api_url: 'http://127.0.0.1:1/',
+      to: url,
+      url,
+      interactive: true,
+    });
+    const sms = {
+      type: FOLLOWED_TYPE,
+      position: 0,
+      sendResolved: true,
+      sendAcknowledged: true,
+      settings,
+    };
+    const fallback = { receiver: 'mail', afterMs: 5_000 };
+    return {
+      ...each,
+      integrations: [sms, each.integrations[0]],
+      ...(each.name === 'cy' && { fallback }),
+    };
   }),
 };
 
@@ -159,25 +191,31 @@ function hasTimeout(seed: number): boolean {
 
 /** Whether a seed runs a configuration with `ack_hold`. */
 export function hasHolds(seed: number): boolean {
-  return seed > 200;
+  return seed > 200 && !hasBundles(seed);
 }
 
 /** Whether a seed runs the configuration with low urgency. */
 export function hasLowUrgency(seed: number): boolean {
-  return seed > 300;
+  return seed > 300 && !hasBundles(seed);
+}
+
+/** Whether a seed runs the configuration with bundles. */
+export function hasBundles(seed: number): boolean {
+  return seed > 400;
 }
 
 /** Whether a seed runs a configuration with notices. */
 export function hasNotices(seed: number): boolean {
-  return seed > 100;
+  return seed > 100 && !hasBundles(seed);
 }
 
 /** Whether a seed runs the configuration with a subscription. */
 function hasSubscription(seed: number): boolean {
-  return seed > 50 && !hasNotices(seed);
+  return seed > 50 && seed <= 100;
 }
 
 function configOf(seed: number): Config {
+  if (hasBundles(seed)) return WITH_BUNDLES;
   if (hasLowUrgency(seed)) return WITH_LOW_URGENCY;
   if (hasTimeout(seed)) return WITH_TIMEOUT;
   if (hasHolds(seed)) return WITH_HOLDS;
@@ -188,7 +226,7 @@ function configOf(seed: number): Config {
 
 /** Whether a seed runs the configuration with an SMS. */
 export function hasSms(seed: number): boolean {
-  return seed % 3 === 2 && !hasSubscription(seed) && !hasNotices(seed);
+  return hasBundles(seed) || (seed % 3 === 2 && seed <= 50);
 }
 
 /** Every fourth seed has the faults of receivers in place of the others. */
@@ -199,7 +237,7 @@ export function runOnCall(seed: number): Promise<SimulationResult> {
       config: configOf(seed),
       founder: NEWEST_BUILD,
       members: 3,
-      faultyMs: 60_000,
+      faultyMs: hasBundles(seed) ? 100_000 : 60_000,
       actionsPerTenSeconds: 1 + (seed % 7),
       clientPauseMsMax: 20_000,
       kinds: seed % 4 === 0 ? RECEIVER_ACTIONS : ACTIONS,

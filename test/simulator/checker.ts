@@ -59,6 +59,8 @@ export class Checker {
   readonly #keys = new Map<string, string>();
   /** The ids of the notifications that arrived without being marked as possible duplicates. */
   readonly #unmarked = new Set<string>();
+  /** The ids of the notifications that each bundle carries, by the id of the bundle. */
+  readonly #carried = new Map<string, readonly string[]>();
   /** For each process that is not ready yet, the last index that was acknowledged before the process started. */
   readonly #starting = new Map<Host, number>();
   #acknowledgedUpTo = 0;
@@ -83,9 +85,15 @@ export class Checker {
   }
 
   /** Called when a node has folded an entry. Repeated requests have already been removed from the batch. */
-  applied(host: Host, { index, batch }: AppliedEntry): void {
+  applied(host: Host, { index, batch, transitions }: AppliedEntry): void {
     if (this.#countedAt.has(index)) return;
     this.#countedAt.add(index);
+    for (const each of transitions) {
+      if (each.kind !== 'notification' || each.row.carries === undefined) continue;
+      // The attempt of a waiting notification begins its bundle.
+      this.#attempts.add(`${each.id}/1`);
+      this.#carried.set(each.id, each.row.carries);
+    }
     for (const command of batch.commands) {
       if (command.kind === 'attempt') this.#attempts.add(`${command.notification}/${command.try}`);
       if (command.kind === 'outcome') this.#ended.add(`${command.notification}/${command.try}`);
@@ -211,9 +219,10 @@ export class Checker {
     if (!notification.accepted || notification.uncertain) return;
     // Of two duplicates, at least one must be marked. It need not be the later one, because a frozen process may send
     // an earlier attempt late.
-    if (this.#unmarked.has(notification.id))
-      throw new LawBroken('a duplicate notification is marked', key);
-    this.#unmarked.add(notification.id);
+    for (const id of this.#carried.get(notification.id) ?? [notification.id]) {
+      if (this.#unmarked.has(id)) throw new LawBroken('a duplicate notification is marked', key);
+      this.#unmarked.add(id);
+    }
   }
 
   #digestOf({ type, data }: Entry): string {

@@ -23,6 +23,7 @@ import type { Transition } from '../../src/projections/transitions.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
+import { BUNDLE_WAIT_MS, BundleLaws } from './on-call/bundle-laws.ts';
 import { ClimbingLaw } from './on-call/climbing-law.ts';
 import { HoldLaws } from './on-call/hold-laws.ts';
 import { NoticeLaws } from './on-call/notice-laws.ts';
@@ -83,6 +84,7 @@ export class EscalationLaws {
   #reloadedAt = 0;
   readonly #count: (condition: string) => void;
   readonly #furtherLaws: readonly Pick<EscalationLaws, 'applied'>[];
+  readonly #bundles: BundleLaws;
   readonly #running = new Map<string, Running>();
   /**
    * These maps hold log indexes: when each alert began to fire, when it last became open, and when each group last
@@ -113,7 +115,9 @@ export class EscalationLaws {
   constructor(config: Config, { cluster, count }: World, localTimeIn: LocalTimeIn) {
     this.#config = config;
     this.#count = count;
+    this.#bundles = new BundleLaws(count);
     this.#furtherLaws = [
+      this.#bundles,
       new ClimbingLaw(count),
       new OffCallLaw(cluster, localTimeIn, count),
       new NoticeLaws(count),
@@ -158,7 +162,7 @@ export class EscalationLaws {
       if (offTickAt(state && get(state.groups, key)) < now - LATE_MS_MAX)
         throw new LawBroken(NEXT_STEP, `${key} is overdue`);
       for (const [integration, since] of undelivered) {
-        if (since < now - DELIVERED_WITHIN_MS)
+        if (since < now - DELIVERED_WITHIN_MS - (this.#bundles.hasWaits ? BUNDLE_WAIT_MS : 0))
           throw new LawBroken(NOT_LOST, `${key} has not reached ${integration}`);
       }
     }
@@ -332,7 +336,9 @@ export class EscalationLaws {
     }
     // The carrier has refused a page that it had accepted, so that page may be sent again.
     if (row.status === 'rejected' && last?.index === decidedAt) running?.delivered.delete(settings);
-    const isExcused = givenUp?.cause === 'escalation paused' || givenUp?.cause === 'off call';
+    const isExcused = ['escalation paused', 'off call', 'alerts changed'].includes(
+      givenUp?.cause ?? '',
+    );
     const isDropped =
       row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))

@@ -20,7 +20,9 @@ import {
 } from '../notifications/notifications.ts';
 import { NOTICE_OUTDATED, withoutOutdated } from '../notifications/superseded.ts';
 import { withoutDeadline } from '../on-call/fallbacks.ts';
+import { isStep } from '../on-call/owed-steps.ts';
 import { wake } from '../on-call/pauses.ts';
+import { withStepsDue } from '../reload/notified.ts';
 import type { Notification, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
@@ -110,12 +112,16 @@ function* waitingWith(tx: Transaction, row: Notification): Steps<readonly Notifi
   );
 }
 
-/** Gives up a waiting notification. Its group has not told the integration, so the next tick decides again. */
+/**
+ * Gives up a waiting notification. Its group has not told the integration, so the next tick decides again. A step is due
+ * again at once, because its escalation may be running for other alerts than the notification had.
+ */
 function* giveUp(tx: Transaction, id: string, row: Notification, why: GivenUp): Steps<void> {
   replaceNotification(tx, id, why);
   const group = tx.get('groups', row.group);
   if (group === undefined) return;
-  tx.put('groups', row.group, withoutDeadline(group, row.integration));
+  const stepsDue = isStep(row) ? [row.integration] : [];
+  tx.put('groups', row.group, withStepsDue(tx, withoutDeadline(group, row.integration), stepsDue));
   yield* markFailed(tx, row.group, row.integration, id);
 }
 

@@ -294,6 +294,7 @@ export class AttemptQueue {
         if (owed[integration] !== undefined || doubts?.[integration] !== undefined) return false;
         if (this.#byIntegration.has(integration)) return false;
         // An integration with a shared queue must go through `due`, which enforces the order and pace of that queue.
+        // So must a notification that may wait for a bundle, and each type with bundles has a shared queue.
         if (this.#shared.of(integration) !== null) return false;
         if (get(failures, integration) !== undefined) return false;
         const count = (busy.get(integration) ?? 0) + 1;

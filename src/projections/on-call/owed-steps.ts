@@ -11,7 +11,7 @@ export const ESCALATION_ENDED: GivenUp = { cause: 'escalation ended', replacedBy
 const ESCALATION_PAUSED: GivenUp = { cause: 'escalation paused', replacedBy: null };
 export const OFF_CALL: GivenUp = { cause: 'off call', replacedBy: null };
 
-function isStep({ reason }: Notification): boolean {
+export function isStep({ reason }: Notification): boolean {
   return reason === 'escalation step' || reason === 'hand-over';
 }
 

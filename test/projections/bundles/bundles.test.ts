@@ -146,6 +146,16 @@ describe('a bundle', () => {
     expect(got(desk).at(-1)).toBe('1:00 bundle of 2');
   });
 
+  it('pages for a newer alert of the group if the alert of a waiting step was acknowledged', () => {
+    const integrations = [channel('twilio'), channel('email', {}, { afterMs: 20_000 })];
+    const desk = storm(stormDesk(stormConfig({ integrations })), 0, 5);
+    const newer = problem(5, { host: 'b' });
+    ack(storm(desk, 5, 6).at('0:10').push(newer).at('0:30'), problem(5)).at('6:00');
+    expect(
+      desk.notifications.filter((each) => each.integration === SMS).at(-1).alerts,
+    ).toHaveLength(2);
+  });
+
   it('is not sent after the person has silenced the storm', () => {
     const desk = storm(stormDesk(), 0, 20).at('0:30');
     desk.silence('s1', ['alertname=Down'], { until: '1:00:00' }).at('30:00');

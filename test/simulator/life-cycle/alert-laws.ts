@@ -142,8 +142,9 @@ export class AlertLaws {
     throw new LawBroken('a reload that changes nothing ends nothing', facts);
   }
 
-  #answered({ id, outcome, wasAccepted }: TransitionOf<'notification'>): void {
-    if (outcome === undefined || outcome.result === 'unknown') return;
+  #answered({ id, outcome, row, wasAccepted }: TransitionOf<'notification'>): void {
+    // The receiver saw the bundle. `BundleLaws` checks that its notifications get the same outcome.
+    if (outcome === undefined || outcome.result === 'unknown' || row.bundle !== undefined) return;
     if (wasAccepted === true) {
       const end = this.#modules.cluster.receivers.endOf(id);
       if (end === (outcome.result === 'delivered' ? 'delivered' : 'undelivered')) return;
