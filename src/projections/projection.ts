@@ -24,19 +24,14 @@ import { withCheckEdits } from './config/check-edits.ts';
 import { applyConfig } from './config/config.ts';
 import { define } from './definitions/define.ts';
 import { moveAlerts } from './definitions/reroute.ts';
-import {
-  countCheckAlerts,
-  deferredCount,
-  limitReached,
-  setAlertCapacity,
-} from './alerts/deferrals.ts';
+import { deferredCount, limitReached, setAlertCapacity } from './alerts/deferrals.ts';
 import { flush } from './alerts/flushes.ts';
 import { resumeListening } from './time/gaps.ts';
 import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { takeEvents } from './intakes/events.ts';
 import { openAlertDue } from './intakes/open-alerts.ts';
 import { postponeGroups } from './alerts/groups.ts';
-import { upgradeConditions } from './legacy/upgrade.ts';
+import { switchVersion } from './cluster/version-switch.ts';
 import { duringEdit, releaseReplaced } from './life-cycle/successors.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
@@ -44,7 +39,6 @@ import { attemptOrBundle, outcomeOfMessage, reviewWaitingPages } from './bundles
 import { attempt, notificationDue } from './notifications/notifications.ts';
 import { evaluate, ruleDue } from './prometheus/evaluations.ts';
 import { acknowledge, unacknowledge } from './on-call/ack-commands.ts';
-import { narrowHoldsToEnvironments } from './on-call/ack-holds.ts';
 import { ackDue, postponeAcks, setLinkKey } from './on-call/acks.ts';
 import { reviewAllHeld } from './on-call/held-alerts.ts';
 import { closePage, openPage } from './on-call/pages.ts';
@@ -64,12 +58,12 @@ import { resendRefusedPages } from './on-call/refused-pages.ts';
 import { wakeAffected } from './on-call/pauses.ts';
 import { IdSet } from './store/id-set.ts';
 import type { NameIndex } from './store/name-index.ts';
-import { setReducers, THIS_BUILD, type Build } from './reducers.ts';
+import { THIS_BUILD, type Build } from './reducers.ts';
 import { followSuccessors } from './reload/successor-escalations.ts';
 import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { endSession, startSession } from './cluster/sessions.ts';
-import { importedDue, importNotified, shortenImported } from './notifications/imported.ts';
+import { importedDue, importNotified } from './notifications/imported.ts';
 import { acceptHandOver } from './shards/accept-hand-over.ts';
 import { senderDue, senderSignal } from './senders/senders.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
@@ -441,17 +435,9 @@ function* reduce(
     case 'forgetMember':
       forgetMember(tx, command);
       return;
-    case 'reducers': {
-      const hadSteps = hasRule(tx, 'steps');
-      const hadEnvironments = hasRule(tx, 'alikeEnvironments');
-      setReducers(tx, command, build);
-      if (!hadSteps && hasRule(tx, 'steps')) yield* upgradeConditions(tx);
-      if (!hadEnvironments && hasRule(tx, 'alikeEnvironments'))
-        yield* narrowHoldsToEnvironments(tx);
-      yield* shortenImported(tx);
-      yield* countCheckAlerts(tx);
+    case 'reducers':
+      yield* switchVersion(tx, command, build);
       return;
-    }
     case 'admin':
       admin(tx, command);
       return;
