@@ -143,7 +143,7 @@ test('a default of the page, written out, changes nothing', () => {
     'delivery_failures: {receiver: team}',
     'shard: {name: a, of: [a]}',
     `people: [{name: a, webhook_configs: [{url: 'http://a'}]}]
-schedules: [{name: b, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]
+schedules: [{name: b, announce: {}, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]
 escalations: [{name: c, steps: [{notify: [b]}]}]`,
   ];
   const effectOf = (text: string): string => {
