@@ -1,8 +1,8 @@
 /** The setup's choices of which alerts page, and the subscriptions that stand for them. */
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
-import { writeItem } from '../definitions/editor/requests.ts';
-import { unusedName, type Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import { unusedName } from './names.ts';
 import { CRITICAL, exclusionsOf, matchersOf, NEARLY_ALL, stepsOf, WARNINGS } from './own.ts';
 
 export interface Choice {
@@ -86,20 +86,20 @@ export async function saveChoice(
   const { quietSubscription: quiet, subscription, subscriptions } = cluster;
   const name = subscription?.name ?? unusedName(policy.name, subscriptions);
   const definition = { ...subscription?.definition, matchers, escalation: policy.name };
-  const saved = await writeItem('subscriptions', name, definition, subscription ?? null);
+  const saved = await cluster.write('subscriptions', name, definition, subscription ?? null);
   if (warnings !== undefined) {
     const escalation = cluster.quietPolicy?.name ?? (await addQuietPolicy(policy, cluster));
     const quietName = quiet?.name ?? unusedName(QUIET_NAME, subscriptions);
     const keys = { ...quiet?.definition, matchers: warnings, escalation };
-    await writeItem('subscriptions', quietName, keys, quiet ?? null);
-  } else if (quiet !== undefined) await writeItem('subscriptions', quiet.name, null, quiet);
+    await cluster.write('subscriptions', quietName, keys, quiet ?? null);
+  } else if (quiet !== undefined) await cluster.write('subscriptions', quiet.name, null, quiet);
   return saved?.warnings ?? [];
 }
 
 /** Makes a policy for warnings that tells the first step of `policy`, and returns its name. */
-async function addQuietPolicy(policy: DefinitionItem, { policies }: Cluster): Promise<string> {
-  const name = unusedName(QUIET_NAME, policies);
+async function addQuietPolicy(policy: DefinitionItem, cluster: Cluster): Promise<string> {
+  const name = unusedName(QUIET_NAME, cluster.policies);
   const steps = [{ notify: stepsOf(policy)[0]?.notify, wait: '4h' }];
-  await writeItem('escalations', name, { urgency: 'low', steps }, null);
+  await cluster.write('escalations', name, { urgency: 'low', steps }, null);
   return name;
 }

@@ -5,8 +5,10 @@ import type { SetupProgress } from '../../../../api/forms.ts';
 import type { OnCallNow } from '../../../../api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { useData, usePolling } from '../../core/data.ts';
+import { writeItem } from '../definitions/editor/requests.ts';
 import { notifiedBy } from '../definitions/intakes/words.ts';
 import { namesText } from '../definitions/sentences.ts';
+import { named } from './names.ts';
 import { ownDefinitions, type Own } from './own.ts';
 
 type Items = readonly DefinitionItem[];
@@ -26,6 +28,8 @@ export interface Cluster extends Own<DefinitionItem> {
   readonly onCall: readonly OnCallNow[];
   /** Reads everything again now. */
   readonly refresh: () => void;
+  /** Saves or deletes one definition. */
+  readonly write: typeof writeItem;
 }
 
 /** `cluster` is null until everything has been read. */
@@ -74,12 +78,9 @@ export function useCluster(): { cluster: Cluster | null; problem: string | null 
       onCall,
       ...ownDefinitions({ policies, schedules, subscriptions }),
       refresh: () => parts.forEach(({ refresh }) => refresh()),
+      write: writeItem,
     },
   };
-}
-
-export function named(items: Items, name: unknown): DefinitionItem | undefined {
-  return items.find((each) => each.name === name);
 }
 
 /** Returns the intakes that have a route of their own to the setup's policy. */
@@ -121,13 +122,6 @@ export function untestedText(cluster: Cluster, names: readonly string[]): string
   if (untested.length === 0) return null;
   const whose = `${untested.length === 1 ? 'phone' : 'phones'} of ${namesText(untested)}`;
   return `No acknowledgement from the ${whose} is on record, so a page may not arrive there.`;
-}
-
-/** Returns `wanted`, with a number after it if one of `items` already has this name. */
-export function unusedName(wanted: string, items: Items): string {
-  let name = wanted;
-  for (let n = 2; named(items, name) !== undefined; n++) name = `${wanted}-${n}`;
-  return name;
 }
 
 interface Channel {

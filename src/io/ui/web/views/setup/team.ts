@@ -1,7 +1,7 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
-import { writeItem } from '../definitions/editor/requests.ts';
-import { named, unusedName, type Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import { named, unusedName } from './names.ts';
 import { ACK_HOLD, stepsOf } from './own.ts';
 import {
   POLICY_NAME,
@@ -73,11 +73,12 @@ export async function saveTeam(
   for (const [i, name] of used.entries()) {
     const over = named(schedules, name) ?? null;
     const schedule = scheduleOf(i === 0 ? turns : secondaryTurns(turns));
-    await writeItem('schedules', name, { ...over?.definition, ...schedule }, over);
+    await cluster.write('schedules', name, { ...over?.definition, ...schedule }, over);
   }
   const definition = { ...(policy?.definition ?? { ack_hold: ACK_HOLD }), ...policyOf(used, wait) };
-  await writeItem('escalations', policyName(cluster), definition, policy ?? null);
+  await cluster.write('escalations', policyName(cluster), definition, policy ?? null);
   const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
   // The server refuses to delete a schedule that another policy pages. The schedule then stays.
-  if (spare !== undefined) await writeItem('schedules', spare.name, null, spare).catch(() => null);
+  if (spare !== undefined)
+    await cluster.write('schedules', spare.name, null, spare).catch(() => null);
 }
