@@ -62,7 +62,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
     await click(button('Save the rotation'));
 
     await click(button('Turn on paging'));
-    await textOf(step).toContain('Critical alerts page whoever is on call');
+    await textOf(step).toContain('Alerts above a warning page whoever is on call');
     await click(button('Copy the lines for Prometheus'));
     await writeFile(
       `${folder}/rules.yml`,

@@ -48,6 +48,11 @@ escalations: [{name: ops, steps: [{notify: [ana]}]}]
     await textOf(preview).toContain('2 alerts would have matched');
     await page.getByText('all the time on purpose').waitFor();
 
+    await button('Everything above a warning').click();
+    await textOf(preview).toContain('1 alert would have matched');
+    await page.getByRole('button', { name: /^Remove severity/ }).click();
+    await page.getByRole('button', { name: /^Remove alertname/ }).click();
+
     await button('severity=critical 1').click();
     await button('note=<img src=x> "a\\b" 1').click();
     await textOf(preview).toContain('1 alert would have matched, and 1 still fires');

@@ -9,7 +9,7 @@ export type Severity = 'critical' | 'warning' | 'info' | 'other';
 const WORDS: readonly (readonly [Severity, RegExp])[] = [
   ['critical', /^(critical|crit|page|emergency|fatal|disaster|error|high|sev-?[01]|p[01])$/i],
   ['warning', /^(warning|warn|major|medium|average|sev-?2|p2)$/i],
-  ['info', /^(info|information|notice|minor|low|sev-?[345]|p[345])$/i],
+  ['info', /^(info|information|informational|debug|notice|minor|low|sev-?[345]|p[345])$/i],
 ];
 
 export const SEVERITY_RANKS: Readonly<Record<Severity, number>> = {

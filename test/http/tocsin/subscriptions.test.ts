@@ -159,6 +159,18 @@ describe('the preview of a subscription, before any alert has fired,', () => {
     });
   });
 
+  test('offers no exclusion that would also leave out critical alerts which the file does not drop', async () => {
+    const aboveWarning = { ...CRITICAL, matchers: ['severity!~"warning|info"'] };
+    const staging = "{matchers: ['env=staging'], receiver: 'null'}";
+    expect(await previewWith(staging, aboveWarning)).toMatchObject({
+      dropped: [{ exclusion: 'env!="staging"' }],
+    });
+    const routes = `{matchers: ['severity=critical'], receiver: chat}, ${staging}`;
+    expect(await previewWith(routes, aboveWarning)).toMatchObject({
+      dropped: [{ exclusion: null }],
+    });
+  });
+
   test('counts no alert as dropped that goes on to a channel', async () => {
     const routes =
       "{matchers: ['env=a'], receiver: 'null', continue: true}, {matchers: ['env=a'], receiver: chat}";

@@ -110,7 +110,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
   it('propose that lesser severities wake nobody, and let the user change that', async () => {
     const user = await start('checks?edit=intakes&tool=zabbix');
     const { button, look, main, open, page, post, read, setting } = user;
-    await textOf(main).toMatch(/is critical or error,.*warning or info arrive without a sound/);
+    await textOf(main).toMatch(/is critical or error,.*warning or less arrive without a sound/);
     await look('severities');
     await page.getByLabel('Severities that page').selectOption('Every severity');
     await textOf(main).toContain('Every severity pages, also info.');

@@ -4,8 +4,11 @@ import { expect, it } from 'vitest';
 import {
   proposedQuietRoute,
   severitiesText,
+  splitQuietRoute,
+  withQuietRoute,
 } from '../../../src/io/ui/web/views/definitions/intakes/severities.ts';
-import { CRITICAL, NEARLY_ALL, ownDefinitions } from '../../../src/io/ui/web/views/setup/own.ts';
+import { EARLIER, URGENT as ABOVE_WARNING } from '../../../src/io/ui/web/views/setup/matchers.ts';
+import { ownDefinitions } from '../../../src/io/ui/web/views/setup/own.ts';
 
 const item = (name: string, definition: Record<string, unknown>) =>
   ({ name, owner: 'api', version: 1, definition }) as const;
@@ -17,10 +20,17 @@ const QUIET = [
 ];
 
 it.for([
-  [QUIET, CRITICAL, false, 'warning or info arrive without a sound, through the policy can-wait.'],
-  [QUIET, null, false, 'warning or info arrive without a sound, through the policy can-wait.'],
-  [QUIET, NEARLY_ALL, false, 'severity info arrive without a sound'],
-  [[], CRITICAL, true, 'warning or info go only to the default receiver.'],
+  [QUIET, ABOVE_WARNING, false, 'warning or less arrive without a sound'],
+  [[], ABOVE_WARNING, true, 'warning or less go only to the default receiver.'],
+  [
+    QUIET,
+    EARLIER.critical,
+    false,
+    'warning or less arrive without a sound, through the policy can-wait.',
+  ],
+  [QUIET, null, false, 'warning or less arrive without a sound, through the policy can-wait.'],
+  [QUIET, EARLIER.nearlyAll, false, 'severity info arrive without a sound'],
+  [[], EARLIER.critical, true, 'warning or less go only to the default receiver.'],
   [[], null, true, 'severity info go only to the default receiver.'],
   [[], null, false, 'Every severity pages, also info.'],
 ] as const)(
@@ -34,3 +44,11 @@ it.for([
     expect(severitiesText(proposedQuietRoute('on-call', team), team)).toContain(text);
   },
 );
+
+it('the quiet route that release 0.4.0 wrote is recognized, and stays as it is', () => {
+  const quietRoute = { matchers: ['severity=~"info|warning"'], escalation: 'can-wait' };
+  const intake = { routes: [quietRoute, { escalation: 'on-call' }] };
+  const [quiet, rest] = splitQuietRoute(intake);
+  expect(rest).toEqual({ routes: [{ escalation: 'on-call' }] });
+  expect(withQuietRoute(rest, quiet)).toEqual(intake);
+});

@@ -7,6 +7,7 @@ import { json } from 'node:stream/consumers';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { URGENT, WARNINGS } from '../../../src/io/ui/web/views/setup/matchers.ts';
 import { listenOnNewPort } from '../../support/listen.ts';
 import { longIt } from '../../support/long.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, visit } from '../browser.ts';
@@ -178,7 +179,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
 
     const other = await open('#/setup');
     await textOf(other.step).toContain(
-      'Critical alerts page whoever is on call. Warnings arrive without a sound. On call now: ben.',
+      'Alerts above a warning page whoever is on call. Warnings arrive without a sound. On call now: ben.',
     );
     await textOf(other.page.getByRole('navigation', { name: 'Steps' })).toMatch(
       /^(.*?\(done\)){4}$/,
@@ -193,11 +194,11 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     const ana = await connectPhone('ana');
     await page.getByRole('link', { name: 'Team' }).click();
     await button('Save the rotation').click();
-    await page.getByRole('radio', { name: /^Nearly all alerts/ }).check();
+    await page.getByRole('radio', { name: /and no warnings/ }).check();
     await button('Turn on paging').click();
-    await textOf(step).toContain('Nearly all alerts page whoever is on call');
+    await textOf(step).toContain('Alerts above a warning page whoever is on call');
     const labels = [
-      { alertname: 'Watchdog', severity: 'warning' },
+      { alertname: 'Watchdog' },
       { alertname: 'DemoWaveHigh', severity: 'warning' },
       { alertname: 'NoSeverity' },
     ];
@@ -215,7 +216,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     expect(JSON.stringify(await api('tocsin/v1/escalations'))).not.toMatch(/Watchdog|Wave/);
     expect(await defined('schedules')).toMatchObject([{ name: 'primary' }]);
 
-    // Warnings become quiet messages. Going back to critical alerts alone ends that again.
+    // Warnings become quiet messages. Going back to the choice without warnings ends that again.
     await page.getByRole('radio', { name: /quiet warnings/ }).check();
     await button('Save this choice').click();
     await textOf(step).toContain('Warnings arrive without a sound.');
@@ -223,14 +224,14 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await expect.poll(titles).toContain('Slow');
     expect(ntfy.pagesOf(ana).find(({ title }) => title?.includes('Slow'))?.priority).toBe(2);
     expect(titles()).not.toMatch(/Watchdog|Wave/);
-    await page.getByRole('radio', { name: /^Only critical/ }).check();
+    await page.getByRole('radio', { name: /and no warnings/ }).check();
     await button('Save this choice').click();
     await expect
       .poll(() => defined('subscriptions'))
       .toMatchObject([
         {
           definition: {
-            matchers: ['severity="critical"', expect.stringContaining('Watchdog')],
+            matchers: [expect.stringMatching(/^severity!~/), expect.stringContaining('Watchdog')],
             escalation: 'on-call',
           },
         },
@@ -370,7 +371,11 @@ receivers:
     await button('Turn on paging').click();
     await textOf(step).toContain('without a sound. Only alerts with env!="staging" page.');
     const excluding = { definition: { matchers: expect.arrayContaining(['env!="staging"']) } };
-    expect(await defined('subscriptions')).toMatchObject([excluding, excluding]);
+    expect(await defined('subscriptions')).toMatchObject([
+      excluding,
+      excluding,
+      { name: 'schedule-gaps' },
+    ]);
 
     const at = (to: string) => `tocsin/v1/definitions/${to}`;
     await api(at('people/cleo'), 'PUT', { webhook_configs: [{ url: ntfy.url }] });
@@ -408,8 +413,48 @@ receivers:
     await expect
       .poll(async () => JSON.stringify(await defined('subscriptions')))
       .not.toContain('staging');
-    expect(await defined('subscriptions')).toHaveLength(3);
+    expect(await defined('subscriptions')).toHaveLength(4);
     expect(await defined('escalations')).toHaveLength(3);
+  });
+
+  longIt('recognizes the choice of release 0.4.0, and replaces it only on request', async () => {
+    const { api, defined, ntfy, open } = await start();
+    const define = (item: string, body: object) =>
+      api(`tocsin/v1/definitions/${item}`, 'PUT', body);
+    await define('people/ana', { webhook_configs: [{ url: ntfy.url }] });
+    const rotations = [{ people: ['ana'], start: '2020-01-06T09:00', shift: '1w' }];
+    await define('schedules/primary', { rotations });
+    const steps = [{ notify: ['primary'], wait: '15m' }];
+    await define('escalations/on-call', { ack_hold: '1h', steps });
+    await define('escalations/can-wait', { urgency: 'low', steps });
+    for (const [name, severity] of Object.entries({
+      'on-call': 'critical',
+      'can-wait': 'warning',
+    })) {
+      const matchers = [
+        `severity="${severity}"`,
+        'alertname!~"Watchdog|DeadMansSwitch|DemoWaveHigh"',
+      ];
+      await define(`subscriptions/${name}`, {
+        matchers: [...matchers, 'env!="lab"'],
+        escalation: name,
+      });
+    }
+    const policies = await defined('escalations');
+    const { button, page, step } = await open('#/setup/alerts');
+    await textOf(step).toMatch(/without a severity pages nobody.*Critical alerts page whoever/);
+
+    await page.getByRole('radio', { name: /^Everything above a warning, and quiet/ }).check();
+    await button('Save this choice').click();
+    await textOf(step).toContain('Alerts above a warning page whoever is on call');
+    await expect
+      .poll(() => defined('subscriptions'))
+      .toMatchObject([
+        { name: 'can-wait', definition: { matchers: [...WARNINGS, 'env!="lab"'] } },
+        { name: 'on-call', definition: { matchers: [...URGENT, 'env!="lab"'] } },
+        { name: 'schedule-gaps', definition: { escalation: 'can-wait' } },
+      ]);
+    expect(await defined('escalations')).toEqual(policies);
   });
 
   longIt('comes back from the form of another channel', async () => {

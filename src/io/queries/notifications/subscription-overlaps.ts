@@ -24,6 +24,8 @@ const REPORTED_MAX = 20;
 
 const OPPOSITES = { '=': '!=', '!=': '=', '=~': '!~', '!~': '=~' } as const;
 
+const IS_CRITICAL: Matcher = { name: 'severity', op: '=', value: 'critical' };
+
 type Overlaps = Pick<SubscriptionPreview, 'alsoPaged' | 'dropped'>;
 
 /** `name` is the name of the subscription, whose saved version is no overlap. */
@@ -66,25 +68,36 @@ function* droppingRoutes(
   draft: WrittenRoute,
 ): Steps<Overlaps['dropped']> {
   const found: Overlaps['dropped'] = [];
-  const isSilent = ({ route }: RouteNode): boolean =>
-    route.escalation === undefined && integrationsOf(routing, route.receiver).length === 0;
+  const ofCritical = { ...draft, matchers: [...draft.matchers, IS_CRITICAL] };
   for (const node of nodes) {
     yield;
-    const shared = isSilent(node) ? sharedAlert(routing, node, draft) : null;
-    if (shared === null) continue;
     const matchers = matchersTo(node);
     // A route without matchers only takes what is left over, and a subscription is the way to pick such alerts up.
-    const isDropped =
-      matchers.length > 0 &&
-      !isMereSignal(shared.labels) &&
-      droppedSeverities(routing, node).includes(severityOfLabels(shared.labels)) &&
-      shared.routes.every((each) => each.route.subscription !== undefined || isSilent(each));
-    if (!isDropped) continue;
-    const route = `{${matchers.map(matcherText).join(', ')}}`;
-    found.push({ route, exclusion: exclusionOf(draft.matchers, matchers) });
+    if (matchers.length === 0 || !dropsAlertsOf(routing, node, draft)) continue;
+    // An exclusion must not also leave out the critical alerts of the route, if the file does not drop these.
+    const wouldLoseCritical =
+      exampleAlert([...ofCritical.matchers, ...matchers]) !== null &&
+      !dropsAlertsOf(routing, node, ofCritical);
+    found.push({
+      route: `{${matchers.map(matcherText).join(', ')}}`,
+      exclusion: wouldLoseCritical ? null : exclusionOf(draft.matchers, matchers),
+    });
     if (found.length === REPORTED_MAX) break;
   }
   return found;
+}
+
+/** Whether `node` drops an example of the subscription's alerts on purpose. */
+function dropsAlertsOf(routing: Routing, node: RouteNode, draft: WrittenRoute): boolean {
+  const isSilent = ({ route }: RouteNode): boolean =>
+    route.escalation === undefined && integrationsOf(routing, route.receiver).length === 0;
+  const shared = isSilent(node) ? sharedAlert(routing, node, draft) : null;
+  return (
+    shared !== null &&
+    !isMereSignal(shared.labels) &&
+    droppedSeverities(routing, node).includes(severityOfLabels(shared.labels)) &&
+    shared.routes.every((each) => each.route.subscription !== undefined || isSilent(each))
+  );
 }
 
 /** Makes up an alert that both the subscription and `node` take, with all its routes. Returns null if none is found. */

@@ -3,7 +3,8 @@
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { Cluster } from './cluster.ts';
 import { unusedName } from './names.ts';
-import { CRITICAL, exclusionsOf, matchersOf, NEARLY_ALL, stepsOf, WARNINGS } from './own.ts';
+import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
+import { exclusionsOf, exclusionsOfWarnings, matchersOf, stepsOf, type Item } from './own.ts';
 
 export interface Choice {
   readonly title: string;
@@ -12,48 +13,71 @@ export interface Choice {
   readonly outcome: string;
   /** The matchers of the alerts that page. */
   readonly matchers: readonly string[];
-  /** If true, a second subscription sends warnings to a policy of low urgency. */
-  readonly hasQuietWarnings: boolean;
+  /** The matchers of a second subscription, which sends warnings to a policy of low urgency. */
+  readonly warnings?: readonly string[];
 }
 
 /** The name of the policy and of the subscription for warnings. */
 const QUIET_NAME = 'can-wait';
 
-/** The first choice is the default. With it, neither critical alerts nor warnings reach nobody. */
+/** The name of the subscription for the alerts about gaps in schedules. */
+const GAPS_NAME = 'schedule-gaps';
+
+/** The first choice is the default. With it, every alert that needs an action reaches the person on call. */
 export const CHOICES: readonly [Choice, ...Choice[]] = [
   {
-    title: 'Critical alerts, and quiet warnings',
-    text: 'Alerts with severity="critical" page. Alerts with severity="warning" reach the person on call as messages without a sound.',
+    title: 'Everything above a warning, and quiet warnings',
+    text: 'An alert pages unless its severity means a warning or less, such as warning, low or info. So critical, error, an unknown severity and a missing severity all page. Warnings reach the person on call as messages without a sound.',
+    outcome: 'Alerts above a warning page whoever is on call. Warnings arrive without a sound.',
+    matchers: URGENT,
+    warnings: WARNINGS,
+  },
+  {
+    title: 'Everything above a warning, and no warnings',
+    text: 'Choose this if warnings already go elsewhere, such as to a chat. Otherwise a banner says that they reach nobody.',
+    outcome: 'Alerts above a warning page whoever is on call.',
+    matchers: URGENT,
+  },
+];
+
+const ONLY_CRITICAL =
+  'An earlier release saved this choice. An alert with severity="error", with an unknown severity or without a severity pages nobody.';
+
+/** The choices of release 0.4.0. Such a choice is shown only while the cluster has it. */
+const EARLIER_CHOICES: readonly Choice[] = [
+  {
+    title: 'Only critical alerts, and quiet warnings',
+    text: ONLY_CRITICAL,
     outcome: 'Critical alerts page whoever is on call. Warnings arrive without a sound.',
-    matchers: CRITICAL,
-    hasQuietWarnings: true,
+    matchers: EARLIER.critical,
+    warnings: EARLIER.warnings,
   },
   {
     title: 'Only critical alerts',
-    text: 'Choose this if warnings already go elsewhere, such as to a chat. Otherwise a banner says that they reach nobody.',
+    text: ONLY_CRITICAL,
     outcome: 'Critical alerts page whoever is on call.',
-    matchers: CRITICAL,
-    hasQuietWarnings: false,
+    matchers: EARLIER.critical,
   },
   {
     title: 'Nearly all alerts',
-    text: 'Every alert pages, also at night, unless its severity is info or none. Choose this if your rules have no severity.',
+    text: 'An earlier release saved this choice. Every alert pages, also a warning at night, unless its severity is info or none.',
     outcome: 'Nearly all alerts page whoever is on call.',
-    matchers: NEARLY_ALL,
-    hasQuietWarnings: false,
+    matchers: EARLIER.nearlyAll,
   },
 ];
 
 /** Returns the choice that the cluster has. Returns undefined without a subscription, or if it was written elsewhere. */
 export function storedChoice({ quietSubscription, subscription }: Cluster): Choice | undefined {
   const isQuiet = quietSubscription !== undefined;
-  const alike = CHOICES.filter(({ matchers }) => exclusionsOf(subscription, matchers) !== null);
-  return alike.find(({ hasQuietWarnings }) => hasQuietWarnings === isQuiet) ?? alike[0];
+  const alike = [...CHOICES, ...EARLIER_CHOICES].filter(
+    ({ matchers }) => exclusionsOf(subscription, matchers) !== null,
+  );
+  return alike.find(({ warnings }) => (warnings !== undefined) === isQuiet) ?? alike[0];
 }
 
 /** Returns the matchers of each subscription: first the paging subscription, then any subscription for warnings. */
-export function matcherLists({ hasQuietWarnings, matchers }: Choice): Lists {
-  return hasQuietWarnings ? [matchers, WARNINGS] : [matchers];
+export function matcherLists({ matchers, warnings }: Choice): Lists {
+  return warnings === undefined ? [matchers] : [matchers, warnings];
 }
 
 /** A list of matchers for each subscription of a choice. */
@@ -63,7 +87,7 @@ type Lists = readonly (readonly string[])[];
 export function storedExclusions(cluster: Cluster): Lists {
   const matchers = storedChoice(cluster)?.matchers;
   const paging = (matchers && exclusionsOf(cluster.subscription, matchers)) ?? [];
-  return [paging, exclusionsOf(cluster.quietSubscription, WARNINGS) ?? paging];
+  return [paging, exclusionsOfWarnings(cluster.quietSubscription) ?? paging];
 }
 
 /** Says which alerts page in a cluster that has a subscription. */
@@ -87,19 +111,43 @@ export async function saveChoice(
   const name = subscription?.name ?? unusedName(policy.name, subscriptions);
   const definition = { ...subscription?.definition, matchers, escalation: policy.name };
   const saved = await cluster.write('subscriptions', name, definition, subscription ?? null);
-  if (warnings !== undefined) {
-    const escalation = cluster.quietPolicy?.name ?? (await addQuietPolicy(policy, cluster));
-    const quietName = quiet?.name ?? unusedName(QUIET_NAME, subscriptions);
-    const keys = { ...quiet?.definition, matchers: warnings, escalation };
-    await cluster.write('subscriptions', quietName, keys, quiet ?? null);
-  } else if (quiet !== undefined) await cluster.write('subscriptions', quiet.name, null, quiet);
+  const gaps = gapSubscription(cluster);
+  if (warnings === undefined) {
+    for (const each of [quiet, gaps])
+      if (each !== undefined) await cluster.write('subscriptions', each.name, null, each);
+    return saved?.warnings ?? [];
+  }
+  const escalation = (cluster.quietPolicy ?? (await addQuietPolicy(policy, cluster))).name;
+  const quietName = quiet?.name ?? unusedName(QUIET_NAME, subscriptions);
+  const keys = { ...quiet?.definition, matchers: warnings, escalation };
+  await cluster.write('subscriptions', quietName, keys, quiet ?? null);
+  // An alert must match all matchers of a subscription, so the subscription for warnings cannot take this alert too.
+  if (gaps === undefined) {
+    const gapsName = unusedName(GAPS_NAME, subscriptions);
+    await cluster.write('subscriptions', gapsName, { matchers: GAPS, escalation }, null);
+  }
   return saved?.warnings ?? [];
 }
 
-/** Makes a policy for warnings that tells the first step of `policy`, and returns its name. */
-async function addQuietPolicy(policy: DefinitionItem, cluster: Cluster): Promise<string> {
-  const name = unusedName(QUIET_NAME, cluster.policies);
+/** Returns the subscription that sends the alerts about gaps to the policy for warnings. */
+function gapSubscription({ quietPolicy, subscriptions }: Cluster): DefinitionItem | undefined {
+  return subscriptions.find(
+    (each) =>
+      each.owner === 'api' &&
+      quietPolicy !== undefined &&
+      each.definition['escalation'] === quietPolicy.name &&
+      exclusionsOf(each, GAPS) !== null,
+  );
+}
+
+/** Returns a policy for warnings that is not saved yet. It notifies the first step of `policy`. */
+export function newQuietPolicy(policy: DefinitionItem, { policies }: Cluster): Item {
   const steps = [{ notify: stepsOf(policy)[0]?.notify, wait: '4h' }];
-  await cluster.write('escalations', name, { urgency: 'low', steps }, null);
-  return name;
+  const name = unusedName(QUIET_NAME, policies);
+  return { name, owner: 'api', version: 0, definition: { urgency: 'low', steps } };
+}
+
+export function addQuietPolicy(policy: DefinitionItem, cluster: Cluster): Promise<DefinitionItem> {
+  const { definition, name } = newQuietPolicy(policy, cluster);
+  return cluster.write('escalations', name, definition, null);
 }

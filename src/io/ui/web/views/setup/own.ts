@@ -3,10 +3,11 @@
  * users rename them, and add others beside them.
  */
 
+import { EARLIER, URGENT, WARNINGS } from './matchers.ts';
 import { POLICY_NAME } from './rotation.ts';
 
 /** The parts of a stored definition that the search needs. */
-interface Item {
+export interface Item {
   readonly name: string;
   readonly owner: string;
   readonly version: number;
@@ -32,14 +33,10 @@ export interface Own<T> {
   readonly quietPolicy: T | undefined;
 }
 
-/** These alerts fire all the time or again and again on purpose, so they would page for ever. */
-const NOT_ON_PURPOSE = 'alertname!~"Watchdog|DeadMansSwitch|DemoWaveHigh"';
-export const CRITICAL: readonly string[] = ['severity="critical"', NOT_ON_PURPOSE];
-export const WARNINGS: readonly string[] = ['severity="warning"', NOT_ON_PURPOSE];
-export const NEARLY_ALL: readonly string[] = ['severity!~"info|none"', NOT_ON_PURPOSE];
-
 /** The `ack_hold` that the setup gives to a new policy. */
 export const ACK_HOLD = '1h';
+
+const URGENT_MATCHERS: ReadonlySet<string> = new Set([...URGENT, ...EARLIER.critical]);
 
 interface Step {
   readonly notify?: readonly string[];
@@ -85,7 +82,13 @@ function best<T extends Item>(items: readonly T[], score: (item: T) => number): 
 }
 
 function isOfChoice(subscription: Item): boolean {
-  return [CRITICAL, NEARLY_ALL].some((base) => exclusionsOf(subscription, base) !== null);
+  const bases = [URGENT, EARLIER.critical, EARLIER.nearlyAll];
+  return bases.some((base) => exclusionsOf(subscription, base) !== null);
+}
+
+/** Returns the matchers by which a subscription for warnings leaves alerts out, or null for any other subscription. */
+export function exclusionsOfWarnings(subscription: Item | undefined): readonly string[] | null {
+  return exclusionsOf(subscription, WARNINGS) ?? exclusionsOf(subscription, EARLIER.warnings);
 }
 
 /** Whether a subscription asks for a label other than the severity, such as `team="db"`. */
@@ -126,10 +129,10 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
     (each) =>
       4 * Number(isOfChoice(each)) +
       2 * Number(each.name === policy?.name || each.name === POLICY_NAME) +
-      Number(matchersOf(each).some((matcher) => CRITICAL.includes(matcher))),
+      Number(matchersOf(each).some((matcher) => URGENT_MATCHERS.has(matcher))),
   );
   const quietOf = (each: T | undefined): T | undefined =>
-    leadingTo(each).find((one) => one.owner === 'api' && exclusionsOf(one, WARNINGS) !== null);
+    leadingTo(each).find((one) => one.owner === 'api' && exclusionsOfWarnings(one) !== null);
   const firstOf = (each: T | undefined): string => JSON.stringify(stepsOf(each)[0]?.notify);
   const quietPolicy = best(all.policies, (each) =>
     each.definition['urgency'] === 'low' && firstOf(each) === firstOf(policy)

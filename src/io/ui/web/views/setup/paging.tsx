@@ -72,7 +72,7 @@ export function Paging({
       )}
       {isEditable && (
         <div class="options">
-          {CHOICES.map((each) => (
+          {[...new Set([...CHOICES, stored ?? CHOICES[0]])].map((each) => (
             <label key={each.title}>
               <input
                 type="radio"

@@ -5,6 +5,7 @@ import type { OfferedLabel } from '../../../../../api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { MatcherRows } from '../../../components/matchers/matcher-rows.tsx';
 import type { Filter } from '../../../core/filters.ts';
+import { URGENT } from '../../setup/matchers.ts';
 import { focusSoon, useField, type FieldProps } from './draft-context.ts';
 import { Faults, Help } from './parts.tsx';
 import { filtersIn, withFilters } from './subscription-draft.ts';
@@ -43,6 +44,21 @@ export function MatchersField({ field, path }: FieldProps) {
               onChange={change}
             />
           </div>
+          {!isReadOnly && unused.some(({ name }) => name === 'severity') && (
+            <div>
+              <Button
+                onClick={() =>
+                  change([
+                    ...filters.filter(({ name }) => name !== ''),
+                    ...(filtersIn(URGENT) ?? []),
+                  ])
+                }
+              >
+                Everything above a warning
+              </Button>
+              <Help text="The usual choice for a policy that wakes people. Unlike severity=critical, it also takes error, an unknown severity and a missing severity. It leaves out Watchdog." />
+            </div>
+          )}
           {!isReadOnly && unused.length > 0 && (
             <Help
               text={

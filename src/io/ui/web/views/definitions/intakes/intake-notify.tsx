@@ -12,7 +12,7 @@ import { isMap, type Definition } from '../words.ts';
 import { hasHeardDefault } from './new-intake.tsx';
 import {
   isQuietPolicy,
-  QUIET_LEVELS,
+  offeredLevels,
   quietText,
   severitiesText,
   splitQuietRoute,
@@ -62,6 +62,7 @@ function Severities({ form }: Pick<Props, 'form'>) {
   const set = (route: QuietRoute | null): void =>
     form.change((intake) => withQuietRoute(splitQuietRoute(intake)[1], route));
   const escalation = quiet?.escalation ?? quietNames[0] ?? '';
+  const levels = offeredLevels(quiet?.level);
   if (!isPaging && quiet === null) return null;
   return (
     <>
@@ -71,12 +72,12 @@ function Severities({ form }: Pick<Props, 'form'>) {
           class="input"
           value={quiet?.level.matcher ?? ''}
           onChange={({ currentTarget }) => {
-            const level = QUIET_LEVELS.find(({ matcher }) => matcher === currentTarget.value);
+            const level = levels.find(({ matcher }) => matcher === currentTarget.value);
             set(level === undefined ? null : { level, escalation });
           }}
         >
           <option value="">Every severity</option>
-          {QUIET_LEVELS.map(({ matcher, paging }) => (
+          {levels.map(({ matcher, paging }) => (
             <option key={matcher} value={matcher}>
               Only {paging}
             </option>

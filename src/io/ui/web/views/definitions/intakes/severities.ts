@@ -3,16 +3,14 @@
  * lesser severities away from the routes that page. The form and the guided setup both propose their routes here.
  */
 
-import type { DefinitionItem } from '../../../../../api/definitions.ts';
-import { CRITICAL, exclusionsOf, NEARLY_ALL, spelled, stepsOf, type Own } from '../../setup/own.ts';
+import { EARLIER, URGENT, WARNING_OR_LESS } from '../../setup/matchers.ts';
+import { exclusionsOf, spelled, stepsOf, type Item, type Own } from '../../setup/own.ts';
 import { isMap, type Definition } from '../words.ts';
 
-type Item = Pick<DefinitionItem, 'name' | 'owner' | 'version' | 'definition'>;
-
 /** The choices of what does not page. Any other word of a tool, such as `disaster`, always pages. */
-export const QUIET_LEVELS = [
+const QUIET_LEVELS = [
   { matcher: 'severity="info"', quiet: 'info', paging: 'critical, error and warning' },
-  { matcher: 'severity=~"info|warning"', quiet: 'warning or info', paging: 'critical and error' },
+  { matcher: WARNING_OR_LESS, quiet: 'warning or less', paging: 'critical and error' },
   {
     matcher: 'severity=~"info|warning|error"',
     quiet: 'error, warning or info',
@@ -20,8 +18,27 @@ export const QUIET_LEVELS = [
   },
 ] as const;
 
+/** A choice that the form does not offer, but that the importer and release 0.4.0 write. */
+const TWO_WORDS: Level = {
+  matcher: 'severity=~"info|warning"',
+  quiet: 'warning or info',
+  paging: 'critical and error',
+};
+
+interface Level {
+  readonly matcher: string;
+  /** The severities that do not page, and the severities that page, in words. */
+  readonly quiet: string;
+  readonly paging: string;
+}
+
+/** Returns the choices of the form. A stored choice takes the place of the choice that pages for the same severities. */
+export function offeredLevels(stored: Level | undefined): readonly Level[] {
+  return QUIET_LEVELS.map((each) => (each.paging === stored?.paging ? stored : each));
+}
+
 export interface QuietRoute {
-  readonly level: (typeof QUIET_LEVELS)[number];
+  readonly level: Level;
   /** The policy of the lesser severities. If it is empty, only the default receiver gets them. */
   readonly escalation: string;
 }
@@ -50,8 +67,8 @@ export function proposedQuietRoute(
   const quiet = [...(own.quietPolicy ? [own.quietPolicy] : []), ...policies.filter(isQuietPolicy)];
   const escalation = (quiet.find((each) => firstOf(each) === first) ?? quiet[0])?.name;
   if (escalation !== undefined)
-    return { level: hasChosen(NEARLY_ALL) ? onlyInfo : alsoWarning, escalation };
-  if (hasChosen(CRITICAL)) return { level: alsoWarning, escalation: '' };
+    return { level: hasChosen(EARLIER.nearlyAll) ? onlyInfo : alsoWarning, escalation };
+  if ([URGENT, EARLIER.critical].some(hasChosen)) return { level: alsoWarning, escalation: '' };
   return isDefaultHeard ? { level: onlyInfo, escalation: '' } : null;
 }
 
@@ -62,7 +79,7 @@ export function splitQuietRoute(intake: Definition): readonly [QuietRoute | null
   if (!isMap(first) || Object.keys(first).length !== 2) return [null, intake];
   const { escalation, matchers } = first;
   const written = Array.isArray(matchers) ? matchers.map((each) => spelled(String(each))) : [];
-  const level = QUIET_LEVELS.find(({ matcher }) => matcher === written.join());
+  const level = [...QUIET_LEVELS, TWO_WORDS].find(({ matcher }) => matcher === written.join());
   if (level === undefined || typeof escalation !== 'string') return [null, intake];
   return [{ level, escalation }, rest.length > 0 ? { ...intake, routes: rest } : others];
 }

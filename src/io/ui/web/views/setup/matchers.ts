@@ -1,0 +1,32 @@
+/** The matchers with which the setup and the forms tell the alerts that page from the alerts that can wait. */
+
+/** The usual words for a warning. A word that some tools rank higher, such as `medium` or `major`, is not among them. */
+const WARNING_WORDS = 'warning|warn|minor|low|notice|ticket|p3|p4|sev3|sev4';
+/** The usual words for alerts that need no action. */
+const INFO_WORDS = 'info|information|informational|debug|none|p5|sev5';
+
+/** Matches the severities that mean a warning or less, in upper or lower case. */
+export const WARNING_OR_LESS = `severity=~"(?i)${WARNING_WORDS}|${INFO_WORDS}"`;
+/** Matches every other severity, also an unknown or a missing severity. */
+export const ABOVE_WARNING = WARNING_OR_LESS.replace('=~', '!~');
+
+/** These alerts fire all the time or again and again on purpose, so they would page for ever. */
+const ON_PURPOSE = 'Watchdog|DeadMansSwitch|DemoWaveHigh';
+const NOT_ON_PURPOSE = `alertname!~"${ON_PURPOSE}"`;
+
+/** This alert has no severity. It warns days before a gap in a schedule, so it must wake nobody. */
+const GAP_ALERT = 'TocsinScheduleGap';
+
+/** The alerts that page. */
+export const URGENT: readonly string[] = [ABOVE_WARNING, `alertname!~"${ON_PURPOSE}|${GAP_ALERT}"`];
+/** The warnings, which arrive as quiet messages. */
+export const WARNINGS: readonly string[] = [`severity=~"(?i)${WARNING_WORDS}"`, NOT_ON_PURPOSE];
+/** The alerts about gaps, which arrive as quiet messages too. */
+export const GAPS: readonly string[] = [`alertname="${GAP_ALERT}"`];
+
+/** The matchers that the setup of release 0.4.0 wrote. The setup still recognizes them, but offers them to nobody else. */
+export const EARLIER = {
+  critical: ['severity="critical"', NOT_ON_PURPOSE],
+  nearlyAll: ['severity!~"info|none"', NOT_ON_PURPOSE],
+  warnings: ['severity="warning"', NOT_ON_PURPOSE],
+} as const;
