@@ -28,6 +28,10 @@ receivers:
     # slack_configs: [{api_url_file: slack-url.txt, channel: '#alerts', send_resolved: true, send_acknowledged: true}]
     # pagerduty_configs: [{routing_key_file: pagerduty-key.txt}]
 
+# If a channel has failed for five minutes, Tocsin raises the alert TocsinDeliveryFailing.
+# After the setup, it reaches the person on call as a warning, without a sound.
+delivery_failures: {severity: warning}
+
 # Prometheus pushes its alerts to port 9093, and needs no check.
 # Checks evaluate the Graphite lines that arrive on port 2003. To send a line from bash:
 #   echo "servers.web1.cpu 97" > /dev/tcp/127.0.0.1/2003

@@ -242,7 +242,12 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     await field('Recipient 1').selectOption('ana');
     await expectUsableOnScreens(page);
     await save('The policy ops is saved.');
-    expect(await stored('escalations/ops')).toEqual({ name: 'ops', steps, ack_hold: '1h' });
+    expect(await stored('escalations/ops')).toEqual({
+      name: 'ops',
+      steps,
+      ack_hold: '1h',
+      ack_timeout: '4h',
+    });
     await page.getByText('holds similar alerts for 1 hour').waitFor();
     await expectUsableOnScreens(page);
   });

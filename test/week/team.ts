@@ -32,6 +32,10 @@ export interface Setup {
   readonly people?: readonly string[];
   readonly push?: 'ntfy' | 'pushover';
   readonly hasOnlySms?: boolean;
+  /** Whether the team comes from `tocsin init` and the guided setup. Of the keys above, only `sections` and `people` then count. */
+  readonly isGuided?: boolean;
+  /** Whether the file of a guided team lacks the keys of Twilio, so that its people have only ntfy. */
+  readonly hasNoTwilio?: boolean;
 }
 
 /** Something that a phone or the team's channel has received. */
@@ -94,6 +98,19 @@ escalations:
     ${policy}
   ${hasPolicyForWarnings ? '- {name: can-wait, urgency: low, steps: [{notify: [primary], wait: 4h}]}' : ''}
 ${sections}`;
+  }
+
+  get ntfyOrigin(): string {
+    return this.#ntfy.origin;
+  }
+
+  /** Returns the section `global` with the keys of the mock of Twilio. */
+  twilioProvider(): string {
+    const keys = this.twilio
+      .keys('')
+      .split(', ')
+      .filter((each) => !each.startsWith('to:'));
+    return `global: {${keys.map((each) => `twilio_${each}`).join(', ')}}`;
   }
 
   #channels(name: string, { hasOnlySms = false, push = 'ntfy' }: Setup): string {

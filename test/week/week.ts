@@ -5,7 +5,8 @@
  *
  * A ledger has a line for each event, which begins with `>`, and for each message. The number after `ntfy` or `Pushover`
  * is the priority, and ` | ` stands for a line break. `npx vitest run test/week -u` rewrites the ledgers, and
- * `TOCSIN_PRINT_TEXTS=1` also prints each push message as the other channels would show it.
+ * `TOCSIN_PRINT_TEXTS=1` also prints each push message as the other channels would show it. `TOCSIN_PRINT_TEXTS=guided`
+ * prints the ledgers of a team that comes from `tocsin init` and the guided setup: see `guided.ts`.
  */
 
 import { expect, onTestFinished } from 'vitest';
@@ -25,6 +26,7 @@ import type { SlackMessage } from '../answers/chat/slack-mock.ts';
 import { openDesk, type Desk } from '../http/harness.ts';
 import { event, type Sketch } from '../http/tocsin/intake-desk.ts';
 import type { Call } from '../answers/phone/twilio-mock.ts';
+import { initialFile, runGuidedSetup } from './guided.ts';
 import { Leader } from './leader.ts';
 import { onOtherChannels } from './other-channels.ts';
 import { EXTERNAL_URL, numberOf, Team, type Received, type Setup } from './team.ts';
@@ -61,19 +63,54 @@ interface Played {
 }
 
 /**
- * Plays a scenario three times. The second run must give the same ledger, although a new leader starts from a snapshot
- * before and after each event and each message. In the third run, people who have only an SMS must get the same SMS.
+ * Plays a scenario up to four times. The second run must give the same ledger, although a new leader starts from a
+ * snapshot before and after each event and each message. In the third run, people who have only an SMS must get the same
+ * SMS. The fourth run has a team from the guided setup, and must wake the same people.
  */
 export async function play(events: Events, setup: Setup = {}): Promise<Played> {
   const lines = await Week.play(events, setup, false);
   expect(ledgerOf(await Week.play(events, setup, true))).toBe(ledgerOf(lines));
-  const onlySms = await Week.play(events, { hasOnlySms: true, ...setup }, false);
-  const isSms = ({ channel }: Line): boolean => channel === 'SMS';
-  expect(ledgerOf(onlySms.filter(isSms))).toBe(ledgerOf(lines.filter(isSms)));
+  if (setup.isGuided !== true) {
+    const onlySms = await Week.play(events, { hasOnlySms: true, ...setup }, false);
+    const isSms = ({ channel }: Line): boolean => channel === 'SMS';
+    expect(ledgerOf(onlySms.filter(isSms))).toBe(ledgerOf(lines.filter(isSms)));
+    if (suitsGuidedTeam(setup, lines)) await compareGuidedTeam(events, setup, lines);
+  }
   const woken = lines
-    .filter(({ channel }) => /^(?:ntfy [45]|Pushover [12]|call)$/.test(channel))
+    .filter(isLoud)
     .map(({ at, channel, to }) => `${at.slice(0, 5)} ${to}${channel === 'call' ? ' call' : ''}`);
   return { ledger: ledgerOf(lines), woken };
+}
+
+function isLoud({ channel }: Line): boolean {
+  return /^(?:ntfy [45]|Pushover [12]|call)$/.test(channel);
+}
+
+/** Whether a scenario needs nothing that the guided team lacks: Slack, other steps, or its definitions in the file. */
+function suitsGuidedTeam({ sections = '', steps }: Setup, lines: readonly Line[]): boolean {
+  const needsMore = ({ text, to }: Line): boolean =>
+    to === '' && /Slack|^the file is reloaded/.test(text);
+  return steps === undefined && !/receiver|subscriptions/.test(sections) && !lines.some(needsMore);
+}
+
+/**
+ * Checks that the guided team is woken no later than the usual team, and that the escalation reaches as many people. The
+ * usual team is also woken by warnings, and the guided team is not.
+ */
+async function compareGuidedTeam(
+  events: Events,
+  setup: Setup,
+  usual: readonly Line[],
+): Promise<void> {
+  // The guided setup adds the intake itself.
+  const sections = setup.sections?.replace(/^intakes: .*/, '') ?? '';
+  const guided = await Week.play(events, { ...setup, sections, isGuided: true }, false);
+  if (process.env['TOCSIN_PRINT_TEXTS'] === 'guided') process.stdout.write(ledgerOf(guided));
+  const pages = usual.filter((line) => isLoud(line) && !/warning/.test(line.text));
+  const missed = pages.filter(
+    ({ at, to }) => !guided.some((line) => isLoud(line) && line.to === to && line.at <= at),
+  );
+  expect(ledgerOf(missed), ledgerOf(guided)).toBe(ledgerOf([]));
 }
 
 type Line = Received & { readonly at: string };
@@ -115,6 +152,7 @@ export class Week {
     desk.clock.advance(timeOf('02:00') - desk.clock.now());
     const team = await new Team(() => desk.clock.now()).start();
     const week = new Week(desk, team, setup, changesLeader);
+    await week.#setUp();
     for (const [time, happening] of Object.entries(events)) {
       await week.#passUntil(timeOf(time));
       week.#changeLeader();
@@ -136,7 +174,16 @@ export class Week {
     };
     this.#notifiers = new Map(notifiers.byType).set('ntfy', { ...ntfy, send });
     this.#leader = new Leader(desk, 'n1', this.#notifiers);
-    this.#load(setup);
+  }
+
+  async #setUp(): Promise<void> {
+    const [desk, team, setup] = [this.#desk, this.#team, this.#setup];
+    if (setup.isGuided === true) {
+      const provider = setup.hasNoTwilio === true ? '' : team.twilioProvider();
+      const file = [await initialFile(), provider, setup.sections ?? ''].join('\n');
+      this.#load(setup, () => file);
+      await runGuidedSetup(desk, team, setup);
+    } else this.#load(setup);
     desk.node.fold([{ kind: 'linkKey', key: 'the key' }]);
     desk.node.takesRequestedSteps([...this.#notifiers.keys()]);
   }
@@ -226,9 +273,11 @@ export class Week {
     this.#note(`${person} opens the link, and reads:${wordsOfPage(text)}`);
   }
 
+  /** Returns the link of the person's newest SMS, or of their newest push message if they have got no SMS. */
   #linkOf(person: string): string {
-    const sms = this.#team.twilio.textsTo(numberOf(person)).at(-1) ?? '';
-    return /\/ack\/\S+/.exec(sms)?.[0] ?? '';
+    const sms = this.#team.twilio.textsTo(numberOf(person)).at(-1);
+    const text = sms ?? this.#lines.findLast(({ to }) => to === person)?.text ?? '';
+    return /\/ack\/\S+/.exec(text)?.[0] ?? '';
   }
 
   /** Sends a request to the API, as the web interface, the command line and jobs do. */

@@ -126,6 +126,9 @@ const reachSchema = z.object({
     .describe(
       'Why these links work only on this machine: `url` names loopback, or the `listener` of its port is bound to loopback. Null if neither is so.',
     ),
+  isUrlPublic: z
+    .boolean()
+    .describe('False if the host of `externalUrl` is a name or an address of a private network.'),
   machine: z.string().nullable().describe('An address of this machine in its network, or null.'),
   machines: z.array(z.string()).describe('All IPv4 addresses of this machine in its networks.'),
   httpPort: z.number(),
@@ -162,6 +165,11 @@ const progressSchema = setupSchema.extend(signsSchema.shape).extend({
   providers: providersSchema.describe(
     'For each kind of channel, its provider in `global`, or null. With a provider, a channel needs only its destination.',
   ),
+  omittedKeys: z
+    .array(z.string())
+    .describe(
+      'The keys that a new definition should not get by default: they need a finalized upgrade, or the file has a value for them.',
+    ),
   reach: reachSchema.optional().describe('How other machines reach the node that answers.'),
   started: startCommandSchema
     .optional()

@@ -2,6 +2,7 @@
 
 import { networkInterfaces } from 'node:os';
 import type { Reach } from '../api/forms.ts';
+import { isPrivateUrl } from '../lib/net/private-hosts.ts';
 import { isLoopback, parseAddress, type HostPort } from '../net/addresses.ts';
 
 /**
@@ -19,6 +20,7 @@ export function reachOf(
   return {
     externalUrl,
     linkProblem: linkProblemOf(externalUrl, http),
+    isUrlPublic: !isPrivateUrl(externalUrl),
     machine: machines[0] ?? null,
     machines,
     httpPort: http[0]?.port ?? 0,

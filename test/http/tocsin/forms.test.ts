@@ -225,6 +225,16 @@ describe('the facts for the setup', () => {
   });
 });
 
+test('a new policy gets no ack_timeout by default if the file has one, or before the upgrade is finalized', async () => {
+  expect(await (await open()).setup()).toMatchObject({ omittedKeys: [] });
+  const { setup } = await open(`${EMPTY}ack_timeout: 2h`);
+  expect(await setup()).toMatchObject({ omittedKeys: ['ack_timeout'] });
+  const upgraded = await openDesk({}, {}, 10);
+  expect((await upgraded.get('/tocsin/v1/setup')).json()).toMatchObject({
+    omittedKeys: ['ack_timeout', 'announce', 'bundle'],
+  });
+});
+
 test('the setup knows of paging, of a pushed alert, and of a page that was answered and closed', async () => {
   const { define, desk, setup } = await open();
   await define('people/ann', HOOK);

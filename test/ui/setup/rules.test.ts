@@ -48,6 +48,7 @@ test.each([
 const LOCAL: Reach = {
   externalUrl: 'http://127.0.0.1:9093/ops',
   linkProblem: 'url',
+  isUrlPublic: false,
   machine: '192.0.2.7',
   machines: ['192.0.2.7'],
   httpPort: 9093,

@@ -135,6 +135,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await link('Continue').click();
 
     await textOf(step).toMatch(/will not work on your phone.*--http :\d+ --external-url http:/);
+    await textOf(step).toMatch(/lock the phone and mute it.*ntfy: on Android/);
     await look('test');
     await button('Send the test page').click();
     await textOf(step).toContain('Delivered to ntfy. Waiting for Acknowledge');
@@ -169,7 +170,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await expect.poll(() => ntfy.pagesOf(ana).at(-1)?.title).toContain('Disk-critical');
     expect(await defined('escalations')).toMatchObject([
       { definition: { urgency: 'low' } },
-      { definition: { ack_hold: '1h' } },
+      { definition: { ack_hold: '1h', ack_timeout: '4h' } },
     ]);
     expect(await defined('schedules/primary')).toMatchObject({
       definition: { location: 'Asia/Tokyo', rotations: [{ people: ['ben', 'ana'], shift: '1w' }] },
@@ -415,6 +416,49 @@ receivers:
       .not.toContain('staging');
     expect(await defined('subscriptions')).toHaveLength(4);
     expect(await defined('escalations')).toHaveLength(3);
+  });
+
+  longIt('asks only for a number once the file has the providers', async () => {
+    const global = (url: string): string =>
+      `global: {twilio_api_url: '${url}', twilio_account_sid: AC${'0'.repeat(32)}, twilio_auth_token: t, twilio_from: '+15005550006', ntfy_api_url: '${url}', ntfy_token: tk}`;
+    const { defined, open } = await start(
+      'starter.yml',
+      (url) => `${global(url)}\nroute: {receiver: default}\nreceivers: [{name: default}]`,
+    );
+    const { addColleague, button, field, look, page, step, subscribe } = await open('#/setup');
+    await field('Your name').fill('ana');
+    await field('E-mail address').fill('ana@example.com');
+    await field('Mobile number').fill('0500 5550009');
+    await button('Connect my phone').click();
+    await textOf(step).toContain('Mobile number: write + and the country code');
+    await field('Mobile number').fill('+1 500 555 0009');
+    await look('number');
+    await button('Connect my phone').click();
+    await subscribe();
+    await textOf(step).toContain('Pages for ana go to ntfy, SMS and call.');
+    const { definition } = (await defined('people/ana')) as { definition: unknown };
+    const to = '+1 500 555 0009';
+    // The external URL is not public, so the call offers no keys.
+    expect(definition).toEqual({
+      name: 'ana',
+      email: 'ana@example.com',
+      shift_notice: '12h',
+      ntfy_configs: [{ topic: '<secret>' }],
+      twilio_configs: [
+        { to, urgency: 'high', interactive: true },
+        { to, type: 'call', after: '5m' },
+      ],
+    });
+
+    await page.getByRole('link', { name: 'Team' }).click();
+    await addColleague('ben');
+    await button('Phone of ben').click();
+    await field('Mobile number').fill('+15005550010');
+    await button('Add the number').click();
+    await textOf(page.getByRole('dialog')).toContain('A call can ring through');
+    expect(await defined('people/ben')).toMatchObject({
+      definition: { twilio_configs: [{ urgency: 'high' }, { type: 'call' }] },
+    });
   });
 
   longIt('recognizes the choice of release 0.4.0, and replaces it only on request', async () => {

@@ -30,7 +30,7 @@ type NewPolicyKey = Exclude<
 const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
   escalations: { ack_timeout: 'policyAckTimeouts' } satisfies Record<NewPolicyKey, Rule>,
   schedules: { announce: 'shiftAnnouncements' },
-  people: { bundle: 'bundles' },
+  people: { bundle: 'bundles', urgency: 'urgency' },
 };
 
 function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {
@@ -39,6 +39,15 @@ function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormFi
     return rule === undefined || hasRule(state, rule);
   });
   return { ...form, ...(fields && { fields }) };
+}
+
+/** Returns the keys that a new definition does not get by default. A policy inherits the `ack_timeout` of the file. */
+function omittedKeys(state: State): string[] {
+  const refused = Object.values(RULES_OF_KEYS)
+    .flatMap((rules) => Object.entries(rules))
+    .flatMap(([key, rule]) => (hasRule(state, rule) ? [] : [key]));
+  const hasTimeout = state.config?.command.config.ackTimeoutMs !== undefined;
+  return [...new Set([...refused, ...(hasTimeout ? ['ack_timeout'] : [])])];
 }
 
 export function formRoutes(serve: Serve, modules: HttpModules): void {
@@ -60,6 +69,7 @@ export function formRoutes(serve: Serve, modules: HttpModules): void {
       ...(await work.steps(setupOf(state, state.config))),
       ...(await work.steps(setupSigns(state))),
       providers: await modules.definitions.providers(),
+      omittedKeys: omittedKeys(state),
       reach: modules.reach?.(state.config.command.externalUrl ?? modules.externalUrl()),
       started: c.get('scopes').includes('admin') ? modules.started : undefined,
     });

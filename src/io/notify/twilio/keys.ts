@@ -2,6 +2,7 @@
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { keyUrlOf } from '../../lib/ack-links.ts';
+import { isPrivateUrl } from '../../lib/net/private-hosts.ts';
 import type { CallKeys, KeyRequest, PressedKey } from '../../ports/answers.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { loginOf } from './api.ts';
@@ -59,23 +60,12 @@ function spellingsOf(url: string): readonly string[] {
   return [url, ...hosts.map((host) => `${protocol}//${host}${pathname}`)];
 }
 
-/** These patterns match the addresses and the host names that only a private network can reach. */
-const PRIVATE_HOSTS = [
-  /^(?:0|10|127)(?:\.\d+){3}$/,
-  /^(?:169\.254|172\.(?:1[6-9]|2\d|3[01])|192\.168|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7]))(?:\.\d+){2}$/,
-  /^\[(?:::1?\]|f[cd][\da-f]{2}:|fe[89ab][\da-f]:)/,
-  /^[^.:]+\.?$/,
-  /\.(?:home\.arpa|internal|lan|local|localhost|svc)\.?$/,
-];
-
 /** Returns why Twilio cannot post keys to the external URL, or null if the URL's host may be public. Sends no request. */
 export function keyUrlProblem(
   { api_url: apiUrl }: TwilioSettings,
   externalUrl: string,
 ): string | null {
-  const hostOf = (url: string): string => URL.parse(url)?.hostname ?? '';
-  const isPrivate = (url: string): boolean => PRIVATE_HOSTS.some((each) => each.test(hostOf(url)));
   // A service that stands in for Twilio on a private network may well reach a private address.
-  if (!isPrivate(externalUrl) || isPrivate(apiUrl)) return null;
-  return `Twilio cannot report a key to ${hostOf(externalUrl)}, which is not public; set --external-url to a URL that Twilio can reach`;
+  if (!isPrivateUrl(externalUrl) || isPrivateUrl(apiUrl)) return null;
+  return `Twilio cannot report a key to ${new URL(externalUrl).hostname}, which is not public; set --external-url to a URL that Twilio can reach`;
 }

@@ -137,3 +137,12 @@ export function channelsOf({ definition }: DefinitionItem): readonly Channel[] {
       : [],
   );
 }
+
+/** Returns the kinds of channels that a person has, such as `ntfy`, `SMS` and `call`. */
+export function channelKindsOf(person: DefinitionItem): readonly string[] {
+  const kinds = channelsOf(person).map(({ settings, type }) => {
+    if (type !== 'twilio') return type;
+    return settings['type'] === 'call' ? 'call' : 'SMS';
+  });
+  return [...new Set(kinds)];
+}

@@ -8,7 +8,7 @@ const INFO_WORDS = 'info|information|informational|debug|none|p5|sev5';
 /** Matches the severities that mean a warning or less, in upper or lower case. */
 export const WARNING_OR_LESS = `severity=~"(?i)${WARNING_WORDS}|${INFO_WORDS}"`;
 /** Matches every other severity, also an unknown or a missing severity. */
-export const ABOVE_WARNING = WARNING_OR_LESS.replace('=~', '!~');
+const ABOVE_WARNING = WARNING_OR_LESS.replace('=~', '!~');
 
 /** These alerts fire all the time or again and again on purpose, so they would page for ever. */
 const ON_PURPOSE = 'Watchdog|DeadMansSwitch|DemoWaveHigh';
@@ -17,10 +17,12 @@ const NOT_ON_PURPOSE = `alertname!~"${ON_PURPOSE}"`;
 /** This alert has no severity. It warns days before a gap in a schedule, so it must wake nobody. */
 const GAP_ALERT = 'TocsinScheduleGap';
 
+const OTHER_NAMES = `alertname!~"${ON_PURPOSE}|${GAP_ALERT}"`;
+
 /** The alerts that page. */
-export const URGENT: readonly string[] = [ABOVE_WARNING, `alertname!~"${ON_PURPOSE}|${GAP_ALERT}"`];
+export const URGENT: readonly string[] = [ABOVE_WARNING, OTHER_NAMES];
 /** The warnings, which arrive as quiet messages. */
-export const WARNINGS: readonly string[] = [`severity=~"(?i)${WARNING_WORDS}"`, NOT_ON_PURPOSE];
+export const WARNINGS: readonly string[] = [`severity=~"(?i)${WARNING_WORDS}"`, OTHER_NAMES];
 /** The alerts about gaps, which arrive as quiet messages too. */
 export const GAPS: readonly string[] = [`alertname="${GAP_ALERT}"`];
 

@@ -54,7 +54,7 @@ interface TextFieldProps {
   readonly label: string;
   readonly value: string;
   readonly onInput: (value: string) => void;
-  readonly type?: 'text' | 'time' | 'password';
+  readonly type?: 'text' | 'time' | 'password' | 'email' | 'tel';
   readonly help?: string;
   readonly placeholder?: string;
   readonly isOptional?: boolean;

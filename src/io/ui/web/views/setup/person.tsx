@@ -15,8 +15,16 @@ import { named } from './names.ts';
 import { androidLink, PUBLIC_SERVER, randomTopic, serverOf, webLink, type Topic } from './ntfy.ts';
 import { Note } from '../../components/signs.tsx';
 import { formLink, InputError, TextField, useAction, type StepName } from './parts.tsx';
+import {
+  newPerson,
+  ntfyChannelsOf,
+  ntfyServerOf,
+  providedServer,
+  type Providers,
+} from './person-definition.ts';
+import { AddNumber, checkedNumber, NumberField, offersNumber } from './phone-number.tsx';
 import { QrCode } from './qr-code.tsx';
-import { addPerson, changePhone, ntfyServerOf, renamePerson, useTopic } from './topics.ts';
+import { changePhone, renamePerson, savePerson, useTopic } from './topics.ts';
 
 /** The access token that the user has typed last. The next person most likely needs the same. */
 const token = signal('');
@@ -32,8 +40,8 @@ function checkedName(typed: string, cluster: Cluster, own?: string): string {
   return name;
 }
 
-function checkedServer(typed: string): string {
-  const server = serverOf(typed);
+function checkedServer(typed: string, providers: Providers): string {
+  const server = typed === providedServer(providers) ? typed : serverOf(typed);
   if (server === null)
     throw new InputError('ntfy server: type only its address, such as https://ntfy.example.com.');
   return server;
@@ -53,14 +61,25 @@ interface PersonFormProps {
 
 export function PersonForm({ children, cluster, known, onAdded, step, words }: PersonFormProps) {
   const [typedName, setName] = useState(known?.name ?? '');
-  const [typedServer, setServer] = useState(ntfyServerOf(cluster.me) ?? PUBLIC_SERVER);
+  const [email, setEmail] = useState(known?.email ?? '');
+  const [typedNumber, setNumber] = useState('');
+  const { providers } = cluster.progress;
+  const provided = providedServer(providers);
+  const [typedServer, setServer] = useState(
+    provided ?? ntfyServerOf(cluster.me?.definition, providers) ?? PUBLIC_SERVER,
+  );
   const { isBusy, problem, run } = useAction();
   const isPublic = serverOf(typedServer) === PUBLIC_SERVER;
+  const asksForToken = !isPublic && typedServer !== provided;
   const add = async (): Promise<void> => {
-    const [name, server] = [checkedName(typedName, cluster), checkedServer(typedServer)];
-    const email = known?.email === undefined ? {} : { email: known.email };
-    const phone = { server, topic: randomTopic(), token: isPublic ? '' : token.value.trim() };
-    await addPerson(name, email, phone);
+    const name = checkedName(typedName, cluster);
+    const phone = {
+      server: checkedServer(typedServer, providers),
+      topic: randomTopic(),
+      token: asksForToken ? token.value.trim() : '',
+    };
+    const fields = { email: email.trim(), number: checkedNumber(typedNumber), phone };
+    await savePerson(name, newPerson(fields, cluster.progress), phone.topic, null);
     cluster.refresh();
     onAdded(name);
   };
@@ -68,6 +87,17 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
     <form class="flow" onSubmit={submitWith(() => run(add))}>
       <div class="abreast">
         <TextField label={words.name} value={typedName} onInput={setName} />
+        <TextField
+          isOptional
+          type="email"
+          label="E-mail address"
+          value={email}
+          onInput={setEmail}
+          help="Whoever signs in with this address is this person. Nothing is sent to it."
+        />
+        {offersNumber(providers) && (
+          <NumberField isOptional providers={providers} value={typedNumber} onInput={setNumber} />
+        )}
         <TextField
           label="ntfy server"
           value={typedServer}
@@ -78,7 +108,7 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
               : 'The address at which phones and Tocsin reach your server.'
           }
         />
-        {!isPublic && (
+        {asksForToken && (
           <TextField
             isOptional
             type="password"
@@ -89,7 +119,13 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
         )}
       </div>
       <p class="soft">
-        Would you prefer SMS, a call, Slack, Telegram, Pushover or e-mail?{' '}
+        {!offersNumber(providers) && (
+          <>
+            For SMS and calls, put Twilio's keys under <code>global</code> in the configuration
+            file, and reload it. This step then asks for a number.{' '}
+          </>
+        )}
+        Would you prefer Slack, Telegram, Pushover or e-mail?{' '}
         <a href={formLink('people', step)}>Choose another channel</a>
       </p>
       <Problem message={problem} />
@@ -113,7 +149,7 @@ interface PersonPhoneProps {
 
 /** Whether {@link PersonPhone} has something to show: the person has a topic that is known, or that can be replaced. */
 export function hasPhoneCode(person: DefinitionItem): boolean {
-  return person.owner === 'api' && ntfyServerOf(person) !== undefined;
+  return person.owner === 'api' && ntfyChannelsOf(person.definition).length > 0;
 }
 
 /** Shows the code of a person's topic, and lets the user correct the person or replace the topic. */
@@ -123,11 +159,12 @@ export function PersonPhone({
   onRenamed,
   person,
 }: PersonPhoneProps) {
-  const topic = useTopic(person);
+  const { providers } = cluster.progress;
+  const topic = useTopic(person, providers);
   const [doing, setDoing] = useState<'correcting' | 'asking' | null>(null);
   const { problem, run } = useAction();
   const replace = (): Promise<void> =>
-    changePhone(person, { topic: randomTopic() }).finally(cluster.refresh);
+    changePhone(person, { topic: randomTopic() }, providers).finally(cluster.refresh);
   if (doing === 'correcting') {
     const close = (name: string): void => {
       setDoing(null);
@@ -140,8 +177,9 @@ export function PersonPhone({
       {topic === undefined && <Loading />}
       {topic === null && (
         <p class="soft">
-          The topic on <code>{ntfyServerOf(person)}</code> is a secret, so its code cannot be shown
-          again. If the phone has not subscribed to it on this server, or is lost, make a new code.
+          The topic on <code>{ntfyServerOf(person.definition, providers)}</code> is a secret, so its
+          code cannot be shown again. If the phone has not subscribed to it on this server, or is
+          lost, make a new code.
         </p>
       )}
       {topic && <PhoneCode topic={topic} name={person.name} isForColleague={isForColleague} />}
@@ -152,6 +190,7 @@ export function PersonPhone({
         </Button>
       </div>
       <Problem message={problem} />
+      <AddNumber cluster={cluster} person={person} />
       {doing === 'asking' && (
         <Confirm
           title="Make a new code?"
@@ -256,7 +295,8 @@ interface CorrectionProps {
 }
 
 function Correction({ cluster, onClose, person }: CorrectionProps) {
-  const storedServer = ntfyServerOf(person) ?? PUBLIC_SERVER;
+  const { providers } = cluster.progress;
+  const storedServer = ntfyServerOf(person.definition, providers) ?? PUBLIC_SERVER;
   const [typedName, setName] = useState(person.name);
   const [typedServer, setServer] = useState(storedServer);
   const [typedTopic, setTopic] = useState('');
@@ -265,13 +305,13 @@ function Correction({ cluster, onClose, person }: CorrectionProps) {
   const isMoved = typedServer !== storedServer && serverOf(typedServer) !== storedServer;
   const save = async (): Promise<void> => {
     const name = checkedName(typedName, cluster, person.name);
-    const server = isMoved ? checkedServer(typedServer) : '';
+    const server = isMoved ? checkedServer(typedServer, providers) : '';
     if (!/^[\w-]{0,64}$/.test(typedTopic.trim()))
       throw new InputError('Topic: use at most 64 letters, digits, - and _.');
     // The previous server has seen the topic, so another server gets a new topic.
     const topic = typedTopic.trim() || (isMoved ? randomTopic() : '');
     const phone = { server, topic, token: typedToken.trim() };
-    if (topic !== '' || phone.token !== '') await changePhone(person, phone);
+    if (topic !== '' || phone.token !== '') await changePhone(person, phone, providers);
     if (isMoved || phone.token !== '') token.value = phone.token;
     if (name !== person.name) await renamePerson(person.name, name);
     onClose(name);

@@ -6,7 +6,8 @@ import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading } from '../../components/notices.tsx';
 import { access } from '../../core/access.ts';
 import { author } from '../../core/settings.ts';
-import { channelsOf, type Cluster } from './cluster.ts';
+import { namesText } from '../definitions/sentences.ts';
+import { channelKindsOf, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
 import { Sign } from '../../components/signs.tsx';
 import { formLink, Onward, SelectField, stepLink } from './parts.tsx';
@@ -58,7 +59,7 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
     );
   }
   if (me === undefined) return <Loading />;
-  const types = [...new Set(channelsOf(me).map(({ type }) => type))];
+  const types = channelKindsOf(me);
   return (
     <>
       {cluster.people.length > 1 && (
@@ -76,7 +77,7 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
       )}
       <Sign state={types.length === 0 ? 'failing' : 'done'}>
         Pages for <bdi>{me.name}</bdi>{' '}
-        {types.length === 0 ? 'go nowhere' : `go to ${types.join(' and ')}`}.{' '}
+        {types.length === 0 ? 'go nowhere' : `go to ${namesText(types)}`}.{' '}
         {me.owner === 'api' && (
           <a href={formLink('people', 'phone', { name: me.name })}>Change the channels</a>
         )}

@@ -157,7 +157,11 @@ function Graphite({ progress }: SourceProps) {
   const found = useData<SeriesSearchAnswer>(`tocsin/v1/series?limit=${SERIES_ASKED}`);
   usePolling(found.refresh);
   const { count = 0, series: all = [] } = found.value ?? {};
-  const series = isDemo ? all.filter((name) => !/^(?:host|demo)\./.test(name)) : all;
+  // The series of the demo, and the series that count failed deliveries, come from no relay.
+  const own = isDemo
+    ? /^(?:host\.|demo\.|tocsin\.delivery_failures;)/
+    : /^tocsin\.delivery_failures;/;
+  const series = all.filter((name) => !own.test(name));
   if (reach === undefined || reach.carbonPort === null)
     return <Note tone="info">This node does not listen for carbon lines.</Note>;
   const { carbonPort: port, isCarbonLocal, machine } = reach;

@@ -20,7 +20,7 @@ import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, Onward, SelectField, stepLink, TextField, useAction } from './parts.tsx';
 import { PersonForm, PersonPhone } from './person.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
-import { saveTeam, savingText, scheduleNames, storedTeam, type Team } from './team.ts';
+import { newTeam, saveTeam, savingText, scheduleNames, storedTeam, type Team } from './team.ts';
 import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [
@@ -94,13 +94,6 @@ function OtherPolicy({
   );
 }
 
-function newTeam({ me, people }: Cluster): Team {
-  const location = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const names = [...new Set([me ?? [], people].flat().map(({ name }) => name))];
-  const start = lastHandOver({ weekday: 1, time: '09:00' }, '1w', wallTime(Date.now(), location));
-  return { turns: { people: names, shift: '1w', start, location }, wait: '15m' };
-}
-
 interface TeamFormProps {
   readonly cluster: Cluster;
   readonly stored: Team | null;
@@ -110,7 +103,7 @@ interface TeamFormProps {
 }
 
 function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
-  const [proposed] = useState(() => newTeam(cluster));
+  const [proposed] = useState(() => newTeam(cluster, Date.now()));
   const first = stored ?? proposed;
   // A field that the user has not touched follows the cluster.
   const [listed = first.turns.people, setPeople] = useState<readonly string[]>();
@@ -364,7 +357,7 @@ function Outcome({ running, stored, team }: OutcomeProps) {
         </>
       )}{' '}
       {stored === null &&
-        'For an hour after that, the same alert on further hosts causes only quiet messages.'}
+        'For an hour after that, the same alert on further hosts of the same environment causes only quiet messages.'}
       {before !== now && (
         <strong>
           {' '}

@@ -1,14 +1,17 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
+import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
 import type { Cluster } from './cluster.ts';
 import { named, unusedName } from './names.ts';
 import { ACK_HOLD, stepsOf } from './own.ts';
 import {
+  lastHandOver,
   POLICY_NAME,
   policyOf,
   scheduleOf,
   secondaryTurns,
   turnsOf,
+  wallTime,
   type Turns,
 } from './rotation.ts';
 
@@ -34,6 +37,14 @@ export function storedTeam({ policy, schedules }: Cluster, at: number): Team | n
   const isInStep =
     second === undefined || JSON.stringify(second) === JSON.stringify(secondaryTurns(turns));
   return isInStep ? { turns, wait } : null;
+}
+
+/** Returns the rotation that the setup proposes at the instant `at`. The user has the first shift. */
+export function newTeam({ me, people }: Cluster, at: number): Team {
+  const location = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const names = [...new Set([me ?? [], people].flat().map(({ name }) => name))];
+  const start = lastHandOver({ weekday: 1, time: '09:00' }, '1w', wallTime(at, location));
+  return { turns: { people: names, shift: '1w', start, location }, wait: '15m' };
 }
 
 /** Returns the names of the primary and the secondary schedule: the names that the policy has, or else unused names. */
@@ -68,14 +79,17 @@ export async function saveTeam(
   names: readonly string[],
   cluster: Cluster,
 ): Promise<void> {
-  const { policy, schedules } = cluster;
+  const { policy, progress, schedules } = cluster;
   const used = names.slice(0, Math.min(2, turns.people.length));
   for (const [i, name] of used.entries()) {
     const over = named(schedules, name) ?? null;
     const schedule = scheduleOf(i === 0 ? turns : secondaryTurns(turns));
-    await cluster.write('schedules', name, { ...over?.definition, ...schedule }, over);
+    const keys = over?.definition ?? withSafeDefaults('schedules', {}, progress);
+    await cluster.write('schedules', name, { ...keys, ...schedule }, over);
   }
-  const definition = { ...(policy?.definition ?? { ack_hold: ACK_HOLD }), ...policyOf(used, wait) };
+  const keys =
+    policy?.definition ?? withSafeDefaults('escalations', { ack_hold: ACK_HOLD }, progress);
+  const definition = { ...keys, ...policyOf(used, wait) };
   await cluster.write('escalations', policyName(cluster), definition, policy ?? null);
   const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
   // The server refuses to delete a schedule that another policy pages. The schedule then stays.

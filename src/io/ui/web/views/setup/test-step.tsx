@@ -15,6 +15,7 @@ import { RequestError, send } from '../../core/request.ts';
 import { isPhoneTested, isTestCurrent, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
 import { LinkProblem } from './link-problem.tsx';
+import { Ringing } from './ringing.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { Onward, SelectField, stepLink, useAction } from './parts.tsx';
 
@@ -83,6 +84,7 @@ export function PhoneTest({
           <bdi>{person.name}</bdi> first.
         </Sign>
       )}
+      <Ringing person={person} />
       <Problem message={problem ?? pages.problem} />
       <div class="bar">
         <Button icon="notifications" disabled={isBusy} onClick={() => run(page)}>
@@ -166,6 +168,7 @@ export function TestStep({ cluster }: { readonly cluster: Cluster }) {
           />
         </div>
       )}
+      <Ringing person={person} />
       <LinkProblem progress={progress} person={person} />
       <Problem message={problem} />
       <Onward to="team" isDone={answered !== null}>

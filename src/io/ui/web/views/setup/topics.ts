@@ -4,9 +4,15 @@ import { signal } from '@preact/signals';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { readItem, renameItem, writeItem } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
-import { PUBLIC_SERVER, type Topic } from './ntfy.ts';
-
-type Settings = Readonly<Record<string, unknown>>;
+import type { Definition } from '../definitions/words.ts';
+import type { Topic } from './ntfy.ts';
+import {
+  ntfyChannelsOf,
+  ntfyServerOf,
+  withPhone,
+  type Phone,
+  type Providers,
+} from './person-definition.ts';
 
 /**
  * The topics that this page has saved, under each of their {@link keysOf keys}. A topic that has been replaced anywhere
@@ -20,7 +26,7 @@ const TAG_PAUSE_MS = 500;
 
 /** Returns the person's version, and the tagged mask of the topic if there is one. The mask outlasts other edits. */
 function keysOf(person: DefinitionItem): readonly string[] {
-  const mask = String(ntfyChannelsOf(person)[0]?.['topic']);
+  const mask = String(ntfyChannelsOf(person.definition)[0]?.['topic']);
   return [`${person.version} ${person.name}`, ...(mask.startsWith('<secret ') ? [mask] : [])];
 }
 
@@ -29,25 +35,16 @@ function knownTopic(person: DefinitionItem | null): string | undefined {
   return keys.map((key) => topics.value.get(key)).find((each) => each !== undefined);
 }
 
-function ntfyChannelsOf(person: DefinitionItem | null | undefined): readonly Settings[] {
-  return (person?.definition['ntfy_configs'] ?? []) as readonly Settings[];
-}
-
-/** Returns the server of a person's first ntfy channel, or undefined if they have no such channel. */
-export function ntfyServerOf(person: DefinitionItem | undefined): string | undefined {
-  const [channel] = ntfyChannelsOf(person);
-  if (channel === undefined) return undefined;
-  const url = channel['api_url'];
-  return typeof url === 'string' ? url.replace(/\/+$/, '') : PUBLIC_SERVER;
-}
-
 /** Returns the topic that the person has now. Returns null if this page does not know it, and undefined while it asks. */
-export function useTopic({ name, version }: DefinitionItem): Topic | null | undefined {
+export function useTopic(
+  { name, version }: DefinitionItem,
+  providers: Providers,
+): Topic | null | undefined {
   const key = JSON.stringify([name, version]);
   const { isBusy, value } = useAnswer(key, 0, () => readItem('people', name));
   if (isBusy) return undefined;
   const topic = knownTopic(value);
-  const server = ntfyServerOf(value ?? undefined);
+  const server = ntfyServerOf(value?.definition, providers);
   return topic === undefined || server === undefined ? null : { server, name: topic };
 }
 
@@ -65,46 +62,28 @@ async function rememberTag({ name, version }: DefinitionItem, topic: string): Pr
   }
 }
 
-export interface Phone {
-  readonly server?: string;
-  readonly topic?: string;
-  readonly token?: string;
-}
-
-/** Creates a person with one ntfy channel. */
-export async function addPerson(name: string, keys: Settings, phone: Phone): Promise<void> {
-  await savePhone(name, keys, phone, null);
+/** Saves a person. `topic` is the topic of their first ntfy channel if that topic is new, and is otherwise empty. */
+export async function savePerson(
+  name: string,
+  definition: Definition,
+  topic: string,
+  over: DefinitionItem | null,
+): Promise<void> {
+  const saved = await writeItem('people', name, definition, over);
+  if (topic === '') return;
+  remember(saved, topic);
+  void rememberTag(saved, topic);
 }
 
 /** Changes the given parts of a person's first ntfy channel. */
-export async function changePhone(person: DefinitionItem, phone: Phone): Promise<void> {
-  const stored = (await readItem('people', person.name)) ?? person;
-  await savePhone(person.name, stored.definition, phone, stored);
-}
-
-async function savePhone(
-  name: string,
-  keys: Settings,
-  { server, token, topic }: Phone,
-  over: DefinitionItem | null,
+export async function changePhone(
+  person: DefinitionItem,
+  phone: Phone,
+  providers: Providers,
 ): Promise<void> {
-  const [first, ...others] = ntfyChannelsOf(over);
-  // An undefined value removes its key. The credentials for one server must not be sent to another.
-  const channel = {
-    ...first,
-    ...(server && { api_url: `${server}/`, token: undefined, http_config: undefined }),
-    ...(topic && { topic }),
-    ...(token && { token }),
-  };
-  const saved = await writeItem(
-    'people',
-    name,
-    { ...keys, ntfy_configs: [channel, ...others] },
-    over,
-  );
-  if (!topic) return;
-  remember(saved, topic);
-  void rememberTag(saved, topic);
+  const stored = (await readItem('people', person.name)) ?? person;
+  const definition = withPhone(stored.definition, phone, providers);
+  await savePerson(person.name, definition, phone.topic ?? '', stored);
 }
 
 /** Renames a person, and keeps their topic known. */

@@ -12,7 +12,7 @@ import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { useData } from '../../../core/data.ts';
 import { route } from '../../../core/router.ts';
-import { proposedRoutes } from '../../../core/setup.ts';
+import { proposedRoutes, setup } from '../../../core/setup.ts';
 import { fieldText, routesOf } from '../editor/draft.ts';
 import { useEditing, type Editing } from '../editor/editing.ts';
 import { Frame, TextPanel } from '../editor/frame.tsx';
@@ -28,6 +28,7 @@ import { faultOf } from './faults.ts';
 import { GroupFields } from './fields.tsx';
 import './forms.css';
 import { RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
+import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
 import { ShiftsPreview } from './shifts-preview.tsx';
 import { newSubscription } from './subscription-draft.ts';
 import {
@@ -64,10 +65,12 @@ interface LoadedProps extends FormEditorProps {
 }
 
 function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
+  const around = setup.value;
+  const proposed = proposalOf(given) as Definition;
   const first = trimmed ??
     item?.definition ??
     copy ?? {
-      ...(proposalOf(given) as Definition),
+      ...(around === null ? proposed : withSafeDefaults(kind, proposed, around)),
       ...(kind === 'heartbeats' && proposedRoutes()),
       ...(kind === 'subscriptions' && newSubscription(route.peek().query)),
     };
@@ -90,8 +93,13 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
   const { definition, isTyped, text, unreadable } = editing;
   const problems = editing.problems.filter(({ key }) => key !== '');
   const isReadOnly = editing.base?.owner === 'file';
+  const change: Editing['change'] = (edit, isSuggestion) =>
+    editing.change((before) => {
+      const edited = { before, after: edit(before), stored: editing.base?.definition ?? null };
+      return around === null ? edited.after : withUpdatedDefaults(kind, edited, around);
+    }, isSuggestion);
   const draft: Draft = {
-    editing,
+    editing: { ...editing, change },
     faults: (problems.length > 0 ? problems : body.problems).map((each) =>
       faultOf(form, definition, each),
     ),
