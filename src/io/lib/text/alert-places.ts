@@ -2,6 +2,7 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFromList, labelValue, type Labels } from '../../../commands/labels.ts';
+import { integrationOfSeries } from '../../../projections/tables/failures.ts';
 import { oneLine } from './message-words.ts';
 
 /** Of each of these three lists, a place shows the first label that the alert has. */
@@ -108,6 +109,8 @@ export function placeText(labels: Labels, names: readonly string[]): string {
     .flatMap((name) => {
       const value = oneLine(labelValue(labels, name));
       if (value === '') return [];
+      // The place of a failing channel is that channel, and not the series that counts its failures.
+      if (name === 'series') return integrationOfSeries(value) ?? value;
       return SELF_EVIDENT.has(name) ? value : `${oneLine(name)}=${value}`;
     })
     .join(' ');
