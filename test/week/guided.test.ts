@@ -150,7 +150,9 @@ schedules: [{name: office, gaps: {warn_before: 2d}, rotations: [${rotation}]}]`;
   expect(ledger).toMatch(/ben ntfy 2 .*Nobody is on call in the schedule office/);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ana ntfy 2   [SHIFT] ana in secondary | Upcoming shift: ana is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    09:00:05 ben ntfy 2   [FIRING:1] TocsinScheduleGap on schedule=office | TocsinScheduleGap on schedule=office: Nobody is on call in the schedule office from Fri 2024-03-08 09:00 on (UTC) | Escalation can-wait, step 1. Acknowledge: LINK | description: To fill the gap, add a rotation, or run \`tocsin oncall override\`.
     "
   `);
 });
@@ -203,7 +205,9 @@ test('Twilio refuses the token: the push message pages, and Ana is told of the f
     GUIDED,
   );
   expect(ledger).toMatch(/03:00:05 ana ntfy 5 .*DiskFull/);
-  expect(ledger).toMatch(/03:05:\d\d ana ntfy 2 .*Tocsin could not reach .*Twilio refuses the credentials/);
+  expect(ledger).toMatch(
+    /03:05:\d\d ana ntfy 2 .*Tocsin could not reach .*Twilio refuses the credentials/,
+  );
   expect(ledger).toMatchInlineSnapshot(`
     "
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
@@ -212,7 +216,7 @@ test('Twilio refuses the token: the push message pages, and Ana is told of the f
     03:00:00 > DiskFull db-1 critical fires
     03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | Escalation on-call, step 1. Acknowledge: LINK
     03:02:00 > ana uses the link, and gets the status 200
-    03:05:10 ana ntfy 2   [FIRING:10] TocsinDeliveryFailing on tocsin.delivery_failures;integration=ana/twilio[0], tocsin.delivery_failures;integration=ana/twilio[1], tocsin.delivery_failures;integration=ben/twilio[0] and 7 more (warning) | TocsinDeliveryFailing on tocsin.delivery_failures;integration=ana/twilio[0], tocsin.delivery_failures;integration=ana/twilio[1], tocsin.delivery_failures;integration=ben/twilio[0] and 7 more (warning). tocsin.delivery_failures;integration=ana/twilio[0]: Tocsin could not reach ana/twilio[0]: Twilio refuses the credentials as wrong or revoked. To fix it, replace the auth_t… | Escalation can-wait, step 1. Acknowledge: LINK | Details of tocsin.delivery_failures;integration=ana/twilio[0]: | description: The last attempt failed, or the channel refuses messages, as after STOP. \`tocsin status\` and the web interface say why. A message or a test that gets through ends this alert.
+    03:05:10 ana ntfy 2   [FIRING:10] TocsinDeliveryFailing on ana/twilio[0], ana/twilio[1], ben/twilio[0] and 7 more (warning) | TocsinDeliveryFailing on ana/twilio[0], ana/twilio[1], ben/twilio[0] and 7 more (warning): Tocsin could not reach ana/twilio[0]: Twilio refuses the credentials as wrong or revoked. To fix it, replace the auth_t… | Escalation can-wait, step 1. Acknowledge: LINK | Details of ana/twilio[0]: | description: The last attempt failed, or the channel refuses messages, as after STOP. \`tocsin status\` and the web interface say why. A message or a test that gets through ends this alert.
     "
   `);
 });
