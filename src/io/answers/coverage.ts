@@ -15,6 +15,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 import { entries, existing, get } from '../../projections/store/table.ts';
 import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
+import { endedBy, endingOf, type Ending } from '../lib/text/endings.ts';
 import { ackInForce, firingAmong, notifiedAndTried } from '../queries/on-call/acks.ts';
 import { addresseeOf, notificationOf, type Addressee } from './addressee.ts';
 import { ALL_ALERTS, alertsOfPart } from './bundle-parts.ts';
@@ -35,13 +36,10 @@ export interface Coverage extends Addressee {
    * and Silence 1h cover them too.
    */
   readonly resolved: readonly string[];
-  /**
-   * How the notification's alerts have ended, if none of them fires: `expired` if a sender has stopped reporting one of
-   * the alerts, and `unknown` if the state no longer has all of the alerts.
-   */
-  readonly ending: 'resolved' | 'expired' | 'edited' | 'forgotten' | 'closed' | 'unknown';
-  /** Who has closed an alert of the notification. Present if `ending` is `closed`. */
-  readonly closedBy?: string;
+  /** How the notification's alerts have ended, if none of them fires. One alert that has not recovered decides. */
+  readonly ending: Ending;
+  /** The person who has ended that alert, if anybody has. */
+  readonly endedBy?: string | undefined;
   /** An existing acknowledgement that would cover a resolved alert of the notification if that alert fired again. */
   readonly waitingAck: Ack | undefined;
   /** True if an alert of the notification has resolved and fired again. The link does not cover the new occurrence. */
@@ -160,7 +158,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     tried: [...tried].filter((name) => !reached.has(name)),
     inDip,
     resolved: [...resolved],
-    ...(yield* endingOf(state, notified)),
+    ...(yield* endingAmong(state, notified)),
     waitingAck,
     isPaused: inDip.some((key) => paused.has(key)),
     isReturnHeld: yield* wouldHoldAny(state, now, groups, resolved),
@@ -177,16 +175,16 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   };
 }
 
-function* endingOf(
+function* endingAmong(
   state: State,
   fingerprints: readonly string[],
-): Steps<Pick<Coverage, 'closedBy' | 'ending'>> {
+): Steps<Pick<Coverage, 'endedBy' | 'ending'>> {
   let isKnown = fingerprints.length > 0;
   for (const key of fingerprints) {
     const alert = get(state.alerts, key);
-    if (alert?.closedBy !== undefined) return { ending: 'closed', closedBy: alert.closedBy.author };
-    if (alert?.unrecovered !== undefined) return { ending: alert.unrecovered };
-    isKnown &&= alert !== undefined;
+    const ending = endingOf(alert);
+    if (ending === 'unknown') isKnown = false;
+    else if (ending !== 'resolved') return { ending, endedBy: endedBy(alert) };
     yield;
   }
   return { ending: isKnown ? 'resolved' : 'unknown' };

@@ -5,6 +5,7 @@ import { isOver } from '../../projections/life-cycle/successors.ts';
 import { dipEndOf } from '../../projections/on-call/dips.ts';
 import { hasRule } from '../../projections/rules.ts';
 import type { Alert, State } from '../../projections/state.ts';
+import { addToList } from '../../projections/store/collections.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { get } from '../../projections/store/table.ts';
 import type { MatchingSilences } from '../../projections/suppressors/silence.ts';
@@ -13,6 +14,7 @@ import type { Ack } from '../../projections/tables/on-call/acks.ts';
 import type { Message } from '../../projections/tables/on-call/answers.ts';
 import { LINK_LIFETIME_MS } from '../lib/ack-links.ts';
 import { isOfIntake } from '../lib/text/alert-places.ts';
+import { endedBy, endingOf, type Ending } from '../lib/text/endings.ts';
 import { raisedSeverityOf } from '../lib/text/intake-text.ts';
 import { COMMENT_MAX, oneLine } from '../lib/text/message-words.ts';
 import type { AnswerAction } from '../ports/answers.ts';
@@ -40,6 +42,16 @@ export interface Moment {
   readonly silences: MatchingSilences;
 }
 
+/** The words of the status line for each ending: if all alerts have ended in that way, and if only some have. */
+const ENDED_STATUSES: readonly (readonly [ending: Ending, all: string, some?: string])[] = [
+  ['resolved', 'Resolved'],
+  ['unknown', 'No longer firing'],
+  ['expired', 'No longer reported by the sender'],
+  ['edited', 'Ended by a change of the configuration'],
+  ['forgotten', 'Series forgotten', 'ended, series forgotten'],
+  ['closed', 'Closed'],
+];
+
 export function* viewOf(moment: Moment, id: string, message: Message): Steps<MessageView> {
   const { now, offsetMs, silences, state } = moment;
   const index = indexOfNotification(id);
@@ -50,15 +62,12 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   let heldUntil = Infinity;
   /** The comment of the first acknowledgement by hand that has one. */
   let comment = '';
-  const ended = { resolved: 0, expired: 0, edited: 0, forgotten: 0, closed: 0, unknown: 0 };
+  /** For each ending, one item for each alert: the person who has ended the alert, if anybody has. */
+  const ended = new Map<Ending, (string | undefined)[]>();
   // Once its row is gone, nothing says whether the alert of an intake has recovered, has expired or was closed.
   const withoutRow = message.alerts.some(({ labels }) => isOfIntake(labels))
     ? 'unknown'
     : 'resolved';
-  /** One author for each alert whose series a person has forgotten. */
-  const forgotten: string[] = [];
-  /** One author for each alert that a person has closed. */
-  const closed: string[] = [];
   /** The present severity of each alert whose sender has raised its severity since the message. */
   const risen: string[] = [];
   let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
@@ -67,9 +76,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     const alert = get(state.alerts, fingerprint);
     if (alert === undefined || isOver(alert)) {
       over.add(fingerprint);
-      ended[alert === undefined ? withoutRow : (alert.unrecovered ?? 'resolved')]++;
-      if (alert?.forgottenBy !== undefined) forgotten.push(alert.forgottenBy.author);
-      if (alert?.closedBy !== undefined) closed.push(alert.closedBy.author);
+      addToList(ended, alert === undefined ? withoutRow : endingOf(alert), endedBy(alert));
       mayReturn ||= alert !== undefined && (alert.groups.length > 0 || now < dipEndOf(alert));
       continue;
     }
@@ -99,16 +106,11 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     part(authors.length, `${all} by ${namesText(authors)}`, `${some} by ${namesText(authors)}`);
   const again = 'again, which this message does not cover';
   const status = [
-    ...part(ended.resolved, 'Resolved', 'resolved'),
-    ...part(ended.unknown, 'No longer firing', 'no longer firing'),
-    ...part(ended.expired, 'No longer reported by the sender', 'no longer reported by the sender'),
-    ...part(
-      ended.edited,
-      'Ended by a change of the configuration',
-      'ended by a change of the configuration',
-    ),
-    ...by(forgotten, 'Series forgotten', 'ended, series forgotten'),
-    ...by(closed, 'Closed', 'closed'),
+    ...ENDED_STATUSES.flatMap(([ending, all, some = all.toLowerCase()]) => {
+      const items = ended.get(ending) ?? [];
+      const authors = items.filter((author) => author !== undefined);
+      return authors.length > 0 ? by(authors, all, some) : part(items.length, all, some);
+    }),
     ...part(risen.length, `Severity rose to ${namesText(risen)}`, `rose to ${namesText(risen)}`),
     ...part(firingAgain, `Firing ${again}`, `firing ${again}`),
     ...by(acknowledged, 'Acknowledged', 'acknowledged'),

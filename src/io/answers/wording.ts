@@ -1,5 +1,7 @@
 /** Words that the replies to answers and the status lines of messages share. */
 
+import type { Coverage } from './coverage.ts';
+
 const NAMES_SHOWN = 3;
 /** A name from a chat is cut to this many characters, so that a status line fits every service. */
 const NAME_MAX = 40;
@@ -33,10 +35,10 @@ const ENDING_TEXTS = {
   unknown: 'The alerts of this message are no longer firing.',
 } as const;
 
-export function endingText(ended: {
-  readonly ending: keyof typeof ENDING_TEXTS | 'closed';
-  readonly closedBy?: string;
-}): string {
-  if (ended.ending !== 'closed') return ENDING_TEXTS[ended.ending];
-  return `${namesText([ended.closedBy ?? 'Somebody'])} has closed an alert of this message. The problem may remain.`;
+export function endingText({
+  endedBy = 'Somebody',
+  ending,
+}: Pick<Coverage, 'endedBy' | 'ending'>): string {
+  if (ending !== 'closed') return ENDING_TEXTS[ending];
+  return `${namesText([endedBy])} has closed an alert of this message. The problem may remain.`;
 }

@@ -11,10 +11,12 @@ import {
   routingOf,
 } from '../../../projections/match/routing.ts';
 import type { NotifiedAlert } from '../../../projections/state.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
+import { endingOf, type Ending } from '../../lib/text/endings.ts';
 import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { returnsAmong } from './returns.ts';
@@ -49,16 +51,8 @@ export interface Sections {
   readonly open: readonly NotifiedAlert[];
   /** The other firing alerts that somebody has acknowledged. */
   readonly acknowledged: readonly NotifiedAlert[];
-  /** The resolved alerts, except for each alert that goes on firing with another severity. */
-  readonly resolved: readonly NotifiedAlert[];
-  /** The alerts that ended only because their data stopped. */
-  readonly expired: readonly NotifiedAlert[];
-  /** The alerts that a change of the configuration has ended. */
-  readonly edited: readonly NotifiedAlert[];
-  /** The alerts whose series a person has forgotten. */
-  readonly forgotten: readonly NotifiedAlert[];
-  /** The alerts of intakes that a person has closed. */
-  readonly closed: readonly NotifiedAlert[];
+  /** The alerts that are over, by their ending. An alert that goes on firing with another severity is not over. */
+  readonly ended: ReadonlyMap<Ending, readonly NotifiedAlert[]>;
 }
 
 /** Only this many alerts are looked up with other severities in other groups, because each costs many hashes. */
@@ -82,25 +76,18 @@ export function* sectionsOf(
     { news: [], known: [] },
   ];
   const covered: NotifiedAlert[] = [];
-  const ended: Record<Ending, NotifiedAlert[]> = {
-    resolved: [],
-    expired: [],
-    edited: [],
-    forgotten: [],
-    closed: [],
-  };
+  const ended = new Map<Ending, NotifiedAlert[]>();
   const isRepeatedEnd = repeatedEndTest(delivery);
   for (const alert of alerts) {
     yield;
     const { fingerprint } = alert;
     if (downgraded.has(alert) || continued.has(fingerprint) || isRepeatedEnd(alert)) continue;
-    if (alert.resolved) ended[endingOf(delivery, fingerprint)].push(alert);
+    if (alert.resolved) addToList(ended, endingIn(delivery, fingerprint), alert);
     else if (held.has(fingerprint) && authors.has(fingerprint)) covered.push(alert);
     else (authors.has(fingerprint) ? owned : open)[isNew(alert) ? 'news' : 'known'].push(alert);
   }
   const { known, news } = open.news.length + open.known.length > 0 ? open : owned;
-  const isAboutResolved =
-    reason === 'some alerts resolved' && Object.values(ended).some(({ length }) => length > 0);
+  const isAboutResolved = reason === 'some alerts resolved' && ended.size > 0;
   const causes = news.length + downgrades.length > 0 ? news : known;
   const leading = covered.length > 0 || isAboutResolved ? covered : causes;
   const unlessLeading = (list: NotifiedAlert[]): NotifiedAlert[] => (list === leading ? [] : list);
@@ -108,7 +95,7 @@ export function* sectionsOf(
     unlessLeading(lists.news).concat(unlessLeading(lists.known));
   const state = leading === known ? undefined : delivery.state?.();
   const returned = state ? yield* returnsAmong(state, delivery.notification, leading) : [];
-  return { leading, returned, downgrades, open: rest(open), acknowledged: rest(owned), ...ended };
+  return { leading, returned, downgrades, open: rest(open), acknowledged: rest(owned), ended };
 }
 
 /**
@@ -128,10 +115,10 @@ function repeatedEndTest({ state }: Summarized): (alert: NotifiedAlert) => boole
   };
 }
 
-type Ending = 'resolved' | 'expired' | 'edited' | 'forgotten' | 'closed';
-
-function endingOf({ state }: Summarized, fingerprint: string): Ending {
-  return (state && get(state().alerts, fingerprint)?.unrecovered) ?? 'resolved';
+/** A message calls an alert resolved unless the alert's row says otherwise. */
+function endingIn({ state }: Summarized, fingerprint: string): Ending {
+  const row = state && get(state().alerts, fingerprint);
+  return row === undefined ? 'resolved' : endingOf(row);
 }
 
 /** Firing alerts, split into the alerts that are new to the integration and the alerts that it has already got. */
@@ -213,7 +200,7 @@ function* severityChanges(
     yield;
     // A notification to an integration without `send_resolved` has only the fingerprints of its resolved alerts.
     const labels = (resolved.get(key) ?? (state && get(state().alerts, key)))?.labels;
-    if (labels === undefined || severityOf(labels) === '' || endingOf(delivery, key) !== 'resolved')
+    if (labels === undefined || severityOf(labels) === '' || endingIn(delivery, key) !== 'resolved')
       continue;
     const identity = fingerprintAt(labels, '');
     const [sibling, lower] = [firing.get(identity), lowerSeverities(labels, config)];

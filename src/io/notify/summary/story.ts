@@ -10,8 +10,9 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
-import { sectionsOf, type Downgrade, type Summarized } from './sections.ts';
+import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
+import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '../../lib/text/endings.ts';
 import { severityBeforeRise } from '../../lib/text/intake-text.ts';
 import { COMMENT_MAX, listText, oneLine, timeText } from '../../lib/text/message-words.ts';
 import type { DescribedAlert } from '../../lib/text/problem-text.ts';
@@ -41,14 +42,8 @@ export interface Story {
   /** When the first of the held alerts among `acknowledged` pages. Infinity if none of them is held. */
   readonly heldUntil: number;
   readonly resolved: Listing;
-  readonly expired: Listing;
-  readonly edited: Listing;
-  readonly forgotten: Listing;
-  /** The names of the people who have forgotten the series of the alerts in `forgotten`. */
-  readonly forgottenBy: string;
-  readonly closed: Listing;
-  /** The names of the people who have closed the alerts in `closed`. */
-  readonly closedBy: string;
+  /** The alerts that have ended without a recovery, with one item for each ending that occurs. */
+  readonly unrecovered: readonly Unrecovered[];
   /** The firing alerts whose series have stopped reporting, and the time since which none of them has had a reading. */
   readonly noData: Listing;
   readonly noDataSince: number;
@@ -58,6 +53,13 @@ export interface Story {
   readonly expiredAcks: ExpiredAcks | undefined;
   /** The firing alerts, in the order in which the message names them. */
   readonly firing: readonly NotifiedAlert[];
+}
+
+interface Unrecovered {
+  readonly ending: (typeof UNRECOVERED_ENDINGS)[number];
+  readonly alerts: Listing;
+  /** The names of the people who have closed the alerts, or have forgotten their series. */
+  readonly authors: string;
 }
 
 interface ExpiredAcks {
@@ -80,13 +82,13 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
   const sections = yield* sectionsOf(delivery, authors);
   const fallen = sections.downgrades.map(({ alert }) => alert);
   const [leading, downgraded] = [yield* listingOf(sections.leading), yield* listingOf(fallen)];
-  const [open, resolved] = [yield* listingOf(sections.open), yield* listingOf(sections.resolved)];
+  const open = yield* listingOf(sections.open);
+  const resolved = yield* listingOf(sections.ended.get('resolved') ?? []);
   // The sentence about a downgrade names both severities itself.
   for (const kind of downgraded.kinds)
     kind.context = kind.context.filter((name) => name !== 'severity');
   const acknowledged = yield* listingsByAuthor(sections.acknowledged, authors);
   const phrases = new Phrases(delivery);
-  const [expired, edited] = [yield* listingOf(sections.expired), yield* listingOf(sections.edited)];
   const firing = sections.leading
     .concat(fallen, sections.open, sections.acknowledged)
     .filter((alert) => !alert.resolved);
@@ -94,11 +96,14 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     (alert: DescribedAlert) => alert.noDataSince !== undefined,
   );
   const noData = yield* listingOf(stopped);
-  const forgotten = yield* listingOf(sections.forgotten);
-  const closed = yield* listingOf(sections.closed);
-  const lists = { leading, downgraded, open, resolved, expired, edited, forgotten, closed };
-  yield* phrases.prepare([...Object.values(lists), ...acknowledged.map(([, alerts]) => alerts)]);
-  const end = firing.length > 0 ? 'update' : endingOf(lists);
+  const unrecovered = yield* unrecoveredOf(delivery, sections);
+  const lists = { leading, downgraded, open, resolved };
+  yield* phrases.prepare([
+    ...Object.values(lists),
+    ...unrecovered.map(({ alerts }) => alerts),
+    ...acknowledged.map(([, alerts]) => alerts),
+  ]);
+  const end = firing.length > 0 ? 'update' : ENDING_WORDS[unrecovered[0]?.ending ?? 'resolved'];
   const owners = yield* groupByAuthor(leading.count > 0 ? sections.leading : fallen, authors);
   return {
     ...lists,
@@ -112,23 +117,13 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     rise: riseText(delivery, sections.leading[0]),
     acknowledged,
     heldUntil: yield* firstEndOfHolds(delivery, sections.acknowledged),
-    forgottenBy: yield* whoEnded(delivery, sections.forgotten),
-    closedBy: yield* whoEnded(delivery, sections.closed),
+    unrecovered,
     firing,
     noData,
     noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
     requester: requesterOf(delivery),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
-}
-
-/** Returns the topic of a message in which no alert fires. Any end without a recovery outranks a resolution. */
-function endingOf(
-  lists: Pick<Story, 'closed' | 'edited' | 'expired' | 'forgotten'>,
-): Story['topic'] {
-  if (lists.expired.count > 0) return 'expired';
-  if (lists.edited.count + lists.forgotten.count > 0) return 'ended';
-  return lists.closed.count > 0 ? 'closed' : 'resolved';
 }
 
 function riseText({ notification, state }: Summarized, alert: NotifiedAlert | undefined): string {
@@ -187,14 +182,19 @@ function commentOf({ notification, state }: Summarized, authors: Authors): strin
   return ack && ack.author === authors.get(fingerprint) ? oneLine(ack.comment, COMMENT_MAX) : '';
 }
 
-function* whoEnded({ state }: Summarized, alerts: readonly NotifiedAlert[]): Steps<string> {
-  const authors = new Set<string>();
-  for (const { fingerprint } of alerts) {
-    yield;
-    const row = state && get(state().alerts, fingerprint);
-    authors.add((row?.forgottenBy ?? row?.closedBy)?.author ?? 'somebody');
+function* unrecoveredOf({ state }: Summarized, { ended }: Sections): Steps<readonly Unrecovered[]> {
+  const found: Unrecovered[] = [];
+  for (const ending of UNRECOVERED_ENDINGS) {
+    const alerts = ended.get(ending);
+    if (alerts === undefined) continue;
+    const byAuthor = yield* groupByInSteps(
+      alerts,
+      ({ fingerprint }) => endedBy(state && get(state().alerts, fingerprint)) ?? 'somebody',
+    );
+    const authors = namesText([...byAuthor.keys()]);
+    found.push({ ending, alerts: yield* listingOf(alerts), authors });
   }
-  return namesText([...authors]);
+  return found;
 }
 
 function requesterOf({ notification: { group, onCall, reason }, state }: Summarized): string {
@@ -250,32 +250,18 @@ export function headline(story: Story, extent: Extent): string {
 }
 
 /** Returns a sentence for each way in which alerts have ended without a recovery. */
-function unrecoveredLines(story: Story, max: number): readonly string[] {
-  const { closed, closedBy, edited, expired, forgotten, forgottenBy, phrases } = story;
-  const line = (alerts: Listing, one: string, several: string): readonly string[] => {
-    const words = alerts.kinds.length === 1 ? one : several;
-    return alerts.count === 0
-      ? []
-      : [`${phrases.names(alerts, max)} ${words}. The problem may remain.`];
-  };
-  return [
-    ...line(
-      expired,
-      'is no longer reported by its sender',
-      'are no longer reported by their sender',
-    ),
-    ...line(
-      edited,
-      'was ended by a change of the configuration',
-      'were ended by a change of the configuration',
-    ),
-    ...line(
-      forgotten,
-      `was ended by ${forgottenBy}, who told Tocsin to forget its series`,
-      `were ended by ${forgottenBy}, who told Tocsin to forget their series`,
-    ),
-    ...line(closed, `was closed by ${closedBy}`, `were closed by ${closedBy}`),
-  ];
+function unrecoveredLines({ phrases, unrecovered }: Story, max: number): readonly string[] {
+  return unrecovered.map(({ alerts, authors, ending }) => {
+    const [is, was, its] =
+      alerts.kinds.length === 1 ? ['is', 'was', 'its'] : ['are', 'were', 'their'];
+    const words = {
+      expired: `${is} no longer reported by ${its} sender`,
+      edited: `${was} ended by a change of the configuration`,
+      forgotten: `${was} ended by ${authors}, who told Tocsin to forget ${its} series`,
+      closed: `${was} closed by ${authors}`,
+    };
+    return `${phrases.names(alerts, max)} ${words[ending]}. The problem may remain.`;
+  });
 }
 
 function resolvedLine({ phrases, resolved }: Story, { alerts }: Extent): string {

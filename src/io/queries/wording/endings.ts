@@ -1,24 +1,18 @@
 /** Words the end of an alert that has not recovered, with the same three words as messages. */
 
-import type { Alert, Notification, AlertingState } from '../../../projections/state.ts';
+import type { Notification, AlertingState } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { NotificationAnswer } from '../../api/notifications.ts';
 import type { Unrecovered } from '../../api/stories.ts';
-
-const WORDS: Readonly<Record<NonNullable<Alert['unrecovered']>, Unrecovered>> = {
-  closed: 'closed',
-  expired: 'expired',
-  edited: 'ended',
-  forgotten: 'ended',
-};
+import { ENDING_WORDS, endingOf } from '../../lib/text/endings.ts';
 
 /** Says how an alert has ended without a recovery. Returns undefined if it fires, has recovered, or is not in `state`. */
 export function unrecoveredIn(
   state: AlertingState | null,
   fingerprint: string,
 ): Unrecovered | undefined {
-  const mark = state === null ? undefined : get(state.alerts, fingerprint)?.unrecovered;
-  return mark && WORDS[mark];
+  const ending = endingOf(state === null ? undefined : get(state.alerts, fingerprint));
+  return ending === 'resolved' || ending === 'unknown' ? undefined : ENDING_WORDS[ending];
 }
 
 /** Returns the alerts among `resolved` that have ended without a recovery. */
@@ -41,11 +35,8 @@ export function endingsOf(
   for (const fingerprint of resolved) {
     const alert = get(state.alerts, fingerprint);
     const isKnown = alert?.resolved && Math.min(alert.endsAt, alert.updatedAt) <= decidedAt;
-    const ending =
-      isKnown && alert.replacedBy === undefined
-        ? (unrecoveredIn(state, fingerprint) ?? 'resolved')
-        : 'ended';
-    counts[ending] = (counts[ending] ?? 0) + 1;
+    const word = ENDING_WORDS[endingOf(isKnown && !alert.replacedBy ? alert : undefined)];
+    counts[word] = (counts[word] ?? 0) + 1;
   }
   return (counts.resolved ?? 0) === resolved.length ? undefined : counts;
 }
