@@ -266,12 +266,12 @@ module.exports = {
     {
       name: 'web-runs-in-a-browser',
       comment:
-        'src/io/ui/web takes types from src/io/api, three files of lib/text, two tables of commands/config, and nothing else of src.',
+        'src/io/ui/web takes types from src/io/api, a few pure files of lib/text and commands, and nothing else of src.',
       from: { path: '^src/io/ui/web/' },
       to: {
         path: '^src/',
         pathNot:
-          '^src/io/(ui/web/|api/|lib/text/(failure-text|shared-causes|yaml-losses)\\.ts$)|^src/commands/config/(channel-traits|kinds)\\.ts$',
+          '^src/io/(ui/web/|api/|lib/text/(alert-title|failure-text|shared-causes|status-tag|yaml-losses)\\.ts$)|^src/commands/(labels|config/(channel-traits|kinds))\\.ts$',
       },
     },
     {

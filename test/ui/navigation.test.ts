@@ -295,7 +295,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await expectUsable(page, true);
     await field.fill('ack fire');
     await field.press('Enter');
-    await expectMessage(page, 'Acknowledged Fire (room=<b>9</b>) as ben.');
+    await expectMessage(page, 'Acknowledged Fire on room=<b>9</b> as ben.');
     await page.getByRole('button', { name: 'Search Ctrl+K' }).click();
     await field.fill('ack fire');
     await textOf(page.getByRole('option', { selected: true })).toContain('Already acknowledged');

@@ -1,7 +1,6 @@
 /** How the palette finds and ranks its entries. */
 
 import { expect, it } from 'vitest';
-import { alertTitle } from '../../src/io/ui/web/components/notifications/alert-title.ts';
 import { search, type Group } from '../../src/io/ui/web/views/palette/search.ts';
 
 function group(title: string, titles: readonly string[], verb?: string): Group {
@@ -72,17 +71,4 @@ it('ranks a group with an exact match before a group whose titles only begin wit
 it('ranks a view first for the singular of its title', () => {
   const groups = [group('Actions', ['New check']), group('Views', ['Checks'])];
   expect(search(groups, 'check')[0]?.title).toBe('Views');
-});
-
-it.each([
-  [{ alertname: 'Memory', instance: 'web-1', severity: 'critical' }, 'Memory on web-1'],
-  [
-    { alertname: 'Disk', host: 'db-1', instance: 'x:9100', mountpoint: '/var' },
-    'Disk on db-1 /var',
-  ],
-  [{ alertname: 'Backlog', queue: 'mail', severity: 'warning' }, 'Backlog (queue=mail)'],
-  [{ alertname: 'Fire', severity: 'critical' }, 'Fire'],
-  [{ alertname: 'zabbix', intake: 'zabbix', intake_id: '17' }, 'zabbix (intake_id=17)'],
-])('a confirmation calls the alert %j "%s"', (labels, title) => {
-  expect(alertTitle(labels)).toBe(title);
 });

@@ -19,10 +19,9 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Ack } from '../../../projections/tables/on-call/acks.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { labelsObject, textsOf } from '../../../projections/views.ts';
-import { isOfIntake, placeLabels, placeText } from '../../lib/text/alert-places.ts';
+import { isOfIntake, nameWithPlace, placeLabels, placeText } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { severityBeforeRise } from '../../lib/text/intake-text.ts';
-import { oneLine } from '../../lib/text/message-words.ts';
 import { shortened } from '../../lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
@@ -405,7 +404,7 @@ export function summaryOf(
     .map(({ labels }) => labels)
     .filter((each) => labelValue(each, 'alertname') === name);
   const place = placeText(alert.labels, placeLabels(namesakes));
-  const title = headline ?? `${oneLine(name) || 'Alert'}${place && ` on ${place}`}`;
+  const title = headline ?? nameWithPlace(alert.labels, place);
   return cut(text === '' ? title : `${title}: ${text}`);
 }
 

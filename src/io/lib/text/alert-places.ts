@@ -123,3 +123,8 @@ export function placeTexts(alerts: readonly Labels[], names: readonly string[]):
   const repeated = names.filter((name) => SELF_EVIDENT.has(name) || differs(name));
   return alerts.flatMap((labels, i) => placeText(labels, i === 0 ? names : repeated) || []);
 }
+
+/** Returns words such as `HostDown on web-1`. `place` may be empty, or may list several places. */
+export function nameWithPlace(labels: Labels, place: string): string {
+  return `${oneLine(labelValue(labels, 'alertname')) || 'Alert'}${place && ` on ${place}`}`;
+}

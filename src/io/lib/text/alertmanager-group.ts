@@ -6,7 +6,7 @@
 
 import { labelsFrom, labelValue, type Labels } from '../../../commands/labels.ts';
 import type { KeyValues } from '../../template/data.ts';
-import { placeLabels, placeTexts } from './alert-places.ts';
+import { nameWithPlace, placeLabels, placeTexts } from './alert-places.ts';
 import { counted } from './counted.ts';
 import { listText, oneLine } from './message-words.ts';
 
@@ -51,11 +51,11 @@ export function groupInWords(
   const total = Math.max(members.length, Number(/\d+/.exec(title)?.[0] ?? 0));
   const count = alike.length === members.length ? total : alike.length;
   const places = placeTexts(alike.slice(0, PLACES_MAX), placeLabels(alike));
-  const where = places.length === 0 ? '' : ` on ${listText(places, count)}`;
+  const where = places.length === 0 ? '' : listText(places, count);
   const severity = oneLine(labelValue(first.labels, 'severity')) || severityOfEvent;
   const others = total > count ? ` and ${counted(total - count, 'other alert')}` : '';
   return {
-    headline: `${oneLine(name) || 'Alert'}${where}${severity && ` (${severity})`}${others}`,
+    headline: `${nameWithPlace(first.labels, where)}${severity && ` (${severity})`}${others}`,
     text: oneLine(first.summary, TEXT_MAX),
     annotations: { url },
   };

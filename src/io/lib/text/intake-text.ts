@@ -11,6 +11,7 @@ import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake, placeLabels, placeText } from './alert-places.ts';
 import { groupInWords } from './alertmanager-group.ts';
 import { oneLine } from './message-words.ts';
+import { withoutStatusTag } from './status-tag.ts';
 
 /** A headline has at most this many characters of the summary, so that an SMS also holds the place and the link. */
 const SUMMARY_MAX = 160;
@@ -19,8 +20,6 @@ const SUMMARY_MAX = 160;
 const HASH = /[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}/i;
 /** Matches the `intake_id` of an item of a list. It is the fingerprint of the key of the sender's group. */
 const GROUP_HASH = /^[0-9a-f]{16}$/;
-/** Matches the status with which Alertmanager and Grafana begin a title. A later message would contradict it. */
-const STATUS_TAG = /^\[FIRING(?::\d+)?(?:, RESOLVED:\d+)?\] +(?=\S)/;
 
 /** The annotations in which senders say where a problem is, the most exact first. */
 const PLACE_ANNOTATIONS = ['host', 'hostname', 'instance', 'entity', 'source'];
@@ -78,7 +77,7 @@ interface IntakeProblem {
 /** Words the problem of an alert for which {@link isNamedBySummary} holds. `all` has its annotations. */
 export function intakeProblem(labels: Labels, all: KeyValues): IntakeProblem {
   const { summary: written = '', ...details } = all;
-  const summary = written.replace(STATUS_TAG, '');
+  const summary = withoutStatusTag(written);
   const severity = oneLine(labelValue(labels, 'severity'));
   const group = summary === written ? null : groupInWords(written, all, severity);
   if (group !== null) return group;

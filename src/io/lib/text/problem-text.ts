@@ -1,7 +1,6 @@
 /** Says what is wrong according to one alert. The alerts of heartbeats and intakes, and a page by hand, have their own wording. */
 
 import { labelValue, sameLabels } from '../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { Heartbeat } from '../../../commands/input/heartbeats.ts';
 import { dueAtOf } from '../../../projections/heartbeats/deadlines.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
@@ -10,6 +9,7 @@ import { get } from '../../../projections/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake } from './alert-places.ts';
+import { pageHeadline } from './alert-title.ts';
 import { intakeProblem, isNamedBySummary } from './intake-text.ts';
 import type { DescribedBreach } from './breach-text.ts';
 import { oneLine, sentence, timeText } from './message-words.ts';
@@ -48,11 +48,9 @@ export function problemOf(alert: DescribedAlert, state: State | undefined, now: 
   const heartbeat = state && heartbeatsOf(state).get(name);
   if (heartbeat !== undefined && sameLabels(heartbeat.labels, alert.labels))
     return jobProblem(alert, all, heartbeat, { now, state });
-  const author = /^Paged by (.+)/s.exec(all['description'] ?? '')?.[1];
-  if (name === PAGE_ALERT_NAME && author !== undefined) {
-    const headline = `Page from ${oneLine(author)} to ${oneLine(labelValue(alert.labels, 'to'))}`;
+  const headline = pageHeadline(alert.labels, all);
+  if (headline !== undefined)
     return { headline, text: oneLine(all['summary'] ?? '', PROBLEM_MAX), annotations: {} };
-  }
   const sources = alert.breach ? ['summary'] : ['summary', 'description', 'message', 'criteria'];
   const source = sources.find((each) => (all[each] ?? '').trim() !== '') ?? '';
   const { [source]: text = alert.breach?.text ?? '', ...annotations } = all;

@@ -16,6 +16,9 @@ export function inUnits(max: number): TextLimit {
   return { max, size: (text) => text.length };
 }
 
+// The browser's code imports this file without the types of Node.js. It never calls `inBytes`.
+declare const Buffer: { byteLength(text: string): number };
+
 /** A limit in bytes of UTF-8. */
 export function inBytes(max: number): TextLimit {
   return { max, size: (text) => Buffer.byteLength(text) };

@@ -8,6 +8,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import {
   CONTEXT_LABELS,
   isOfIntake,
+  nameWithPlace,
   placeLabels,
   placeText,
   placeTexts,
@@ -255,7 +256,7 @@ export class Phrases {
       .filter((label) => this.#placeLabels.get(name)?.includes(label) !== true)
       .flatMap((label) => oneLine(labelValue(alert.labels, label)) || [])
       .join(', ');
-    return `${oneLine(name) || 'Alert'}${places && ` on ${places}`}${context && ` (${context})`}`;
+    return `${nameWithPlace(alert.labels, places)}${context && ` (${context})`}`;
   }
 
   #placesText({ count, first }: Kind, max: number): string {

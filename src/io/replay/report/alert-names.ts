@@ -1,17 +1,14 @@
-/**
- * Gives alerts short names: the `alertname`, followed by only the labels that differ between alerts of that name. If
- * just one label differs, only its value is shown. An alert of an intake has the headline of its messages as its name.
- */
+/** Names the alerts of a report with the titles that their messages have. */
 
-import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import { addToList } from '../../../projections/store/collections.ts';
+import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
+import { nameWithPlace, placeLabels, placeText } from '../../lib/text/alert-places.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
-import { shortened } from '../../lib/text/truncate.ts';
+import { oneLine } from '../../lib/text/message-words.ts';
 
 /** Up to this many alerts of one name are listed individually. More are shown as a count. */
 const NAMED_MAX = 2;
 const NAMES_MAX = 4;
-const NAME_CHARACTERS = 100;
 
 interface NamedAlert {
   readonly fingerprint: string;
@@ -21,35 +18,28 @@ interface NamedAlert {
 
 export class AlertNames {
   readonly #alerts: ReadonlyMap<string, NamedAlert>;
-  /** For each title, the labels that differ between the alerts with that title. */
-  readonly #varying = new Map<string, ReadonlySet<string>>();
+  /** The title of each alert, by fingerprint. */
+  readonly #titles = new Map<string, string>();
 
   constructor(alerts: readonly NamedAlert[]) {
     this.#alerts = new Map(alerts.map((alert) => [alert.fingerprint, alert]));
-    const seen = new Map<string, Map<string, string | null>>();
-    for (const alert of this.#alerts.values()) {
-      const [name, each] = [titleOf(alert), alert.labels];
-      const values = seen.get(name);
-      if (values === undefined) seen.set(name, new Map(labelPairs(each)));
-      else noteDifferences(values, each);
-    }
-    for (const [name, values] of seen) {
-      const varying = [...values].flatMap(([label, value]) => (value === null ? [label] : []));
-      this.#varying.set(name, new Set(varying));
+    for (const namesakes of groupBy(this.#alerts.values(), nameOf).values()) {
+      const placeNames = placeLabels(namesakes.map(({ labels }) => labels));
+      const titleOf = ({ headline, labels }: NamedAlert): string =>
+        headline ?? nameWithPlace(labels, placeText(labels, placeNames));
+      for (const [title, alike] of groupBy(namesakes, titleOf)) {
+        // Alerts with the same title differ in their severity, for example. Those values follow in parentheses.
+        const differing = differingLabels(alike);
+        for (const { fingerprint, labels } of alike) {
+          const values = differing.flatMap((name) => labelValue(labels, name) || []).join(', ');
+          this.#titles.set(fingerprint, values === '' ? title : `${title} (${oneLine(values)})`);
+        }
+      }
     }
   }
 
   one(fingerprint: string): string {
-    const alert = this.#alerts.get(fingerprint);
-    if (alert === undefined) return fingerprint;
-    const [name, { labels }] = [titleOf(alert), alert];
-    const varying = this.#varying.get(name) ?? new Set();
-    const own = [...labelPairs(labels)].filter(([label]) => varying.has(label));
-    const [only] = own;
-    const suffix = only !== undefined && own.length === 1 ? ` ${only[1]}` : labelsText(own.flat());
-    // A headline has a limit of its own, and ends with the host, which must not be cut off.
-    const characters = NAME_CHARACTERS + (alert.headline?.length ?? 0);
-    return shortened(own.length === 0 ? name : `${name}${suffix}`, characters);
+    return this.#titles.get(fingerprint) ?? fingerprint;
   }
 
   /**
@@ -61,12 +51,7 @@ export class AlertNames {
       const total = countedWithCommas(fingerprints.length + omitted, 'alert');
       return `${total}, among them ${this.all(fingerprints)}`;
     }
-    const names = new Map<string, string[]>();
-    for (const fingerprint of fingerprints) {
-      const labels = this.#alerts.get(fingerprint)?.labels;
-      const name = labels === undefined ? '' : labelValue(labels, 'alertname');
-      addToList(names, name, fingerprint);
-    }
+    const names = groupBy(fingerprints, (each) => nameOf(this.#alerts.get(each)));
     const texts = [...names].flatMap(([name, same]) => {
       if (same.length <= NAMED_MAX) return same.map((each) => this.one(each));
       return [name === '' ? countedWithCommas(same.length, 'alert') : `${name} ×${same.length}`];
@@ -76,13 +61,16 @@ export class AlertNames {
   }
 }
 
-function titleOf({ headline, labels }: NamedAlert): string {
-  return headline ?? labelValue(labels, 'alertname');
+function nameOf(alert: NamedAlert | undefined): string {
+  return labelValue(alert?.labels ?? [], 'alertname');
 }
 
-/** Sets each label in `values` to null if only one of `values` and `labels` has it, or if its values differ. */
-function noteDifferences(values: Map<string, string | null>, labels: Labels): void {
-  const own = new Map(labelPairs(labels));
-  for (const [label, value] of own) if (values.get(label) !== value) values.set(label, null);
-  for (const label of values.keys()) if (!own.has(label)) values.set(label, null);
+/** Returns the names of the labels that are not the same in all of the alerts. */
+function differingLabels(alerts: readonly NamedAlert[]): readonly string[] {
+  const pairs = alerts.flatMap(({ labels }) => [...labelPairs(labels)]);
+  return [...groupBy(pairs, ([name]) => name)]
+    .filter(
+      ([, own]) => own.length < alerts.length || new Set(own.map(([, value]) => value)).size > 1,
+    )
+    .map(([name]) => name);
 }

@@ -4,7 +4,7 @@ import { fingerprint, labelPairs, labelValue, type Labels } from '../../../comma
 import type { Alert } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
 import type { Moment } from '../reader/question.ts';
-import { intakeHeadline } from '../../lib/text/intake-text.ts';
+import { headlineOf } from '../../lib/text/alert-title.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type AlertEvent = Extract<
@@ -38,7 +38,7 @@ export interface ReportedAlert {
   readonly isCarried: boolean;
   /** Only for the alert of an intake: its summary when it last fired or ended. */
   summary?: string;
-  /** Only for an alert that messages name by its summary: their headline when it last fired. It is not in the JSON. */
+  /** For the alert of an intake and for a page by hand: the title when the alert last fired. It is not in the JSON. */
   headline?: string | undefined;
 }
 
@@ -73,17 +73,16 @@ export class ReportedAlerts {
   begin(before: Moment, at: number): void {
     for (const [key, alert] of entries(before.state.alerts)) {
       if (alert.resolved) {
-        const headline = alert.origin?.kind === 'intake' ? headlineOf(alert) : undefined;
+        const headline = ownHeadline(alert);
         if (alert.groups.length > 0 && this.endedBefore.length < ALERTS_MAX)
           this.endedBefore.push({ fingerprint: key, labels: alert.labels, headline });
         continue;
       }
       const own = this.#alertOf(key, alert.labels, true);
       carry(own?.firing, at);
-      if (own !== null && alert.origin?.kind === 'intake') {
-        own.summary = labelValue(alert.annotations, 'summary');
-        own.headline = headlineOf(alert);
-      }
+      if (own === null) continue;
+      if (alert.origin?.kind === 'intake') own.summary = labelValue(alert.annotations, 'summary');
+      own.headline = ownHeadline(alert);
     }
     for (const { labels } of before.waiting()) {
       carry(this.#alertOf(fingerprint(labels), labels, false)?.pending, at);
@@ -104,7 +103,7 @@ export class ReportedAlerts {
         end(alert.pending, at);
         return;
       case 'firing':
-        if (event.intake !== undefined) alert.headline = headlineOf(event);
+        if (event.intake !== undefined || event.isPage) alert.headline = ownHeadline(event);
         end(alert.pending, at);
         alert.firing.push({
           from: at,
@@ -134,11 +133,11 @@ export class ReportedAlerts {
   }
 }
 
-function headlineOf({
+function ownHeadline({
   annotations,
   labels,
 }: Pick<Alert, 'annotations' | 'labels'>): string | undefined {
-  return intakeHeadline(labels, Object.fromEntries(labelPairs(annotations)));
+  return headlineOf(labels, Object.fromEntries(labelPairs(annotations)));
 }
 
 function carry(spans: Span[] | undefined, from: number): void {

@@ -6,8 +6,10 @@
 import type { Stories, Story, StoryLine } from '../../api/stories.ts';
 import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
+import { alertTitle } from '../../lib/text/alert-title.ts';
 import { printable } from '../../lib/text/characters.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
+import { withoutStatusTag } from '../../lib/text/status-tag.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';
@@ -28,8 +30,7 @@ export interface TextOptions {
 
 /** Returns the lines of text for one history. */
 export function storyText(story: Story, options: TextOptions): readonly string[] {
-  const { annotations, lines, whyNot } = story;
-  const summary = annotations['summary'] ?? annotations['description'] ?? '';
+  const { lines, whyNot } = story;
   const shown = options.isFull ? lines : shorten(lines, LINES_SHOWN);
   const isOneDay = new Set(lines.map(({ at }) => dayOf(at, options))).size < 2;
   const rows = shown.map((line) =>
@@ -38,13 +39,23 @@ export function storyText(story: Story, options: TextOptions): readonly string[]
   const answer = whyNot === null ? [] : [`why not ${whyNot.receiver}: ${whyNot.text}`];
   return [
     headingOf(story, options),
-    ...(summary === '' ? [] : [`  ${printable(summary.replace(/\s+/g, ' '))}`]),
+    ...problemLines(story),
     ...rows,
     ...(story.intakeText === undefined ? [] : [`  ${story.intakeText}.`]),
     ...valueLines(story.firings > 1 ? 'when it last fired' : 'when it fired', story.whenFired),
     ...valueLines('at the end of the range', story.atEnd),
     ...answer,
   ];
+}
+
+/** Returns a line with the alert's title and summary, as in a message. Returns no line if it would only repeat the heading. */
+function problemLines(story: Story): readonly string[] {
+  const { description = '', summary = description } = story.annotations;
+  const title = alertTitle(labelsFrom(Object.entries(story.labels)), story.annotations);
+  const text = withoutStatusTag(summary).replace(/\s+/g, ' ');
+  // The title of an intake's alert usually begins with the summary.
+  const line = title.startsWith(text) ? title : `${title}: ${text}`;
+  return line === nameOf(story) ? [] : [`  ${printable(line)}`];
 }
 
 function valueLines(when: string, evaluation: Story['whenFired']): readonly string[] {

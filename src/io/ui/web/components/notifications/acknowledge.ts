@@ -7,7 +7,7 @@ import { pastPoint } from '../../core/past.ts';
 import { RequestError, send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
-import { alertsTitle } from './alert-title.ts';
+import { readTitle } from './alert-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
@@ -72,15 +72,16 @@ export async function postAcks(
     const names = [...new Set(others.map(({ author }) => author))];
     const who = names.length > 3 ? `${names.length} others` : names.join(' and ');
     const has = names.length === 1 ? 'has' : 'have';
-    showMessage(`Somebody else was first: ${who} ${has} ${alertsTitle(others)}.`, {
+    showMessage(`Somebody else was first: ${who} ${has} ${await titleOfAcks(others)}.`, {
       isProblem: true,
     });
   }
   if (own.length === 0) return;
-  if (action === 'edit') showMessage(`The acknowledgement of ${alertsTitle(own)} is changed.`);
-  else if (action === 'take') showMessage(`Took over ${alertsTitle(own)} as ${terms.author}.`);
+  const title = await titleOfAcks(own);
+  if (action === 'edit') showMessage(`The acknowledgement of ${title} is changed.`);
+  else if (action === 'take') showMessage(`Took over ${title} as ${terms.author}.`);
   else
-    showMessage(`Acknowledged ${alertsTitle(own)} as ${terms.author}.`, {
+    showMessage(`Acknowledged ${title} as ${terms.author}.`, {
       ...(action === 'add' && { undo: () => unacknowledge(own) }),
     });
 }
@@ -93,11 +94,15 @@ export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
   };
   try {
     await Promise.all(Array.from({ length: PARALLEL }, work));
-    showMessage(`No longer acknowledged: ${alertsTitle(acks)}.`);
+    showMessage(`No longer acknowledged: ${await titleOfAcks(acks)}.`);
   } catch (error) {
     left.length = 0;
     showMessage(messageOf(error), { isProblem: true });
   }
+}
+
+function titleOfAcks(acks: readonly AckAnswer[]): Promise<string> {
+  return readTitle(acks.map(({ fingerprint }) => fingerprint));
 }
 
 /**

@@ -9,7 +9,7 @@ import { send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
-import { alertTitle } from './alert-title.ts';
+import { titleOf } from './alert-title.ts';
 
 /** The most alerts that the dialog names. More would push its buttons off a phone. */
 const NAMED_MAX = 3;
@@ -19,7 +19,7 @@ const NAME_LENGTH_MAX = 160;
 const BATCH_MAX = 10_000;
 
 function nameOf({ annotations, labels }: AlertAnswer): string {
-  const name = alertTitle(labels, annotations);
+  const name = titleOf(labels, annotations);
   return name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX).toWellFormed()}…` : name;
 }
 

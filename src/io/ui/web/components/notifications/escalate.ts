@@ -1,14 +1,12 @@
 /** Takes the next escalation step, or closes a page by hand, through the API, and shows the user the result. */
 
 import type { EscalationAnswer } from '../../../../api/acks.ts';
-import type { AlertAnswer } from '../../../../api/alertmanager.ts';
-import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
-import { read, send } from '../../core/request.ts';
+import { send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
-import { alertsTitle } from './alert-title.ts';
+import { readTitle } from './alert-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;
@@ -27,7 +25,7 @@ export function escalate(alerts: readonly string[]): void {
         author,
       };
       const rows = await send<EscalationAnswer[]>('POST', 'tocsin/v1/escalations/next', body);
-      showMessage(escalatedText(await subjectOf(alerts), rows ?? []));
+      showMessage(escalatedText(await readTitle(alerts), rows ?? []));
     } catch (error) {
       showMessage(messageOf(error), { isProblem: true });
     } finally {
@@ -38,13 +36,6 @@ export function escalate(alerts: readonly string[]): void {
 
 /** A fast server can answer between the two clicks of a double click. */
 const DOUBLE_CLICK_MS = 1_000;
-
-/** Names a single alert with its place. The step is already taken, so a failed request only leaves the name out. */
-async function subjectOf(alerts: readonly string[]): Promise<string> {
-  const path = withQuery('tocsin/v1/alerts', { fingerprint: alerts });
-  const found = alerts.length === 1 ? await read<AlertAnswer[]>(path).catch(() => []) : [];
-  return found.length === 1 ? alertsTitle(found) : counted(alerts.length, 'alert');
-}
 
 function escalatedText(subject: string, rows: readonly EscalationAnswer[]): string {
   const [only] = rows;

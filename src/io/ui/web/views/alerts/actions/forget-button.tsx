@@ -7,7 +7,7 @@ import { withAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';
-import { alertsTitle } from '../../../components/notifications/alert-title.ts';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { send } from '../../../core/request.ts';
@@ -44,7 +44,7 @@ async function forget(alert: AlertAnswer, author: string): Promise<void> {
       author,
     });
     const { endedCount = 0, series = 0, warnings = [] } = answer ?? {};
-    const done = `Forgot ${series} series of ${alertsTitle([alert])}, and ended ${counted(endedCount, 'alert')}.`;
+    const done = `Forgot ${series} series of ${titleOf(alert.labels, alert.annotations)}, and ended ${counted(endedCount, 'alert')}.`;
     showMessage([done, ...warnings.map((each) => `${each}.`)].join(' '));
   } catch (error) {
     showMessage(messageOf(error), { isProblem: true });

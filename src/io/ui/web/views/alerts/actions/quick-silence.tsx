@@ -18,7 +18,7 @@ import { Labels } from '../../../components/labels.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
-import { alertTitle } from '../../../components/notifications/alert-title.ts';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { commonLabels, type Row } from '../list/rows.ts';
 import './quick-silence.css';
 import { narrowMatchers } from './silence-link.ts';
@@ -77,7 +77,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
       onClose();
       const subject = isGroup
         ? `${rows.length + (cover?.others ?? 0)} alerts are`
-        : `${alertTitle(labels, rows[0]?.alert.annotations)} is`;
+        : `${titleOf(labels, rows[0]?.alert.annotations)} is`;
       const wider = scope && `${scope.title} ${scope.filter.name === 'alertname' ? 'are' : 'is'}`;
       showMessage(`${wider ?? subject} silenced for ${spanText(ms)}.`, {
         undo: () => void undo(answer?.silenceID ?? ''),

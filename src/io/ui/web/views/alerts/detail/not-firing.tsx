@@ -7,6 +7,7 @@ import type { ExplanationAnswer } from '../../../../../api/notifications.ts';
 import type { Story } from '../../../../../api/stories.ts';
 import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';
 import { useData } from '../../../core/data.ts';
@@ -34,9 +35,9 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
   const isResolved = ending === undefined && story?.unrecovered === undefined;
   return (
     <section class="card gone">
-      {labels?.['alertname'] !== undefined && (
+      {labels !== undefined && (
         <h2>
-          <bdi>{labels['alertname']}</bdi>
+          <bdi>{titleOf(labels, last?.annotations)}</bdi>
         </h2>
       )}
       {pending !== undefined ? (

@@ -203,11 +203,12 @@ function groupName(by: string, value: string): string {
 }
 
 function summaryOf(
-  { alert: { annotations }, name }: Row,
+  { alert: { annotations, labels } }: Row,
   details?: AlertDetails,
 ): string | undefined {
   // The summary of an intake's alert is the name of the row already.
-  if (name === annotations['summary']) return annotations['description'] || annotations['source'];
+  if (isNamedAfterIntake(labels) && annotations['summary'])
+    return annotations['description'] || annotations['source'];
   return (
     annotations['summary'] ||
     annotations['message'] ||
