@@ -6,7 +6,6 @@ import { storiesSchema } from '../../src/io/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
-import { wordOf } from '../../src/io/ui/web/views/history/repeats.ts';
 import { acknowledge, checks, keyOf } from '../projections/life-cycle/desk.ts';
 import { Desk } from '../support/scenario.ts';
 import { ask, recorded } from './incident.ts';
@@ -81,12 +80,4 @@ it('an escalation that goes on after an edit is not said to have ended', async (
   const { text } = await ask(explainCommand, await recorded(desk.config(escalating('db'))), OLD);
   expect(text).toContain('replaced by an edit; its problem goes on');
   expect(text).not.toMatch(/ended after|resolved/);
-});
-
-it('the History view has its own word for it', () => {
-  const event = { what: 'resolved', index: 1, at: null, subject: 'Load', text: '' };
-  expect(['replaced', 'recovered'].map((cause) => wordOf({ ...event, cause }))).toEqual([
-    'replaced',
-    'resolved',
-  ]);
 });

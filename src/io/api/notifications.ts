@@ -226,6 +226,10 @@ const groupSchema = z.object({
         ),
       stage: z.string().describe('The stage, as `tocsin explain --why-not` names it.'),
       text: z.string(),
+      shortText: z
+        .string()
+        .optional()
+        .describe('The text without ids, as the web interface shows it.'),
       notified: z
         .array(z.string())
         .readonly()

@@ -186,6 +186,10 @@ const storySchema = z.object({
         .describe('The first stage that stopped the alert, or `notified` if none did.'),
       kind: z.string().optional().describe('The `kind` of the blocker, as in `GET explain`.'),
       text: z.string(),
+      shortText: z
+        .string()
+        .optional()
+        .describe('The text without ids, as the web interface shows it.'),
     })
     .nullable()
     .describe('Why a receiver was not notified. Null unless `why-not` was given.'),

@@ -1,13 +1,19 @@
 /** The sentences with which an open alert answers why somebody was not paged. */
 
 import { expect, it } from 'vitest';
-import { blockerText, stageOf, type Blocker } from '../../../src/io/queries/why-not/blocker.ts';
+import {
+  blockerText,
+  shortBlockerText,
+  stageOf,
+  type Blocker,
+} from '../../../src/io/queries/why-not/blocker.ts';
 import { whyNotSentences } from '../../../src/io/ui/web/views/alerts/detail/why-not-text.ts';
 
 function sentences(receiver: string, blocker: Blocker): readonly string[] {
   const text = blockerText(blocker, { time: () => '03:00' });
-  const answer = { receiver, kind: blocker.kind, stage: stageOf(blocker), text };
-  return whyNotSentences(answer, [], receiver === 'ana');
+  const shortText = shortBlockerText(blocker, () => '03:00');
+  const answer = { receiver, kind: blocker.kind, stage: stageOf(blocker), text, shortText };
+  return whyNotSentences(answer, ['chat'], [], receiver === 'ana');
 }
 
 it.each<[string, Blocker, string]>([
@@ -45,6 +51,16 @@ it.each<[string, Blocker, string]>([
     'mail',
     { kind: 'group wait', decidesAt: 0 },
     'mail was not notified: the alert waits for the next message of its group at 03:00.',
+  ],
+  [
+    'mail',
+    { kind: 'no route', receivers: ['(subscription db)'] },
+    'mail was not notified: no route of this alert leads there; the alert goes to the subscription db.',
+  ],
+  [
+    'mail',
+    { kind: 'muted', causes: ['silence 3f2b8c1e-7a54-4d09-9b1c-5e6f7a8b9c0d of ben on team="db"'] },
+    'mail was not notified: the alert is muted by silence of ben on team="db".',
   ],
 ])('answers for %s with %j', (receiver, blocker, sentence) => {
   expect(sentences(receiver, blocker)).toEqual([sentence]);

@@ -10,7 +10,7 @@ import { explain } from '../../replay/story/explain.ts';
 import {
   detailText,
   EVENT_KINDS,
-  whoText,
+  textsOfEvent,
   type TimelineEvent,
 } from '../../replay/timeline/timeline-event.ts';
 import { newestIn, type Newest } from '../../replay/reader/newest.ts';
@@ -99,11 +99,7 @@ export async function timeline(
       if (!wanted.has(event.what)) return undefined;
       const failingSince = failingSinceOf(event, reader);
       return () => {
-        const texts = hasTexts && {
-          subject: whoText(event),
-          text: detailText(event),
-          failingSince,
-        };
+        const texts = hasTexts && { ...textsOfEvent(event), failingSince };
         return `${JSON.stringify({ ...eventJson(event), ...texts })}\n`;
       };
     },

@@ -34,7 +34,13 @@ import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { alertView, isFiring, labelsObject } from '../../../projections/views.ts';
-import { blockerText, stageOf, type Blocker, type Failures } from '../why-not/blocker.ts';
+import {
+  blockerText,
+  shortBlockerText,
+  stageOf,
+  type Blocker,
+  type Failures,
+} from '../why-not/blocker.ts';
 import { groupBlocker } from '../why-not/first-blocker.ts';
 import { replacementOf } from '../why-not/replacement.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
@@ -276,7 +282,13 @@ function blockerJson(
         asFiring && delivery === undefined && integration === key,
     ),
   );
-  return { kind: blocker.kind, stage: stageOf(blocker), text: blockerText(blocker), notified };
+  return {
+    kind: blocker.kind,
+    stage: stageOf(blocker),
+    text: blockerText(blocker),
+    shortText: shortBlockerText(blocker),
+    notified,
+  };
 }
 
 function groupJson(

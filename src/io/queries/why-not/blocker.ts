@@ -5,6 +5,7 @@
  * For each new kind of blocker, the compiler requires a row in {@link STAGES} and a text.
  */
 
+import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Reason } from '../../../commands/notifications/decisions.ts';
 import { matcherText } from '../../../commands/matchers.ts';
@@ -60,7 +61,9 @@ export type Blocker =
   | {
       readonly kind: 'notified';
       readonly at: number;
+      /** The log entry and the reason of the notification, in words. */
       readonly detail?: string;
+      readonly isBeforeRange?: true;
       readonly isQuiet?: boolean;
     }
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
@@ -171,12 +174,10 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
       return `${subject} is ${mutedPhrase(blocker.causes)}`;
     case 'withheld':
       return `not sent: ${readableReason(blocker.reason)}`;
-    case 'not reached': {
-      const { decidesAt, receiver, why } = blocker;
-      return `${receiver} was not reached: ${why}${decidesAt === undefined ? '' : ` at ${time(decidesAt)}`}`;
-    }
+    case 'not reached':
+      return `${blocker.receiver} was not reached: ${shortBlockerText(blocker, time)}`;
     case 'notified':
-      return `the receiver was notified at ${time(blocker.at)}${blocker.isQuiet === true ? ' by a quiet message, which pages nobody' : ''}${blocker.detail === undefined ? '' : `, ${blocker.detail}`}`;
+      return `the receiver was ${notifiedText(blocker, time)}${blocker.detail === undefined ? '' : `, ${blocker.detail}`}`;
     case 'group wait':
       return blocker.decidesAt === undefined
         ? `${subject} waits for group_wait or for the next tick of its group`
@@ -199,6 +200,53 @@ export function blockerText(blocker: Blocker, { alert, time = timeText }: Wordin
     case 'not known':
       return blocker.text;
   }
+}
+
+/**
+ * Returns the text of a blocker for the web interface, which shows no ids and no terms of the configuration file. The
+ * text follows "was not notified: ". For the kind `notified`, it follows "was".
+ */
+export function shortBlockerText(blocker: Blocker, time = timeText): string {
+  const at =
+    'decidesAt' in blocker && blocker.decidesAt !== undefined
+      ? ` at ${time(blocker.decidesAt)}`
+      : '';
+  switch (blocker.kind) {
+    case 'no route':
+      return `no route of this alert leads there; the alert goes to ${blocker.receivers.map(receiverText).join(', ') || 'nobody'}`;
+    case 'no integrations':
+      return `${receiverText(blocker.receiver)} has no channel`;
+    case 'muted':
+      return `the alert is ${mutedPhrase(blocker.causes.map(withoutSilenceId))}`;
+    case 'withheld':
+      return readableReason(blocker.reason);
+    case 'not reached':
+      return blocker.why + at;
+    case 'notified':
+      return notifiedText(blocker, time);
+    case 'group wait':
+      return `the alert waits for the next message of its group${at}`;
+    default:
+      return blockerText(blocker, { time });
+  }
+}
+
+function notifiedText(
+  { at, isBeforeRange, isQuiet }: Extract<Blocker, { readonly kind: 'notified' }>,
+  time: (at: number) => string,
+): string {
+  const how = isQuiet === true ? ' by a quiet message, which pages nobody' : '';
+  return `notified at ${time(at)}${how}${isBeforeRange ? ', before the range' : ''}`;
+}
+
+function receiverText(name: string): string {
+  const subscription = subscriptionOfReceiver(name);
+  return subscription === undefined ? name : `the subscription ${subscription}`;
+}
+
+/** Removes the id from a result of {@link causeText}. */
+function withoutSilenceId(cause: string): string {
+  return cause.replace(/^silence [0-9a-f-]{36}/, 'silence');
 }
 
 /** Returns the time at which a blocker may lift by itself, or undefined if waiting does not lift it. */

@@ -136,6 +136,12 @@ export function contextText({
   ].join(', ');
 }
 
+/** Returns the labels in a group key, which begins with the route. The label `alertname` is shown by its value alone. */
+export function groupName(key: string): string {
+  const at = key.indexOf('}:{');
+  return at < 0 ? '' : key.slice(at + 3, -1).replace(/^alertname="([^"\\]*)"/, '$1');
+}
+
 /** Returns the receiver's name in an integration key: `web` for `web/webhook[0]`. */
 export function receiverOf(integration: string): string {
   const end = integration.lastIndexOf('/');

@@ -13,6 +13,7 @@ import type { AlertingState } from '../../../projections/state.ts';
 import type { Story } from '../../api/stories.ts';
 import {
   blockerText,
+  shortBlockerText,
   stageOf,
   type Blocker,
   type Failures,
@@ -49,7 +50,12 @@ export function whyNot(
   history: AlertHistory,
 ): Omit<NonNullable<Story['whyNot']>, 'receiver'> {
   const blocker = blockerIn(receiver, lines, history);
-  return { stage: stageOf(blocker), kind: blocker.kind, text: blockerText(blocker) };
+  return {
+    stage: stageOf(blocker),
+    kind: blocker.kind,
+    text: blockerText(blocker),
+    shortText: shortBlockerText(blocker),
+  };
 }
 
 function blockerIn(receiver: string, lines: readonly Line[], history: AlertHistory): Blocker {
@@ -66,8 +72,7 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
       kind: 'not known',
       text: `whether the receiver was notified is not known: ${unknown.text}`,
     };
-  if (notifiedAt !== undefined)
-    return { kind: 'notified', at: notifiedAt, detail: 'before the range' };
+  if (notifiedAt !== undefined) return { kind: 'notified', at: notifiedAt, isBeforeRange: true };
   if (!isFiring) return breachBlocker(breach);
   const isRouted = receivers.some((name) => receiver === name || receiver.startsWith(`${name}/`));
   trail.observe(history.end?.state ?? null, history.fingerprint);

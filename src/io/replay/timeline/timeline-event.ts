@@ -183,7 +183,25 @@ export function whoText(event: TimelineEvent): string {
 
 /** Returns the text of the column DETAIL. Without `causeText`, causes of muting are shown as they were recorded. */
 export function detailText(event: TimelineEvent, causeText: CauseText = (cause) => cause): string {
-  const text = definitionOf(event).text(event, causeText);
+  const suffix = 'fingerprint' in event ? ` [${event.fingerprint}]` : '';
+  return withUnknownEffect(event, definitionOf(event).text(event, causeText) + suffix);
+}
+
+/** Returns the texts of an event for `GET /history/timeline?texts=true`. */
+export function textsOfEvent(
+  event: TimelineEvent,
+): Readonly<Record<'subject' | 'text' | 'label' | 'shortText', string>> {
+  const definition = definitionOf(event);
+  const short = definition.shortText?.(event) ?? definition.text(event, (cause) => cause);
+  return {
+    subject: whoText(event),
+    text: detailText(event),
+    label: definition.label?.(event) ?? event.what,
+    shortText: withUnknownEffect(event, short),
+  };
+}
+
+function withUnknownEffect(event: TimelineEvent, text: string): string {
   return event.effectUnknown === true ? `${text}; whether it took effect is not known` : text;
 }
 

@@ -8,7 +8,9 @@ import type { Alert as AlertRow } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { ClosedBy } from '../../../../projections/tables/alerts.ts';
 import type { ResolvedCause } from '../../../../projections/transitions.ts';
+import { ENDING_WORDS, ENDINGS_BY_CAUSE } from '../../../lib/text/endings.ts';
 import { numberText } from '../../../lib/text/evaluation-text.ts';
+import { listText } from '../../../lib/text/message-words.ts';
 import { alertTexts } from '../../../template/alert-texts.ts';
 import { replacementOf } from '../../../queries/why-not/replacement.ts';
 import { alertName } from '../../../queries/wording/names.ts';
@@ -43,79 +45,80 @@ function summarySuffix({ intake }: OfIntake): string {
   return intake === undefined || intake.summary === '' ? '' : `: ${JSON.stringify(intake.summary)}`;
 }
 
+/** The History view shows the summary in place of an `alertname` that is only the name of the intake. */
+function shortSummarySuffix(event: Alert & OfIntake): string {
+  return labelValue(event.labels, 'alertname') === event.intake?.name ? '' : summarySuffix(event);
+}
+
 const ABOUT_ALERT = {
   subject: ({ labels }: Alert) => alertName(labels),
   concerns: ({ fingerprint, labels }: Alert, alerts: SelectedAlerts) =>
     alerts.select(labels, fingerprint),
 };
 
-export const firing = defineEvent(
-  'firing',
-  {
-    ...ALERT_FIELDS,
-    /** The name of the alert's check; null for a pushed alert. */
-    check: z.string().nullable(),
-    /** The reading that began the breach. Null for a pushed alert, and for an alert about missing readings. */
-    value: z.number().nullable(),
-    /** The client that pushed the alert; null for the alert of a check. */
-    pushedBy: z.string().nullable(),
-    /** Present if the alert is a page by hand. A `page` event follows, which names the author. */
-    isPage: z.literal(true).optional(),
-    /** When the alert started, according to its source. */
-    startsAt: timeField,
-    /** If the event has a `value`, the annotations are templates that are not rendered yet. */
-    annotations: labelsField,
-    generatorUrl: z.string(),
-    /**
-     * The fingerprints of the alerts that this alert succeeds after an edit of the configuration, or after a rise of the
-     * severity. Absent if it reports a new problem.
-     */
-    replaces: z.array(z.string()).readonly().optional(),
-    ...INTAKE_FIELDS,
-  },
-  {
-    ...ABOUT_ALERT,
-    stage: 'alert',
-    text(event) {
-      const { check, fingerprint, generatorUrl, intake, isPage, pushedBy, replaces, value } = event;
-      if (isPage) return `a page by hand [${fingerprint}]`;
-      if (replaces !== undefined) {
-        const cause = event.hasRisen ? 'a rise of the severity' : 'an edit';
-        return `in place of ${replacedText(replaces)}, after ${cause}${summarySuffix(event)} [${fingerprint}]`;
-      }
-      if (intake !== undefined)
-        return `opened by its sender${summarySuffix(event)} [${fingerprint}]`;
-      if (value !== null) return `value ${numberText(value)} [${fingerprint}]`;
-      // An alert that was not pushed has a generator URL only if it comes from a Prometheus rule.
-      if (check !== null)
-        return `${generatorUrl === '' ? 'no reading' : 'a result of its rule'} [${fingerprint}]`;
-      return `${pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`} [${fingerprint}]`;
-    },
-    fromTransition: {
-      firing({ kind, ...alert }, { at, index }, { after }) {
-        const row = after === null ? undefined : get(after.alerts, alert.fingerprint);
-        const replaces = row?.replaces;
-        const event = { index, at, what: kind, ...alert, ...(replaces && { replaces }) };
-        if (after !== null && row?.origin?.kind === 'intake') {
-          const { hasRisen } = replacementOf(after, get(after.alerts, replaces?.[0] ?? ''));
-          // The row has the texts at the end of the entry, and a later event of the entry may have changed them.
-          const fired = { ...row, annotations: alert.annotations };
-          return [Object.assign(event, intakeOf(fired), hasRisen && { hasRisen })];
-        }
-        if (row?.page !== undefined) return [{ ...event, isPage: true }];
-        if (alert.value !== null || alert.check === null || after === null) return [event];
-        // Readers render the annotations with `value`. This event has no value, so render them here, while the state is
-        // at hand.
-        const value = row === undefined ? null : valueOf(after, row);
-        const texts = alertTexts({ ...alert, value });
-        return [{ ...event, annotations: Object.entries(texts).flat() }];
-      },
-    },
-  },
-);
+const FIRING_FIELDS = {
+  ...ALERT_FIELDS,
+  /** The name of the alert's check; null for a pushed alert. */
+  check: z.string().nullable(),
+  /** The reading that began the breach. Null for a pushed alert, and for an alert about missing readings. */
+  value: z.number().nullable(),
+  /** The client that pushed the alert; null for the alert of a check. */
+  pushedBy: z.string().nullable(),
+  /** Present if the alert is a page by hand. A `page` event follows, which names the author. */
+  isPage: z.literal(true).optional(),
+  /** When the alert started, according to its source. */
+  startsAt: timeField,
+  /** If the event has a `value`, the annotations are templates that are not rendered yet. */
+  annotations: labelsField,
+  generatorUrl: z.string(),
+  /**
+   * The fingerprints of the alerts that this alert succeeds after an edit of the configuration, or after a rise of the
+   * severity. Absent if it reports a new problem.
+   */
+  replaces: z.array(z.string()).readonly().optional(),
+  ...INTAKE_FIELDS,
+};
 
-function replacedText([first = '', ...others]: readonly string[]): string {
-  return others.length === 0 ? first : `${first} and ${others.length} more`;
+export const firing = defineEvent('firing', FIRING_FIELDS, {
+  ...ABOUT_ALERT,
+  stage: 'alert',
+  label: () => 'fired',
+  text: (event) => firedText(event) + summarySuffix(event),
+  shortText: (event) => firedText(event) + shortSummarySuffix(event),
+  fromTransition: {
+    firing({ kind, ...alert }, { at, index }, { after }) {
+      const row = after === null ? undefined : get(after.alerts, alert.fingerprint);
+      const replaces = row?.replaces;
+      const event = { index, at, what: kind, ...alert, ...(replaces && { replaces }) };
+      if (after !== null && row?.origin?.kind === 'intake') {
+        const { hasRisen } = replacementOf(after, get(after.alerts, replaces?.[0] ?? ''));
+        // The row has the texts at the end of the entry, and a later event of the entry may have changed them.
+        const fired = { ...row, annotations: alert.annotations };
+        return [Object.assign(event, intakeOf(fired), hasRisen && { hasRisen })];
+      }
+      if (row?.page !== undefined) return [{ ...event, isPage: true }];
+      if (alert.value !== null || alert.check === null || after === null) return [event];
+      // Readers render the annotations with `value`. This event has no value, so render them here, while the state is
+      // at hand.
+      const value = row === undefined ? null : valueOf(after, row);
+      const texts = alertTexts({ ...alert, value });
+      return [{ ...event, annotations: Object.entries(texts).flat() }];
+    },
+  },
+});
+
+function firedText(event: z.input<z.ZodObject<typeof FIRING_FIELDS>>): string {
+  const { check, generatorUrl, hasRisen, intake, isPage, pushedBy, replaces, value } = event;
+  if (isPage) return 'a page by hand';
+  if (replaces !== undefined) {
+    const former = listText(replaces.slice(0, 1), replaces.length);
+    return `in place of ${former}, after ${hasRisen ? 'a rise of the severity' : 'an edit'}`;
+  }
+  if (intake !== undefined) return 'opened by its sender';
+  if (value !== null) return `value ${numberText(value)}`;
+  // An alert that was not pushed has a generator URL only if it comes from a Prometheus rule.
+  if (check !== null) return generatorUrl === '' ? 'no reading' : 'a result of its rule';
+  return pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`;
 }
 
 const CAUSES: Readonly<Record<ResolvedCause, string>> = {
@@ -144,6 +147,16 @@ export function endAtIntakeText(
   if (event.hasRisen)
     return 'it has not recovered: its severity has risen, and a successor replaces it';
   return event.intake && CAUSES_AT_INTAKE[event.cause];
+}
+
+function causeText(
+  event: OfIntake & {
+    readonly cause: ResolvedCause;
+    readonly forgottenBy?: ForgottenBy | undefined;
+  },
+): string {
+  if (event.forgottenBy) return forgottenText(event.forgottenBy);
+  return endAtIntakeText(event) ?? CAUSES[event.cause];
 }
 
 export function forgottenText({ actor, author }: ForgottenBy): string {
@@ -178,11 +191,14 @@ export const resolved = defineEvent(
   {
     ...ABOUT_ALERT,
     stage: 'alert',
-    text(event) {
-      const { cause, closedBy, fingerprint, forgottenBy } = event;
-      const byHand = closedBy ? closedText(closedBy) : forgottenBy && forgottenText(forgottenBy);
-      return `${byHand ?? endAtIntakeText(event) ?? CAUSES[cause]}${summarySuffix(event)} [${fingerprint}]`;
+    label({ cause, forgottenBy }) {
+      if (cause === 'replaced') return cause;
+      return ENDING_WORDS[forgottenBy ? 'forgotten' : ENDINGS_BY_CAUSE[cause]];
     },
+    text: (event) =>
+      (event.closedBy ? closedText(event.closedBy) : causeText(event)) + summarySuffix(event),
+    shortText: (event) =>
+      event.closedBy ? `by ${event.closedBy.author}` : causeText(event) + shortSummarySuffix(event),
     fromTransition: {
       resolved({ kind, ...alert }, { at, index }, { after }) {
         const event = { index, at, what: kind, ...alert };
@@ -209,7 +225,8 @@ export const dropped = defineEvent(
   {
     ...ABOUT_ALERT,
     stage: 'discard',
-    text: (event) => `${droppedText(event)} [${event.fingerprint}]`,
+    label: () => 'given up',
+    text: droppedText,
     fromTransition: {
       dropped: ({ kind, ...alert }, { at, index }) => [{ index, at, what: kind, ...alert }],
     },

@@ -3,9 +3,22 @@
  */
 
 import { z } from 'zod';
+import type { Actor } from '../../../../commands/actor.ts';
 import type { CalendarLink } from '../../../../projections/tables/on-call/calendar-links.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
+
+function linkText(event: {
+  readonly what: 'link' | 'revoke';
+  readonly actor: Actor | null;
+  readonly author: string;
+  readonly person: string | null;
+}): string {
+  const by = actorSuffix(event.actor ?? undefined);
+  if (event.what === 'revoke') return `is revoked${by}`;
+  const shifts = event.person === null ? 'all shifts' : `the shifts of ${event.person}`;
+  return `of ${event.author}${by} shows ${shifts}`;
+}
 
 export const calendarLink = defineEvent(
   ['link', 'revoke'],
@@ -21,12 +34,8 @@ export const calendarLink = defineEvent(
   {
     stage: 'input',
     subject: ({ id, schedule }) => schedule || id,
-    text({ actor, author, id, person, what }) {
-      const by = actorSuffix(actor ?? undefined);
-      if (what === 'revoke') return `calendar link ${id} is revoked${by}`;
-      const shifts = person === null ? 'all shifts' : `the shifts of ${person}`;
-      return `calendar link ${id} of ${author}${by} shows ${shifts}`;
-    },
+    text: (event) => `calendar link ${event.id} ${linkText(event)}`,
+    shortText: (event) => `calendar link ${linkText(event)}`,
     concerns: () => false,
     fromTransition: {
       calendarLinkCreated: ({ actor, id, link }, position) => [

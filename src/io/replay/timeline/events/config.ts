@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { actorText } from '../../../../commands/actor.ts';
 import { withoutPeople, type Config } from '../../../../commands/config/config.ts';
 import {
   DEFINITION_KINDS,
@@ -39,6 +40,7 @@ export const config = defineEvent(
   {
     stage: 'input',
     subject: ({ origin }) => origin,
+    label: () => 'configured',
     text: (event) =>
       (event.changes === null ? countsText(event) : changesText(event.changes)) +
       actorSuffix(event.actor),
@@ -99,6 +101,14 @@ export function changesText(changes: readonly string[], none = 'no setting has c
   return more > 0 ? `${shown}; and ${more} more` : shown;
 }
 
+/** Lists the changes of one definition, without the kind and the name with which each sentence begins. */
+function ownChangesText(changes: readonly string[], kind: DefinitionKind, name: string): string {
+  const title = `${singular(kind)} ${name}: `;
+  return changesText(
+    changes.map((each) => (each.startsWith(title) ? each.slice(title.length) : each)),
+  );
+}
+
 /** If the entry has renamed a definition from or to `name`, returns the other of the two names. */
 function otherNameIn(
   { after, before }: EntryContext,
@@ -153,11 +163,15 @@ export const definition = defineEvent(
       if (replaced === true)
         return 'taken over by the configuration file, and replaced with a different definition';
       if (change === 'taken over') return 'taken over by the configuration file';
-      const title = `${singular(kind)} ${name}: `;
-      const own = changes?.map((each) =>
-        each.startsWith(title) ? each.slice(title.length) : each,
-      );
-      return change + (own === undefined ? '' : `: ${changesText(own)}`) + actorSuffix(actor);
+      const details = changes === null ? '' : `: ${ownChangesText(changes, kind, name)}`;
+      return change + details + actorSuffix(actor);
+    },
+    label: ({ change, otherName }) => (otherName === undefined ? change : 'renamed'),
+    shortText({ actor, change, changes, kind, name, replaced }) {
+      if (change === 'taken over')
+        return `by the configuration file${replaced ? ', and replaced with a different definition' : ''}`;
+      if (changes === null) return `by ${actorText(actor)}`;
+      return ownChangesText(changes, kind, name) + actorSuffix(actor);
     },
     concerns: ({ kind, name }, alerts) =>
       kind === 'checks' || kind === 'heartbeats'

@@ -15,6 +15,7 @@ export const connection = defineEvent(
   {
     stage: 'input',
     subject: ({ integration }) => integration,
+    label: ({ problem }) => (problem === null ? 'reconnected' : 'disconnected'),
     text: ({ problem }) =>
       problem === null ? 'answers arrive again' : `answers cannot arrive: ${problem}`,
     concerns: () => false,

@@ -7,7 +7,7 @@ import type { Pause } from '../../../../projections/tables/groups.ts';
 import type { EscalationEndCause } from '../../../../projections/transitions.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { isPartOfRise } from '../../../queries/why-not/replacement.ts';
-import { receiverOf, stepName } from '../../../queries/wording/names.ts';
+import { groupName, receiverOf, stepName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 import {
@@ -57,8 +57,11 @@ export const step = defineEvent(
   },
   {
     ...ABOUT_ESCALATION,
+    label: () => 'escalated',
     text: (event) =>
       `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
+    shortText: (event) =>
+      `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupName(event.group)}`,
     fromTransition: {
       escalated({ escalation, group, previous }, position, entry) {
         const { alerts, name, nextAt, round, step } = escalation;
@@ -120,7 +123,9 @@ export const paused = defineEvent(
   },
   {
     ...ABOUT_ESCALATION,
+    label: () => 'escalation paused',
     text: (event) => `${pausedText(event)}; ${groupText(event.group)}`,
+    shortText: (event) => `${pausedText(event)}; ${groupName(event.group)}`,
     fromTransition: {
       escalationPaused({ escalation: { alerts, name, round, step }, group, pause }, position) {
         const fields = { group, escalation: name, round, step, alerts };
@@ -149,8 +154,11 @@ export const resumed = defineEvent(
   { ...ESCALATION_FIELDS, nextAt: timeField },
   {
     ...ABOUT_ESCALATION,
+    label: () => 'escalation resumed',
     text: (event) =>
       `${resumedText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
+    shortText: (event) =>
+      `${resumedText(event)}; next step at ${timeText(event.nextAt)}; ${groupName(event.group)}`,
     fromTransition: {
       escalationResumed({ escalation: { alerts, name, nextAt, round, step }, group }, position) {
         const fields = { group, escalation: name, round, step, alerts, nextAt };
@@ -170,7 +178,10 @@ export const moved = defineEvent(
   { ...ESCALATION_FIELDS, formerGroup: z.string() },
   {
     ...ABOUT_ESCALATION,
+    label: () => 'escalation moved',
     text: (event) => `${movedText(event)}; its former group was ${groupText(event.formerGroup)}`,
+    shortText: (event) =>
+      `moved ${afterStep(event)} to the group ${groupName(event.group)}; its former group was ${groupName(event.formerGroup)}`,
     fromTransition: {
       escalationMoved({ escalation: { alerts, name, round, step }, from, group }, position) {
         // If only the position of the route has changed, users see the same group as before, so there is no event.
@@ -210,7 +221,9 @@ export const stopped = defineEvent(
   },
   {
     ...ABOUT_ESCALATION,
+    label: () => 'escalation ended',
     text: (event) => `${stoppedText(event)}; ${groupText(event.group)}`,
+    shortText: (event) => `${stoppedText(event)}; ${groupName(event.group)}`,
     fromTransition: {
       escalationEnded(
         { cause, escalation: { alerts, name, round, step }, group },

@@ -38,6 +38,7 @@ export const event = defineEvent(
     subject: ({ intake }) => intake,
     concerns: ({ id, intake, labels }, alerts) =>
       alerts.selectWithAlias(labels, openAlertKey(intake, id)),
+    label: () => 'received',
     text: ({ action, effect, format, id }) =>
       `${action} for ${JSON.stringify(id)} (${format})${effect === null ? '' : `: ${effectText({ action, effect })}`}`,
     fromTransition: {
@@ -70,7 +71,9 @@ export const refusal = defineEvent(
     concerns: ({ intake }, alerts) =>
       alerts.select(['alertname', intake, INTAKE_LABEL, intake]) ||
       alerts.isMatchedBy([{ name: INTAKE_LABEL, op: '=', value: intake }]),
+    label: () => 'refused',
     text: ({ format, reason }) => `a request was refused (${format}): ${reason}`,
+    shortText: ({ reason }) => `sent a request that Tocsin refused: ${reason}`,
     fromTransition: {
       intakeRefusal: ({ kind, ...refused }, position) => [{ ...position, what: kind, ...refused }],
     },

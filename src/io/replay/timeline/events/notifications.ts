@@ -17,10 +17,13 @@ import { keyOf } from '../../../../projections/notifications/uncertain-deliverie
 import type { Notification, State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
 import type { GivenUpCause } from '../../../../projections/transitions.ts';
+import { counted } from '../../../lib/text/counted.ts';
+import { failureReason } from '../../../lib/text/failure-text.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { reasonWithoutRecovery, unrecoveredAmong } from '../../../queries/wording/endings.ts';
 import {
   contextText,
+  groupName,
   mutedPhrase,
   readableReason,
   viaText,
@@ -218,6 +221,22 @@ function notificationText(event: { notification: string; bundle?: string | undef
   return `notification ${event.notification}${event.bundle ? ` in bundle ${event.bundle}` : ''}`;
 }
 
+/** Describes a notification by the labels of its group, because the event has only the fingerprints of its alerts. */
+function contentText(
+  event: Omit<Content, 'bundle'> & { readonly unrecovered?: readonly string[] | undefined },
+): string {
+  const ended = event.unrecovered?.length ?? 0;
+  const counts = Object.entries({
+    firing: event.firing.length,
+    resolved: event.resolved.length - ended,
+    ended,
+  })
+    .filter(([, count]) => count > 0)
+    .map(([state, count]) => counted(count, `${state} alert`));
+  const labels = groupName(event.group);
+  return `${counts.join(' and ') || 'a notification'}${labels && ` of ${labels}`}`;
+}
+
 const ABOUT_NOTIFICATION = {
   subject: ({
     integration,
@@ -289,6 +308,9 @@ export const accepted = defineEvent(
     stage: 'delivery',
     text: (event) =>
       `unconfirmed: ${event.detail} (${event.tookMs} ms, try ${event.try} of ${notificationText(event)})`,
+    label: () => 'unconfirmed',
+    shortText: (event) =>
+      `was sent ${contentText(event)}; the service accepted the message, and had not yet confirmed its delivery`,
     fromTransition: {
       notification({ acceptance, id, row }, position, { before }) {
         if (acceptance === undefined || row.reason === BUNDLE) return [];
@@ -307,6 +329,22 @@ export const accepted = defineEvent(
   },
 );
 
+const RESULT_WORDS = {
+  delivered: { label: 'delivered', verb: 'got' },
+  retry: { label: 'failed', verb: 'did not get' },
+  rejected: { label: 'refused', verb: 'refused' },
+  unknown: { label: 'uncertain', verb: 'may have got' },
+} as const;
+
+function answerText({
+  detail,
+  result,
+  status,
+}: Pick<FinalOutcome, 'detail' | 'result' | 'status'>): string {
+  const code = isReceiverStatus(status) ? `${result} ${status}` : result;
+  return detail === '' ? code : `${code}: ${detail}`;
+}
+
 export const outcome = defineEvent(
   'outcome',
   {
@@ -324,11 +362,14 @@ export const outcome = defineEvent(
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
     text(event) {
-      const { detail, nextTryAt, result, status, tookMs, try: tries } = event;
-      const code = isReceiverStatus(status) ? `${result} ${status}` : result;
-      const answer = detail === '' ? code : `${code}: ${detail}`;
+      const { nextTryAt, tookMs, try: tries } = event;
       const next = nextTryAt === 0 ? '' : `; next try at ${timeText(nextTryAt)}`;
-      return `${answer} (${tookMs} ms, try ${tries} of ${notificationText(event)}${next})`;
+      return `${answerText(event)} (${tookMs} ms, try ${tries} of ${notificationText(event)}${next})`;
+    },
+    label: ({ result }) => RESULT_WORDS[result].label,
+    shortText(event) {
+      const why = event.result === 'delivered' ? '' : ` (${failureReason(answerText(event))})`;
+      return `${RESULT_WORDS[event.result].verb} ${contentText(event)}${why}`;
     },
     fromTransition: {
       notification({ id, outcome: command, row }, position, { before }) {
@@ -395,6 +436,14 @@ export const replaced = defineEvent(
     text({ cause, notification, replacedBy }) {
       const newer = replacedBy === null ? '' : `, notification ${replacedBy}`;
       return `notification ${notification} was given up: ${GIVEN_UP[cause]}${newer}`;
+    },
+    label: () => 'given up',
+    shortText(event) {
+      const why =
+        event.cause === 'newer decision'
+          ? 'the notification is no longer due'
+          : GIVEN_UP[event.cause];
+      return `will not get ${contentText(event)}: ${why}`;
     },
     fromTransition: {
       notification: ({ givenUp, id, row }, position, { before }) =>

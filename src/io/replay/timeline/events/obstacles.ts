@@ -16,6 +16,7 @@ export const obstacle = defineEvent(
   {
     stage: 'input',
     subject: ({ integration }) => integration,
+    label: ({ isGone }) => (isGone ? 'reachable' : 'unreachable'),
     text: (event) =>
       `${event.isGone ? 'no longer refused' : 'cannot be reached'}: ${event.obstacle}`,
     concerns: () => false,

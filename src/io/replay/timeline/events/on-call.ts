@@ -8,7 +8,14 @@ import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName } from '../../../queries/wording/names.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
-import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
+import {
+  actorField,
+  actorSuffix,
+  labelsField,
+  namedActorSuffix,
+  openEnum,
+  timeField,
+} from '../event-fields.ts';
 import { actorText, channelSuffix, type Actor } from '../../../../commands/actor.ts';
 
 /** If the state is unknown, `labels` is empty. */
@@ -56,7 +63,16 @@ export const ack = defineEvent(
   },
   {
     ...ABOUT_ACK,
-    text: (event) => `${ackText(event)}${otherActorSuffix(event)} [${event.fingerprint}]`,
+    label({ isHeld, isRestored, takenFrom }) {
+      if (isHeld) return 'held';
+      return takenFrom === undefined || isRestored ? 'acknowledged' : 'taken over';
+    },
+    text: (event) => ackText(event) + otherActorSuffix(event),
+    shortText(event) {
+      // The label already says "acknowledged".
+      const text = ackText(event, '').trimStart();
+      return event.actor?.kind === 'address' ? text : text + otherActorSuffix(event);
+    },
     fromTransition: {
       acknowledged(
         {
@@ -91,26 +107,29 @@ export const ack = defineEvent(
   },
 );
 
-export function ackText({
-  actor,
-  author,
-  comment,
-  expiresAt,
-  isHeld,
-  isRestored,
-  takenFrom,
-}: {
-  readonly actor: Actor | null;
-  readonly author: string;
-  readonly comment: string;
-  readonly expiresAt: number;
-  readonly isHeld?: true | undefined;
-  readonly isRestored?: true | undefined;
-  readonly takenFrom?: string | undefined;
-}): string {
+export function ackText(
+  {
+    actor,
+    author,
+    comment,
+    expiresAt,
+    isHeld,
+    isRestored,
+    takenFrom,
+  }: {
+    readonly actor: Actor | null;
+    readonly author: string;
+    readonly comment: string;
+    readonly expiresAt: number;
+    readonly isHeld?: true | undefined;
+    readonly isRestored?: true | undefined;
+    readonly takenFrom?: string | undefined;
+  },
+  verb = 'acknowledged',
+): string {
   const until = expiresAt === 0 ? '' : ` until ${timeText(expiresAt)}`;
   if (isHeld) return `held under the acknowledgement of ${author}${until}`;
-  const action = takenFrom === undefined ? 'acknowledged' : `taken over from ${takenFrom}`;
+  const action = takenFrom === undefined ? verb : `taken over from ${takenFrom}`;
   return `${isRestored ? 'still acknowledged' : action} by ${author}${channelSuffix(actor)}${until}${comment === '' ? '' : ` (${comment})`}`;
 }
 
@@ -133,7 +152,8 @@ export const unack = defineEvent(
   },
   {
     ...ABOUT_ACK,
-    text: (event) => `${unackText(event)}${otherActorSuffix(event)} [${event.fingerprint}]`,
+    label: ({ isHeld }) => (isHeld ? 'hold ended' : 'unacknowledged'),
+    text: (event) => unackText(event) + otherActorSuffix(event),
     fromTransition: {
       unacknowledged: (
         { ack: { author, isHeld }, actor, cause, fingerprint, labels },
@@ -187,7 +207,8 @@ export function unackText({
 /** A person has asked for the next escalation step of an alert. A `step` event follows when the leader takes the step. */
 export const escalate = defineEvent('escalate', ACK_FIELDS, {
   ...ABOUT_ACK,
-  text: (event) => `${escalateText(event)}${otherActorSuffix(event)} [${event.fingerprint}]`,
+  label: () => 'next step requested',
+  text: (event) => escalateText(event) + otherActorSuffix(event),
   fromTransition: {
     stepRequested: ({ actor, author, fingerprint, labels }, position) => [
       { ...position, what: 'escalate', fingerprint, labels, author, actor },
@@ -222,8 +243,9 @@ export const page = defineEvent(
   { ...ACK_FIELDS, to: z.string() },
   {
     ...ABOUT_ACK,
-    text: (event) =>
-      `${pageText(event)}${actorSuffix(event.actor ?? undefined)} [${event.fingerprint}]`,
+    label: ({ what }) => (what === 'page' ? 'paged' : 'page closed'),
+    shortText: (event) => pageText(event) + namedActorSuffix(event.actor),
+    text: (event) => pageText(event) + actorSuffix(event.actor ?? undefined),
     fromTransition: {
       pageOpened: ({ kind: _kind, ...fields }, position) => [
         { ...position, what: 'page', ...fields },

@@ -6,7 +6,7 @@ import { namesText } from '../../../../projections/on-call/schedules/names-text.
 import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';
-import { actorField, actorSuffix, timeField } from '../event-fields.ts';
+import { actorField, actorSuffix, namedActorSuffix, timeField } from '../event-fields.ts';
 
 /** An override of a schedule was created, or cancelled. */
 export const override = defineEvent(
@@ -33,6 +33,13 @@ export const override = defineEvent(
         return `override ${id}${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${by}`;
       const why = comment === '' ? '' : `: ${comment}`;
       return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} by ${author}${by}${why}`;
+    },
+    label: ({ what }) => (what === 'cancel' ? 'override cancelled' : what),
+    shortText({ actor, author, comment, endsAt, people, startsAt, what }) {
+      if (what === 'cancel')
+        return `override${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${actorSuffix(actor ?? undefined)}`;
+      const why = comment === '' ? '' : `: ${comment}`;
+      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, by ${author}${namedActorSuffix(actor)}${why}`;
     },
     concerns: anySelected,
     fromTransition: {

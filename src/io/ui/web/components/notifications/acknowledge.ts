@@ -7,7 +7,7 @@ import { pastPoint } from '../../core/past.ts';
 import { RequestError, send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
-import { readTitle } from './alert-title.ts';
+import { readTitle } from './read-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
 const NAMED_MAX = 10_000;

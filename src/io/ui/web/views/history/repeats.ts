@@ -1,7 +1,7 @@
-/** Collapses the repeated events of a range into one entry each, and provides the word that labels an entry. */
+/** Collapses the repeated events of a range into one entry each. */
 
 import type { IntakeStatus } from '../../../../api/definitions.ts';
-import { isNamedAfterIntake } from '../../components/notifications/alert-names.ts';
+import { alertName } from '../../components/notifications/alert-names.ts';
 import { counted } from '../../core/counted.ts';
 
 type LastEvent = NonNullable<IntakeStatus['lastEvent']>;
@@ -13,13 +13,18 @@ export interface HistoryEvent {
   readonly at: string | null;
   readonly subject: string;
   readonly text: string;
+  /** The word that labels the event, such as `fired`. A member of an earlier release sends no `label` and no `shortText`. */
+  readonly label?: string;
+  readonly shortText?: string;
   readonly fingerprint?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly value?: number | null;
   readonly group?: string;
   readonly result?: string;
-  readonly cause?: string;
-  /** For an event about a notification: the key of its integration, and the receiver's answer. */
+  /** For a `firing` event: the alerts that an edit has replaced with this alert. */
+  readonly replaces?: readonly string[];
+  /** For an event about a notification: its id, the key of its integration, and the receiver's answer. */
+  readonly notification?: string;
   readonly integration?: string;
   readonly status?: number;
   readonly detail?: string;
@@ -27,15 +32,6 @@ export interface HistoryEvent {
   readonly failingSince?: string;
   /** For a `replaced` event: the id of the notification that is sent instead, or null if there is none. */
   readonly replacedBy?: unknown;
-  /** For a `connection` event: why answers cannot arrive, or null if they arrive again. */
-  readonly problem?: string | null;
-  /** For an `ack` event: a hold has acknowledged the alert, and nobody acted. */
-  readonly isHeld?: true;
-  /** For an `ack` event: the alert has returned, and its earlier acknowledgement applies again. */
-  readonly isRestored?: true;
-  readonly isGone?: boolean;
-  /** For an `ack` event: the former author, if the alert was taken over. */
-  readonly takenFrom?: string;
   readonly id?: string;
   /** For a `definition` event: the kind and the name of the definition, and how it changed. */
   readonly kind?: string;
@@ -48,8 +44,6 @@ export interface HistoryEvent {
   readonly effect?: LastEvent['effect'] | null;
   /** The name of the intake; for a `firing` or `resolved` event of an intake's alert, an object with the summary. */
   readonly intake?: string | { readonly summary: string };
-  /** For an `intakeRefusal`: why the request was refused. */
-  readonly reason?: string;
   /** For a `resolved` event: the person who has closed the alert. */
   readonly closedBy?: { readonly author: string };
   readonly firing?: readonly string[];
@@ -59,9 +53,9 @@ export interface HistoryEvent {
   readonly alerts?: readonly string[];
 }
 
-/** Returns the summary of an intake's alert if the alert has no name of its own, and otherwise undefined. */
-export function summaryAsName({ intake, labels = {} }: HistoryEvent): string | undefined {
-  return (typeof intake === 'object' && isNamedAfterIntake(labels) && intake.summary) || undefined;
+/** Returns the name of the event's alert, as the list of alerts shows it. */
+export function alertNameOf({ intake, labels = {} }: HistoryEvent): string | undefined {
+  return alertName(labels, typeof intake === 'object' ? { summary: intake.summary } : {});
 }
 
 /** The occurrences of one repeated event, newest first. */
@@ -98,15 +92,12 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
   const latest = new Map<string, (typeof runs)[number]>();
   for (const entry of groups) {
     const [, repeats] = entry;
-    const [{ at, closedBy, fingerprint, labels, text, what }] = repeats;
+    const [{ at, closedBy, fingerprint, label, labels, text, shortText = text, what }] = repeats;
     const isOfAlert = labels !== undefined && fingerprint !== undefined && repeats.length <= 2;
-    const detail =
-      what === 'firing' || what === 'resolved'
-        ? (closedBy?.author ?? '')
-        : text.replace(fingerprint ?? '', '');
+    const detail = what === 'firing' || what === 'resolved' ? (closedBy?.author ?? '') : shortText;
     const kind = JSON.stringify([
-      wordOf(repeats[0]),
-      summaryAsName(repeats[0]) ?? labels?.['alertname'],
+      label ?? what,
+      alertNameOf(repeats[0]),
       labels?.['severity'],
       detail,
     ]);
@@ -152,62 +143,11 @@ function keyOf({
   return [what, subject, result, group ?? text, firing.length, resolved.length, unrecovered.length];
 }
 
-const WORDS: Readonly<Record<string, string>> = {
-  firing: 'fired',
-  retry: 'failed',
-  rejected: 'refused',
-  unknown: 'uncertain',
-  accepted: 'unconfirmed',
-  dropped: 'given up',
-  cancel: 'override cancelled',
-  replaced: 'given up',
-  silence: 'silenced',
-  expired: 'silence ended',
-  config: 'configured',
-  ack: 'acknowledged',
-  unack: 'unacknowledged',
-  escalate: 'next step requested',
-  page: 'paged',
-  close: 'page closed',
-  intakeEvent: 'received',
-  intakeRefusal: 'refused',
-  step: 'escalated',
-  paused: 'escalation paused',
-  resumed: 'escalation resumed',
-  moved: 'escalation moved',
-  stopped: 'escalation ended',
-};
-
-/** The words for the causes that end an alert without a recovery. */
-const ENDINGS: Readonly<Record<string, string>> = {
-  replaced: 'replaced',
-  closed: 'closed',
-  expired: 'expired',
-  'page expired': 'expired',
-  'series forgotten': 'expired',
-  'check changed': 'ended',
-  released: 'ended',
-};
-
-/** Returns the word that labels an event, such as `fired`. A kind that `WORDS` lacks is labelled with its own name. */
-export function wordOf(event: HistoryEvent): string {
-  const { cause, change, isHeld, isRestored, otherName, problem, result, takenFrom, what } = event;
-  if (what === 'ack' && isHeld) return 'held';
-  if (what === 'unack' && isHeld) return 'hold ended';
-  if (what === 'ack' && takenFrom !== undefined && !isRestored) return 'taken over';
-  if (event.closedBy !== undefined) return 'closed';
-  if (what === 'resolved') return ENDINGS[cause ?? ''] ?? what;
-  if (what === 'definition') return otherName === undefined ? (change ?? what) : 'renamed';
-  if (what === 'obstacle') return event.isGone ? 'reachable' : 'unreachable';
-  if (what === 'connection') return problem === null ? 'reconnected' : 'disconnected';
-  const kind = what === 'outcome' ? (result ?? what) : what;
-  return WORDS[kind] ?? kind;
-}
-
 /** Counts the occurrences in words, such as `fired 14 times, resolved 13 times`. */
 export function timesText(repeats: Repeats): string {
   const counts = new Map<string, number>();
-  for (const word of repeats.map(wordOf).sort()) counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const word of repeats.map(({ label, what }) => label ?? what).sort())
+    counts.set(word, (counts.get(word) ?? 0) + 1);
   return [...counts]
     .map(([word, count]) => `${word} ${count === 1 ? 'once' : counted(count, 'time')}`)
     .join(', ');

@@ -1,74 +1,39 @@
-/** Describes the events of the History view for a person, without the ids and counters that only tools need. */
+/** Describes the events of the History view for a person, with the channels, numbers and times in the form that the page uses. */
 
 import { failureReason } from '../../../../lib/text/failure-text.ts';
 import { channelName } from '../../core/integrations.ts';
 import { numberText } from '../../core/numbers.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
 import { effectText } from '../definitions/intakes/words.ts';
-import { acceptedText, contentOf, groupText, integrationSuffix } from './messages.ts';
-import { summaryAsName, type HistoryEvent } from './repeats.ts';
+import { alertNameOf, type HistoryEvent } from './repeats.ts';
 
 /** Returns the name that an entry begins with: an alert, a receiver, a definition, or whoever acted. */
 export function nameOf(event: HistoryEvent): string {
-  const { integration, labels, name, subject, what } = event;
+  const { integration, name, subject, what } = event;
   if (what === 'intakeEvent') return subject;
   if (integration?.includes('/')) return integration.slice(0, integration.lastIndexOf('/'));
-  return (
-    summaryAsName(event) ??
-    labels?.['alertname'] ??
-    (what === 'definition' ? name : undefined) ??
-    subject
-  );
+  return alertNameOf(event) ?? (what === 'definition' ? name : undefined) ?? subject;
 }
 
 /** Returns the text that follows the name, for one event. */
 export function textOf(event: HistoryEvent): string {
-  const { cause, change = '', group, id, otherName, result, text, what } = event;
-  // Drop the beginning of the text, because the entry already says what happened, and both names of a rename.
-  if (what === 'definition')
-    return text
-      .slice((otherName === undefined ? change : `${change} by renaming ${otherName}`).length)
-      .replace(/^[:,]? /, '')
-      .replace(/^actor: /, 'by ');
-  if (what === 'intakeEvent') {
-    const { action = 'trigger', effect } = event;
-    const did = effect ? effectText({ action, effect }) : `sent the event “${action}”`;
-    return `${did} (ID ${id})`;
-  }
-  if (what === 'intakeRefusal') return `sent a request that Tocsin refused: ${event.reason}`;
-  if (event.closedBy !== undefined) return `by ${event.closedBy.author}`;
-  if (what === 'accepted') return acceptedText(event);
-  if (what === 'replaced') {
-    const why =
-      cause === 'newer decision' ? 'the notification is no longer due' : text.split(': ')[1];
-    return `will not get ${contentOf(event)}: ${why}${integrationSuffix(event)}`;
-  }
-  if (what === 'outcome') {
-    if (result === 'delivered') return `got ${contentOf(event)}${integrationSuffix(event)}`;
-    const verb = { rejected: 'refused', unknown: 'may have got' }[result ?? ''] ?? 'did not get';
-    return `${verb} ${contentOf(event)} (${reasonOf(event)})${integrationSuffix(event)}`;
-  }
-  if (what === 'firing' && typeof event.value === 'number' && text.startsWith('value '))
-    return `value ${numberText(event.value)}`;
-  // The entry links to its alert or silence, so the text needs no id.
-  let plain = text.replace(/ \[[0-9a-f]{16}\]$/, '');
-  // The entry may already begin with the summary.
-  const summary = summaryAsName(event);
-  if (summary !== undefined) plain = plain.replace(`: ${JSON.stringify(summary)}`, '');
-  // The entry already begins with the word.
-  if (what === 'ack') plain = plain.replace(/^acknowledged /, '');
-  if (what === 'override') plain = plain.replace(`, override ${id} by `, ', by ');
-  // These events name their author, and the Cluster view has the address of the request.
-  if (what === 'ack' || what === 'override' || what === 'page')
-    plain = plain.replace(/, actor: address \S+?(?=: |$)/, '');
-  if (id !== undefined)
-    plain = plain
-      .replace(`, silence ${id}`, '')
-      .replace(`silence ${id}: `, '')
-      .replace(` ${id}`, '');
-  if (group !== undefined)
-    plain = plain.replace(group.replace(/^\d+ /, ''), () => groupText(group));
-  return inPageZone(plain);
+  const {
+    action = 'trigger',
+    effect,
+    id,
+    integration = '',
+    text,
+    shortText = text,
+    value,
+    what,
+  } = event;
+  if (what === 'intakeEvent')
+    return `${effect ? effectText({ action, effect }) : `sent the event “${action}”`} (ID ${id})`;
+  if (what === 'firing' && typeof value === 'number' && event.replaces === undefined)
+    return `value ${numberText(value)}`;
+  if (event.notification === undefined) return inPageZone(shortText);
+  const channel = channelName(integration);
+  return channel === '' ? shortText : `${shortText} · ${channel}`;
 }
 
 /**

@@ -2,45 +2,28 @@
 
 import type { ListedPolicy } from '../../../../../api/routing.ts';
 import type { Story } from '../../../../../api/stories.ts';
+import { receiverText } from '../../../core/integrations.ts';
 import { capitalized } from '../../../core/plain-text.ts';
 
 type Answer = NonNullable<Story['whyNot']>;
 
-/** The server's terms, each with the words that the web interface uses. */
-const WORDS: readonly (readonly [RegExp, string])[] = [
-  [/, with entry \d+.*$/, ''],
-  [/^no route leads there: /, 'no route of this alert leads there; '],
-  [/has no (integration|channel)s$/, 'has no channel'],
-  [/\((subscription [^)]*)\)/g, 'the $1'],
-  [
-    /waits for (group_wait or for )?the next tick of its group/,
-    'waits for the next message of its group',
-  ],
-  [/^(the alert is .*?silence) [0-9a-f-]{36}/, '$1'],
-];
-
-/** Returns the text of a blocker in the words of the web interface. It can follow "was not notified: ". */
-export function plainText(kind: string | undefined, text: string): string {
-  const reason = kind === 'withheld' ? text.replace(/^[^:]*: /, '') : text;
-  return WORDS.reduce((all, [term, words]) => all.replace(term, words), reason);
-}
-
 /**
- * Returns the sentences that answer why `receiver` was not paged. `policies` are the policies of the alert, and
- * `isPerson` says whether the name is a person's.
+ * Returns the sentences that answer why `receiver` was not paged. `receivers` and `policies` belong to the alert, and
+ * `isPerson` says whether `receiver` is a person.
  */
 export function whyNotSentences(
-  { kind, receiver, text }: Answer,
+  { kind, receiver, text, shortText: why = text }: Answer,
+  receivers: readonly string[],
   policies: readonly ListedPolicy[],
   isPerson: boolean,
 ): readonly string[] {
-  const plain = plainText(kind, text);
-  if (kind === 'notified') return [`${plain.replace(/^the receiver/, () => receiver)}.`];
-  if (kind === 'not known') return [`${capitalized(plain)}.`];
+  if (kind === 'notified') return [`${receiver} was ${why}.`];
+  if (kind === 'not known') return [`${capitalized(why)}.`];
   const subject = `${receiver} was not ${isPerson ? 'paged' : 'notified'}`;
-  if (isPerson && kind === 'no route' && policies.length === 0)
-    return [`${subject}: this alert has no policy, and ${plain.replace(/^.*?; the alert /, '')}.`];
-  const why = plain.replace(`${receiver} was not reached: `, '');
+  if (isPerson && kind === 'no route' && policies.length === 0) {
+    const names = receivers.map(receiverText).join(', ') || 'nobody';
+    return [`${subject}: this alert has no policy, and goes to ${names}.`];
+  }
   if (kind !== 'not reached') return [`${subject}: ${why}.`];
   // The server names the next step whose rotation lists the person, even if that step will page a colleague.
   const isOnCall = policies.some(({ steps }) =>

@@ -90,15 +90,15 @@ function Answer({ fingerprint, groups, name, routing, since }: AnswerProps) {
   );
   if (problem !== null) return <Problem message={problem} onRetry={refresh} />;
   if (value === null) return <p class="soft">Reading the history…</p>;
-  const answer = value.stories[0]?.whyNot;
-  if (!answer) return <p>Nothing is recorded about this alert.</p>;
+  const [story] = value.stories;
+  if (!story?.whyNot) return <p>Nothing is recorded about this alert.</p>;
   const policies = routing.escalations.filter((each) =>
     groups.some(({ policy }) => policy === each.name),
   );
   const isPerson = recipientsOf(routing).get(name)?.isPerson === true;
   return (
     <>
-      {whyNotSentences(answer, policies, isPerson).map((sentence, index) => (
+      {whyNotSentences(story.whyNot, story.receivers, policies, isPerson).map((sentence, index) => (
         <p key={sentence} class={index === 0 ? undefined : 'soft'}>
           {inPageZone(sentence)}
         </p>

@@ -25,7 +25,6 @@ import { capitalized } from '../../../core/plain-text.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { AckTerms } from '../actions/acks.tsx';
-import { plainText } from './why-not-text.ts';
 import { isOfGroup, runsOf, type Run } from './why-steps.ts';
 
 export function Why({ value, problem }: Data<ExplanationAnswer>) {
@@ -218,7 +217,7 @@ function Outcome({ alert, group }: GroupStoryProps) {
     default:
       return (
         <>
-          Not notified: {receiver}; <bdi>{inPageZone(plainText(blocker.kind, blocker.text))}</bdi>
+          Not notified: {receiver}; <bdi>{inPageZone(blocker.shortText ?? blocker.text)}</bdi>
         </>
       );
   }
