@@ -99,9 +99,9 @@ describe('a report', () => {
   test('lists deferred alerts among those of which nobody was notified', async () => {
     const text = await reported(storm(), 'md');
     expect(notNotifiedIn(text)).toEqual([
-      `| 00:00:10 – 00:01:00 | all | Hi s.2 | ${WHY}; the breach ended, and nobody was notified | 1 breach |`,
-      `| 00:00:10 – 00:02:00 | all | Hi s.3 | ${WHY}; fired when capacity was free | 1 breach |`,
-      `| from 00:00:10 on | all | Hi s.4 | ${WHY}; not fired by the end of the range | 1 breach |`,
+      `| 00:00:10 – 00:01:00 | all | Hi on s.2 | ${WHY}; the breach ended, and nobody was notified | 1 breach |`,
+      `| 00:00:10 – 00:02:00 | all | Hi on s.3 | ${WHY}; fired when capacity was free | 1 breach |`,
+      `| from 00:00:10 on | all | Hi on s.4 | ${WHY}; not fired by the end of the range | 1 breach |`,
     ]);
     expect(text).toContain('| alerts held back | 3 |');
   });
@@ -119,7 +119,7 @@ describe('a report', () => {
   test('ends a deferral with the reload that removes its check', async () => {
     const rows = notNotifiedIn(await reported(apply(storm(), 3, 50, 'Other').at('4:00'), 'md'));
     expect(rows.at(-1)).toMatch(
-      /00:00:10 – 00:03:00 .* Hi s.4 .* a reload changed or removed its check/,
+      /00:00:10 – 00:03:00 .* Hi on s.4 .* a reload changed or removed its check/,
     );
   });
 });

@@ -260,7 +260,9 @@ test('a report has the time that an alert was pending before its range, and the 
 
   await report({ directory: await recorded(DESK), range, output: 'md' }, { stdout, stderr });
 
-  expect(stdout.text).toContain('| ErrorRatio | shopteam | 21s | for 20s, group wait 1.0s |');
+  expect(stdout.text).toContain(
+    '| ErrorRatio on dc=lisbon | shopteam | 21s | for 20s, group wait 1.0s |',
+  );
   expect(stdout.text).toMatch(/When it last fired: step: .*; failed: shop.lisbon.node1.failed = 9/);
 });
 

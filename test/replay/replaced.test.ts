@@ -56,7 +56,7 @@ it('`--why-not` names the successor of an alert that was replaced before its not
 it('`report` links both alerts', async () => {
   const folder = await edited();
   expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain(
-    'Load web, replaced by Load db at',
+    'Load on a team=web, replaced by Load on a team=db at',
   );
   const json = await ask(reportCommand, folder, '-o', 'json');
   expect(reportSchema.parse(JSON.parse(json.text)).alerts).toMatchObject([

@@ -46,7 +46,7 @@ describe('a report of a staged incident', () => {
     expect(code).toBe(0);
     const notified = rowsOf(text, 'Who was notified');
     expect(notified[0]).toBe(
-      '| 03:05:40 | web-pager | HighCpu servers.web-07.cpu | first notification | 1 |',
+      '| 03:05:40 | web-pager | HighCpu on servers.web-07.cpu | first notification | 1 |',
     );
     expect(notified[2]).toBe('| 03:14:39 | web-pager | DatacenterDown | first notification | 41 |');
     const held = rowsOf(text, 'Who was not notified,');

@@ -104,7 +104,7 @@ describe('the story of an alert', () => {
     expect(lines).toMatchInlineSnapshot(`
       [
         "HighCpu{series="servers.a.cpu", team="web"}  fired 2026-01-05T00:00:15.000Z, resolved 2026-01-05T00:03:00.000Z  [5b7e528e099d90c5]",
-        "  CPU at 99 %",
+        "  HighCpu on servers.a.cpu: CPU at 99 %",
         "  00:00:05.000                 #4       99 is above 90",
         "  00:00:15.000                 #5       fires",
         "  00:00:17.000 – 00:00:59.932  #8       web not reached: 503 (33 tries of 5 notifications)",
@@ -130,7 +130,7 @@ describe('the story of an alert', () => {
     expect(lines).toMatchInlineSnapshot(`
       [
         "HighCpu{series="servers.a.cpu", team="web"}  fired 2026-01-05T00:00:15.000Z, still fires  [5b7e528e099d90c5]",
-        "  CPU at 99 %",
+        "  HighCpu on servers.a.cpu: CPU at 99 %",
         "  00:00:05.000                 #5       99 is above 90",
         "  00:00:15.000                 #6       fires",
         "  00:00:17.000 – 00:00:57.000  #7       web not notified: inhibited by DatacenterDown  ×5",
@@ -219,9 +219,13 @@ describe('the story of an alert', () => {
   test('has the newest reading in its summary, also once the alert is forgotten', async () => {
     const desk = new Desk({ config: WEB }).reading('servers.a.cpu', 92);
     desk.at('1:00').reading('servers.a.cpu', 100);
-    expect((await explained(desk, 'HighCpu')).lines[1]).toBe('  CPU at 100 %');
+    expect((await explained(desk, 'HighCpu')).lines[1]).toBe(
+      '  HighCpu on servers.a.cpu: CPU at 100 %',
+    );
     desk.at('2:00').reading('servers.a.cpu', 1).at('1:00:00');
-    expect((await explained(desk, 'HighCpu')).lines[1]).toBe('  CPU at 100 %');
+    expect((await explained(desk, 'HighCpu')).lines[1]).toBe(
+      '  HighCpu on servers.a.cpu: CPU at 100 %',
+    );
   });
 
   test('says that a resolved alert is pending again', async () => {
@@ -313,7 +317,7 @@ describe('the story of an alert', () => {
     expect(lines.slice(0, 4)).toEqual([
       expect.stringMatching(/^\*\*HighCpu\{series=.* fired 2026-01-05T00:00:15\.000Z, .*\*\*$/),
       '',
-      '- CPU at 99 %',
+      '- HighCpu on servers.a.cpu: CPU at 99 %',
       '- 00:00:05.000 #4 99 is above 90',
     ]);
   });

@@ -21,7 +21,8 @@ import { InstantNode } from '../support/instant-node.ts';
 import { Week, type Alert } from './week.ts';
 
 const INTAKES = `intakes: [{name: zabbix, key: ${KEY}, close_after: 8m, routes: [{escalation: ops}]}]`;
-const CHECKS = "checks: [{name: DiskFull, series: '*.disk', above: 95}]";
+const CHECKS =
+  "checks: [{name: DiskFull, series: '*.disk', above: 95, annotations: {summary: Too much}}]";
 
 const alert = (labels: Alert['labels']): Alert => ({
   labels,
@@ -147,7 +148,7 @@ test.each(CASES)('$title: $sentence', async (each) => {
   expect(first?.split(/: | \| |\n/)[0]).toBe(`[FIRING:1] ${title}`);
   expect(last).toContain(`[${ending.toUpperCase()}] ${title}`);
 
-  expect(pages[0]?.split(/to acknowledge |: (?=Too|Value)| Acknowledge as/)[1]).toBe(title);
+  expect(pages[0]?.split(/to acknowledge |: (?=Too much)| Acknowledge as/)[1]).toBe(title);
   expect(pages[1]).toContain(sentence);
 
   const events = timelineOf(batches).filter(({ what }) => what === 'firing' || what === 'resolved');

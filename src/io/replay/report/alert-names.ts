@@ -43,7 +43,7 @@ export class AlertNames {
   }
 
   /**
-   * Lists alerts briefly: `InstanceDown ×12, HighCpu web-07`. `omitted` is the number of further alerts that are not in
+   * Lists alerts briefly: `InstanceDown ×12, HighCpu on web-07`. `omitted` is the number of further alerts that are not in
    * `fingerprints`.
    */
   all(fingerprints: readonly string[], omitted = 0): string {

@@ -48,14 +48,14 @@ export function storyText(story: Story, options: TextOptions): readonly string[]
   ];
 }
 
-/** Returns a line with the alert's title and summary, as in a message. Returns no line if it would only repeat the heading. */
-function problemLines(story: Story): readonly string[] {
-  const { description = '', summary = description } = story.annotations;
-  const title = alertTitle(labelsFrom(Object.entries(story.labels)), story.annotations);
+/** Returns a line with the alert's title and summary, as in a message. An alert without a summary gets no line. */
+function problemLines({ annotations, labels }: Story): readonly string[] {
+  const { description = '', summary = description } = annotations;
+  if (summary === '') return [];
+  const title = alertTitle(labelsFrom(Object.entries(labels)), annotations);
   const text = withoutStatusTag(summary).replace(/\s+/g, ' ');
   // The title of an intake's alert usually begins with the summary.
-  const line = title.startsWith(text) ? title : `${title}: ${text}`;
-  return line === nameOf(story) ? [] : [`  ${printable(line)}`];
+  return [`  ${printable(title.startsWith(text) ? title : `${title}: ${text}`)}`];
 }
 
 function valueLines(when: string, evaluation: Story['whenFired']): readonly string[] {
