@@ -252,7 +252,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByRole('dialog').getByText(labels.note).waitFor();
     await expectUsable(page);
     await page.getByRole('button', { name: '2h' }).click();
-    await expectMessage(page, 'Tap (note=<b>"a\\b"</b>) is silenced for 2h.');
+    await expectMessage(page, 'Tap on note=<b>"a\\b"</b> is silenced for 2h.');
     expect(await silenced()).toEqual([expect.objectContaining({ labels })]);
     await page.getByRole('button', { name: 'Undo' }).click();
     await expect.poll(silenced).toEqual([]);

@@ -13,7 +13,7 @@ import {
 import { titleOf } from '../../src/io/ui/web/components/notifications/alert-title.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { Projection } from '../../src/projections/projection.ts';
-import { INITIAL_STATE } from '../../src/projections/state.ts';
+import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { KEY } from '../http/tocsin/intake-desk.ts';
 import { ask } from '../replay/incident.ts';
@@ -164,5 +164,7 @@ test.each(CASES)('$title: $sentence', async (each) => {
   expect(problem?.trim().split(': ')[0]).toBe(title);
   expect(heading).toContain(`, ${ending} 2024-`);
 
-  expect((await ask(reportCommand, folder)).text).toContain(`${title}, ${ending} 03:0`);
+  expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain(
+    `**${title}, ${ending} 2024-`,
+  );
 });
