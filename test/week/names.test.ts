@@ -14,6 +14,7 @@ import { titleOf } from '../../src/io/ui/web/components/notifications/alert-titl
 import { encodeBatch } from '../../src/log/codec.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { KEY } from '../http/tocsin/intake-desk.ts';
 import { ask } from '../replay/incident.ts';
@@ -118,6 +119,9 @@ async function play({ begins, ends }: Case) {
   for (const [i, { value }] of fold.mock.results.entries())
     if (value.ok)
       batches[value.index - 1] = { at: value.at, commands: fold.mock.calls[i]?.[0] ?? [] };
+  // The node starts at the newest reducer version, but a log has to switch to that version.
+  const { at, commands } = batches[0] as Batch;
+  batches[0] = { at, commands: [{ kind: 'reducers', version: REDUCERS_MAX }, ...commands] };
   return {
     messages: lines
       .filter(({ channel, to }) => to === 'ana' && channel.startsWith('ntfy'))
