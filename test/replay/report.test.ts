@@ -48,7 +48,9 @@ describe('a report of a staged incident', () => {
     expect(notified[0]).toBe(
       '| 03:05:40 | web-pager | HighCpu on servers.web-07.cpu | first notification | 1 |',
     );
-    expect(notified[2]).toBe('| 03:14:39 | web-pager | DatacenterDown | first notification | 41 |');
+    expect(notified[2]).toBe(
+      '| 03:14:39 | web-pager | DatacenterDown on dc=fra | first notification | 41 |',
+    );
     const held = rowsOf(text, 'Who was not notified,');
     expect(held[0]).toMatch(/ops-chat \| InstanceDown ×12 \| inhibited by DatacenterDown/);
     expect(held[1]).toMatch(/silence 2a6e1f00 of ben \(Known: rack 12 has no power\)/);
