@@ -33,11 +33,11 @@ const SHARED_CHUNK = {
 
 /**
  * Puts the small helpers that several views load on demand into one file. Each helper would otherwise cost a request,
- * and its file name would be listed in the first load.
+ * and its file name would be listed in the first load. `core/diff.ts` stays out, because few visits need its library.
  */
 const HELPERS_CHUNK = {
   name: 'helpers',
-  test: /[\\/]web[\\/](?:core[\\/].*|components[\\/].*|views[\\/]definitions[\\/]\w+)\.ts$/,
+  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/].*|views[\\/]definitions[\\/]\w+)\.ts$/,
   minShareCount: 2,
 };
 
