@@ -8,7 +8,7 @@ import { waitingForAuthor } from '../../components/account/author.tsx';
 import type { IconName } from '../../components/icon.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { acknowledge, mayAcknowledge } from '../../components/notifications/acknowledge.ts';
-import { alertName, isNamedAfterIntake } from '../../components/notifications/alert-names.ts';
+import { alertName } from '../../components/notifications/alert-names.ts';
 import { missingScopeMessage } from '../../core/access.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
@@ -159,7 +159,7 @@ function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
     return alerts.map((alert): Subject => {
       const { annotations, fingerprint, labels } = alert;
       const title = alertName(labels, annotations) || 'Alert';
-      const summary = isNamedAfterIntake(labels) ? '' : annotations['summary'];
+      const summary = annotations['summary'] === title ? '' : annotations['summary'];
       const textOf = (isVarying: boolean): string =>
         Object.entries(labels)
           .filter(

@@ -203,12 +203,11 @@ function groupName(by: string, value: string): string {
 }
 
 function summaryOf(
-  { alert: { annotations, labels } }: Row,
+  { alert: { annotations }, name }: Row,
   details?: AlertDetails,
 ): string | undefined {
   // The summary of an intake's alert is the name of the row already.
-  if (isNamedAfterIntake(labels) && annotations['summary'])
-    return annotations['description'] || annotations['source'];
+  if (name === annotations['summary']) return annotations['description'] || annotations['source'];
   return (
     annotations['summary'] ||
     annotations['message'] ||

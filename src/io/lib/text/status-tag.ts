@@ -1,6 +1,0 @@
-/** Removes the status from a sender's summary. This file has no imports, because the browser's first load includes it. */
-
-/** Removes a tag such as `[FIRING:2]`, with which Alertmanager and Grafana begin a title. A later message would contradict the tag. */
-export function withoutStatusTag(summary: string): string {
-  return summary.replace(/^\[FIRING(?::\d+)?(?:, RESOLVED:\d+)?\] +(?=\S)/, '');
-}
