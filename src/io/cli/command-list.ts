@@ -26,7 +26,7 @@ export const GROUPS = {
   migrate: 'Move from another alerter:',
 } as const;
 
-interface ListedCommand {
+export interface ListedCommand {
   readonly group: keyof typeof GROUPS;
   readonly description: string;
   readonly load: (io: Io, exit: Exit) => Promise<Command>;

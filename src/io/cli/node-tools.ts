@@ -4,76 +4,21 @@
  */
 
 import { PassThrough, Readable, Writable } from 'node:stream';
-import { CommanderError, type Command } from 'commander';
+import { CommanderError } from 'commander';
 import type { ToolLine } from '../api/history.ts';
 import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
-import { COMMANDS } from './command-list.ts';
+import { COMMANDS, type ListedCommand } from './command-list.ts';
 import { NODE_FLAGS } from './history/node-flags.ts';
 import { withAges } from './shared/ages.ts';
 import { withListAliases } from './shared/aliases.ts';
-import type { CommandIo, Terminals } from './shared/command-io.ts';
+import type { Terminals } from './shared/command-io.ts';
 import { withSubcommands } from './shared/subcommands.ts';
 
-interface Tool {
-  readonly load: (io: CommandIo) => Promise<Command>;
-  /** Inserts the data directory into `args`, at the position where the tool expects it. */
-  readonly onData: (args: readonly string[], directory: string) => readonly string[];
-}
+export const NODE_TOOLS: ReadonlySet<string> = new Set(Object.keys(NODE_FLAGS));
 
-const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
-  [
-    'replay',
-    {
-      load: async (io) => (await import('./history/replay.ts')).replayCommand(io),
-      onData: (args, directory) => [directory, ...args],
-    },
-  ],
-  [
-    'explain',
-    {
-      load: async (io) => (await import('./history/explain.ts')).explainCommand(io),
-      onData: (args, directory) => [directory, ...args],
-    },
-  ],
-  [
-    'message',
-    {
-      load: async (io) => (await import('./history/message.ts')).messageCommand(io),
-      onData: (args, directory) => [directory, ...args],
-    },
-  ],
-  [
-    'noise',
-    {
-      load: async (io) => (await import('./history/noise.ts')).noiseCommand(io),
-      onData: (args, directory) => [directory, ...args],
-    },
-  ],
-  [
-    'config',
-    {
-      load: async (io) => (await import('./history/config.ts')).configCommand(io),
-      onData: ([verb = '', ...args], directory) => [verb, directory, ...withAges(args)],
-    },
-  ],
-  [
-    'report',
-    {
-      load: async (io) => (await import('./history/report.ts')).reportCommand(io),
-      onData: (args, directory) => [directory, ...args],
-    },
-  ],
-  [
-    'snapshot',
-    {
-      load: async (io) => (await import('./snapshot/snapshot.ts')).snapshotCommand(io),
-      onData: ([verb = '', ...args], directory) => [verb, directory, ...withAges(args)],
-    },
-  ],
-]);
-
-export const NODE_TOOLS: ReadonlySet<string> = new Set(TOOLS.keys());
+/** The tools whose first argument is a subcommand, as in `tocsin config show`. */
+const TOOLS_WITH_SUBCOMMANDS: ReadonlySet<string> = new Set(['config', 'snapshot']);
 
 export interface ToolNode {
   readonly directory: string;
@@ -89,9 +34,9 @@ export interface ToolNode {
  * the response, never thrown.
  */
 export function runTool([name = '', ...args]: readonly string[], node: ToolNode): Response {
-  const tool = TOOLS.get(name);
+  const tool = NODE_TOOLS.has(name) ? COMMANDS[name] : undefined;
   if (tool === undefined) {
-    const known = [...TOOLS.keys()].join(', ');
+    const known = [...NODE_TOOLS].join(', ');
     return Response.json(`a node can run ${known}, but not ${JSON.stringify(name)}`, {
       status: 400,
     });
@@ -126,11 +71,22 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     const hint = 'tocsin status lists the members; ask another member with --url';
     io.stderr.write(`warning: the newest events may be missing: ${whyBehind} (hint: ${hint})\n`);
   }
-  void exitOf(name, tool, tool.onData(args, directory), io).then((exit) => {
+  void exitOf(tool, withDirectory(name, args, directory), io).then((exit) => {
     lines.end(`${JSON.stringify({ exit } satisfies ToolLine)}\n`);
   });
   const body = Readable.toWeb(lines) as ReadableStream<Uint8Array>;
   return new Response(body, { headers: { 'Content-Type': 'application/x-ndjson' } });
+}
+
+/** Inserts the data directory into `args`, at the position where the tool expects it. */
+function withDirectory(
+  name: string,
+  args: readonly string[],
+  directory: string,
+): readonly string[] {
+  if (!TOOLS_WITH_SUBCOMMANDS.has(name)) return [directory, ...args];
+  const [subcommand = '', ...rest] = args;
+  return [subcommand, directory, ...withAges(rest)];
 }
 
 /** Returns whether an argument is a flag. An age such as `-2h` is not. */
@@ -145,19 +101,18 @@ function isAllowed(arg: string, flags: readonly string[]): boolean {
 }
 
 async function exitOf(
-  name: string,
-  { load }: Tool,
+  { description, load }: ListedCommand,
   args: readonly string[],
   terminals: Terminals,
 ): Promise<ExitCode> {
   const { stderr, stdout } = terminals;
   let exit: ExitCode = EXIT.ok;
-  const finish = (code: ExitCode): void => {
-    exit = code;
+  const finish = (code: number): void => {
+    exit = code as ExitCode;
   };
   try {
-    const command = withListAliases(await load({ ...terminals, finish }));
-    command.description(COMMANDS[name]?.description ?? '');
+    const command = withListAliases(await load({ ...terminals, finish }, finish));
+    command.description(description);
     for (const each of withSubcommands(command)) {
       each.exitOverride().configureOutput({
         writeOut: (text) => void stdout.write(text),

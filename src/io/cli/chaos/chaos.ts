@@ -19,7 +19,7 @@ import { runChaos, type ChaosOptions } from './run.ts';
 import { exitOf } from './report.ts';
 import { verdictLines } from './print.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { env } from '../shared/environment.ts';
+import { envOption } from '../shared/environment.ts';
 import { Output } from '../shared/render-output.ts';
 
 const CHAOS_FORMATS = ['table', 'json'] as const;
@@ -44,74 +44,50 @@ const PER_SECOND_MAX = 100_000;
 const SEED_MAX = 2 ** 31 - 1;
 
 export function chaosCommand(io: CommandIo): Command {
-  return new Command('chaos')
-    .addOption(
-      env(new Option('--nodes <count>', 'number of members in the cluster'))
-        .default(3)
-        .argParser((text) => wholeNumber(text, 1, NODES_MAX)),
+  const command = new Command('chaos').addHelpText('after', HELP);
+  const options = [
+    envOption('--nodes <count>', 'number of members in the cluster')
+      .default(3)
+      .argParser((text) => wholeNumber(text, 1, NODES_MAX)),
+    envOption('--for <duration>', 'how long to apply load and faults')
+      .default(60_000, '1m')
+      .argParser(duration),
+    envOption('--every <duration>', 'average time between faults')
+      .default(8_000, '8s')
+      .argParser(duration),
+    envOption(
+      '--faults <kinds>',
+      `kinds of faults to inject, separated by commas: any of ${FAULT_KINDS.join(', ')}; or none`,
     )
-    .addOption(
-      env(new Option('--for <duration>', 'how long to apply load and faults'))
-        .default(60_000, '1m')
-        .argParser(duration),
+      .default(FAULT_KINDS, 'all')
+      .argParser(faultKinds),
+    envOption(
+      '--seed <number>',
+      'random seed; give the seed of an earlier run to repeat its faults',
     )
-    .addOption(
-      env(new Option('--every <duration>', 'average time between faults'))
-        .default(8_000, '8s')
-        .argParser(duration),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--faults <kinds>',
-          `kinds of faults to inject, separated by commas: any of ${FAULT_KINDS.join(', ')}; or none`,
-        ),
-      )
-        .default(FAULT_KINDS, 'all')
-        .argParser(faultKinds),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--seed <number>',
-          'random seed; give the seed of an earlier run to repeat its faults',
-        ),
-      )
-        .default(undefined, 'random')
-        .argParser((text) => wholeNumber(text, 0, SEED_MAX)),
-    )
-    .addOption(
-      env(new Option('--dir <dir>', 'directory for the data of the members; must be empty'))
-        .default(undefined, 'a new temporary directory')
-        .argParser(notEmpty),
-    )
-    .addOption(
-      env(
-        new Option('--keep', 'keep the data of the members even if the run finds no problem'),
-      ).default(false),
-    )
-    .addOption(
-      env(new Option('--alerts <rate>', 'new alerts pushed per second'))
-        .default(20)
-        .argParser((text) => wholeNumber(text, 1, PER_SECOND_MAX)),
-    )
-    .addOption(
-      env(new Option('--readings <rate>', 'readings sent as carbon lines per second'))
-        .default(500)
-        .argParser((text) => wholeNumber(text, 0, PER_SECOND_MAX)),
-    )
-    .addOption(
-      env(
-        new Option('--storm', 'every 20 s, add 500 silences and fire 2,000 alerts at once'),
-      ).default(false),
-    )
-    .addOption(
-      new Option('-o, --output <format>', 'format of the report')
-        .choices(CHAOS_FORMATS)
-        .default('table'),
-    )
-    .addHelpText('after', HELP)
-    .action(async (flags: Flags) => io.finish(await chaos(flags, io)));
+      .default(undefined, 'random')
+      .argParser((text) => wholeNumber(text, 0, SEED_MAX)),
+    envOption('--dir <dir>', 'directory for the data of the members; must be empty')
+      .default(undefined, 'a new temporary directory')
+      .argParser(notEmpty),
+    envOption('--keep', 'keep the data of the members even if the run finds no problem').default(
+      false,
+    ),
+    envOption('--alerts <rate>', 'new alerts pushed per second')
+      .default(20)
+      .argParser((text) => wholeNumber(text, 1, PER_SECOND_MAX)),
+    envOption('--readings <rate>', 'readings sent as carbon lines per second')
+      .default(500)
+      .argParser((text) => wholeNumber(text, 0, PER_SECOND_MAX)),
+    envOption('--storm', 'every 20 s, add 500 silences and fire 2,000 alerts at once').default(
+      false,
+    ),
+    new Option('-o, --output <format>', 'format of the report')
+      .choices(CHAOS_FORMATS)
+      .default('table'),
+  ];
+  for (const option of options) command.addOption(option);
+  return command.action(async (flags: Flags) => io.finish(await chaos(flags, io)));
 }
 
 const HELP = `

@@ -5,7 +5,7 @@
  * an editor can jump to. The summary goes to stdout.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
 import type { ReadConfig } from '../../config/read.ts';
@@ -17,8 +17,9 @@ import { checkOwnerCommand } from './check-owner.ts';
 import { checkRoutesCommand } from './check-routes.ts';
 import { checkShardsCommand } from './check-shards.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { toggle } from '../shared/environment.ts';
+import { toggleOption } from '../shared/environment.ts';
 import { Output } from '../shared/render-output.ts';
+import { outputOption } from '../shared/render-table.ts';
 
 const CHECK_FORMATS = ['text', 'json'] as const;
 
@@ -43,16 +44,12 @@ export function checkCommand(io: CommandIo): Command {
   const config = new Command('config')
     .description('validate a configuration file and report all problems')
     .argument('<file>', 'configuration file, in the format of Tocsin or of Alertmanager')
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(CHECK_FORMATS).default('text'),
-    )
+    .addOption(outputOption(CHECK_FORMATS))
     .addOption(classicNamesOption())
     .addOption(
-      toggle(
-        new Option(
-          '--config-expand-env',
-          'replace ${NAME} in secrets with the environment variable NAME',
-        ),
+      toggleOption(
+        '--config-expand-env',
+        'replace ${NAME} in secrets with the environment variable NAME',
       ),
     )
     .option(

@@ -48,12 +48,7 @@ export function templateCommand(io: CommandIo): Command {
         'none',
       ),
     )
-    .addOption(
-      new Option(
-        '--template.text <template>',
-        'text of the template to render',
-      ).makeOptionMandatory(),
-    )
+    .requiredOption('--template.text <template>', 'text of the template to render')
     .addOption(
       new Option(
         '--template.type <type>',

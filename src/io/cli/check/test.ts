@@ -5,7 +5,7 @@
  * takes well under a second. If any file is invalid, no test runs.
  */
 
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
@@ -19,6 +19,7 @@ import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/r
 import { Output } from '../shared/render-output.ts';
 import { recordTest } from './test-record.ts';
 import { resultLines, TEST_FORMATS, type TestFormat, type TestResult } from './test-output.ts';
+import { outputOption } from '../shared/render-table.ts';
 
 interface Flags extends RangeFlags {
   readonly run?: RegExp;
@@ -30,19 +31,12 @@ interface Flags extends RangeFlags {
 export function testCommand(io: CommandIo): Command {
   const command: Command = new Command('test')
     .argument('<files...>', 'test files to run; with --record, the file to write')
-    .addOption(
-      new Option(
-        '--run <name>',
-        'run only tests whose name matches this regular expression',
-      ).argParser(expression),
-    )
+    .option('--run <name>', 'run only tests whose name matches this regular expression', expression)
     .option(
       '--config <file>',
       'test this configuration instead of the configuration that the test files name',
     )
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(TEST_FORMATS).default('text'),
-    )
+    .addOption(outputOption(TEST_FORMATS))
     .option(
       '--record <data-dir>',
       'instead of running tests, write a new test file from the history in this data directory',

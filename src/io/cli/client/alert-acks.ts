@@ -26,7 +26,7 @@ import { counted } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { collectMatchers } from '../shared/label-arguments.ts';
+import { matchersArgument } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines, type Column } from '../shared/render-table.ts';
 import { durationOf, userName } from './change-flags.ts';
@@ -43,11 +43,7 @@ interface AckFlags extends NodeFlags {
 export function ackCommands(io: CommandIo): readonly Command[] {
   const ack = new Command('ack')
     .description('acknowledge the firing alerts that match, and print their fingerprints')
-    .argument(
-      '<matchers...>',
-      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
-      collectMatchers,
-    )
+    .addArgument(matchersArgument())
     .option('-a, --author <name>', 'name of the person who acknowledges the alerts', userName())
     .option('-c, --comment <text>', 'comment that gives the reason')
     .option(
@@ -63,21 +59,13 @@ export function ackCommands(io: CommandIo): readonly Command[] {
     .description(
       'remove the acknowledgements of the alerts that match, and print their fingerprints',
     )
-    .argument(
-      '<matchers...>',
-      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
-      collectMatchers,
-    )
+    .addArgument(matchersArgument())
     .action(async (matchers: readonly Matcher[], flags: NodeFlags) =>
       io.finish(await unacknowledge(matchers, flags, io)),
     );
   const escalate = new Command('escalate')
     .description('take the next escalation step of the firing alerts that match, now')
-    .argument(
-      '<matchers...>',
-      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
-      collectMatchers,
-    )
+    .addArgument(matchersArgument())
     .option('-a, --author <name>', 'name of the person who escalates the alerts', userName())
     .action(async (matchers: readonly Matcher[], flags: AckFlags) =>
       io.finish(await takeNextStep(matchers, flags, io)),

@@ -12,7 +12,7 @@ import type { AckAnswer } from '../../api/acks.ts';
 import { alertSchema, type AlertAnswer, type PostedAlert } from '../../api/alertmanager.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import {
   collectLabels,
@@ -94,8 +94,7 @@ export function alertCommand(io: CommandIo): Command {
     );
   const command = new Command('alert').addHelpText('after', HELP);
   for (const each of [list, add, ...ackCommands(io), closeCommand(io)]) {
-    for (const option of nodeOptions()) each.addOption(option);
-    command.addCommand(each);
+    command.addCommand(withNodeOptions(each));
   }
   return command;
 }

@@ -20,7 +20,7 @@ import {
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-format.ts';
 import { syncDirectory } from '../../lib/durable-files.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
@@ -33,12 +33,9 @@ interface Flags {
 }
 
 export function backupCommand(io: CommandIo): Command {
-  const [url, timeout, web] = nodeOptions();
-  return new Command('backup')
+  return withNodeOptions(new Command('backup'))
     .argument('<file>', 'backup file to create, which must not exist yet, or - for stdout')
-    .addOption(url)
-    .addOption(timeout)
-    .addOption(web)
+
     .addHelpText('after', HELP)
     .action(async (file: string, flags: Flags) => io.finish(await backup(file, flags, io)));
 }

@@ -3,7 +3,7 @@
  * schedules.
  */
 
-import { Argument, Command, Option } from 'commander';
+import { Argument, Command } from 'commander';
 import { z } from 'zod';
 import {
   checkStatusSchema,
@@ -21,7 +21,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { notesText, unknownInstancesText, unmatchedText } from '../../lib/text/evaluation-text.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeSubcommands, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
@@ -47,6 +47,7 @@ interface ExportFlags extends NodeFlags {
 
 export function definitionCommand(io: CommandIo): Command {
   const command = new Command('definition').addHelpText('after', HELP);
+  const sub = nodeSubcommands(command);
   sub('ls', 'list definitions with their owner, version and status')
     .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS))
     .addOption(outputOption())
@@ -86,7 +87,7 @@ export function definitionCommand(io: CommandIo): Command {
     'show which alerts the checks in a file would have fired, without applying them',
   )
     .argument('<file>', 'YAML file with a checks section, or - for stdin')
-    .addOption(new Option('--from <point>', 'start of the range').default('-24h'))
+    .option('--from <point>', 'start of the range', '-24h')
     .option('--to <point>', 'end of the range (default: now)')
     .addOption(outputOption())
     .action(async (file: string, flags: PreviewFlags) =>
@@ -97,11 +98,6 @@ export function definitionCommand(io: CommandIo): Command {
   preview.options.find(({ long }) => long === '--timeout')?.default(70_000, '70s');
   preview.setOptionValueWithSource('timeout', 70_000, 'default');
   return command;
-
-  function sub(name: string, description: string): Command {
-    const created = command.command(name).description(description);
-    return nodeOptions().reduce((made, option) => made.addOption(option), created);
-  }
 }
 
 const HELP = `
@@ -129,13 +125,10 @@ Examples:
 
 /** Builds `tocsin check ls`, which is short for `tocsin definition ls checks`. */
 export function listChecksCommand(io: CommandIo): Command {
-  const command = new Command('ls').description(
-    'list the checks of a running node, with their status',
-  );
-  for (const option of [...nodeOptions(), outputOption()]) command.addOption(option);
-  return command.action(async (flags: ListFlags) =>
-    io.finish(await listDefinitions(['checks'], flags, io)),
-  );
+  return withNodeOptions(new Command('ls'))
+    .description('list the checks of a running node, with their status')
+    .addOption(outputOption())
+    .action(async (flags: ListFlags) => io.finish(await listDefinitions(['checks'], flags, io)));
 }
 
 async function exportDefinitions(flags: ExportFlags, io: Terminals): Promise<ExitCode> {

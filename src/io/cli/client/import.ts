@@ -9,14 +9,14 @@ import { Command } from 'commander';
 import { readStorage } from '../../daemon/data/alertmanager-files.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { importParts, partsOf } from './import-parts.ts';
 import { Output } from '../shared/render-output.ts';
 import { vendorCommands } from '../vendors/vendor-command.ts';
 
 export function importCommand(io: CommandIo): Command {
-  const alertmanager = new Command('alertmanager')
+  const alertmanager = withNodeOptions(new Command('alertmanager'))
     .description("import Alertmanager's silences and notification log")
     .argument(
       '<storage-dir>',
@@ -26,7 +26,6 @@ export function importCommand(io: CommandIo): Command {
     .action(async (folder: string, flags: NodeFlags) =>
       io.finish(await importAlertmanager(folder, flags, io)),
     );
-  for (const option of nodeOptions()) alertmanager.addOption(option);
   const commands = [alertmanager, ...vendorCommands(io)];
   return commands.reduce((parent, each) => parent.addCommand(each), new Command('import'));
 }

@@ -6,7 +6,7 @@
  * too. Code 4 means that there was no answer, or that a retry may succeed.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { z } from 'zod';
 import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
 import { memberSchema } from '../../api/status.ts';
@@ -15,8 +15,8 @@ import {
   CLIENT_EXIT_CODES,
   call,
   errorText,
-  nodeOptions,
   urlOfMember,
+  nodeSubcommands,
   type Call,
 } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
@@ -25,7 +25,7 @@ import { downWarnings, healthOf } from './member-health.ts';
 import { removalWarnings } from './member-history.ts';
 import { fetchStatus } from './status.ts';
 import { Output } from '../shared/render-output.ts';
-import { FORMATS, listLines, type Column, type Format } from '../shared/render-table.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 
 interface Flags {
   readonly url: string;
@@ -38,10 +38,9 @@ const FINALIZE_PATH = '/tocsin/v1/finalize';
 
 export function membersCommand(io: CommandIo): Command {
   const command = new Command('members').addHelpText('after', HELP);
+  const sub = nodeSubcommands(command);
   sub('list', 'list the members of the cluster')
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),
-    )
+    .addOption(outputOption())
     .action(async (flags: Flags) => io.finish(await listMembers(flags, io)));
   sub(
     'remove',
@@ -72,21 +71,12 @@ export function membersCommand(io: CommandIo): Command {
     'finalize',
     'finalize an upgrade now; after that, members cannot return to the earlier release',
   )
-    .addOption(
-      new Option('-o, --output <format>', 'output format')
-        .choices(['table', 'json'])
-        .default('table'),
-    )
+    .addOption(outputOption(['table', 'json']))
     .action(async (flags: Flags) => {
       const request = { method: 'POST', path: FINALIZE_PATH } as const;
       io.finish(await change(request, flags, io, (json) => printFinalized(json, flags, io)));
     });
   return command;
-
-  function sub(name: string, description: string): Command {
-    const created = command.command(name).description(description);
-    return nodeOptions().reduce((each, option) => each.addOption(option), created);
-  }
 }
 
 const HELP = `

@@ -29,7 +29,7 @@ import {
   unknownName,
 } from '../../queries/on-call/schedules.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
-import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
@@ -64,6 +64,7 @@ type Lines = NodeResponse<readonly string[]>;
 
 export function oncallCommand(io: CommandIo): Command {
   const command = new Command('oncall').addHelpText('after', HELP);
+  const sub = nodeSubcommands(command);
   listing('who', 'show who is on call now, and until when')
     .argument('[schedule]', 'show only this schedule')
     .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));
@@ -124,11 +125,6 @@ export function oncallCommand(io: CommandIo): Command {
     .argument('<link>', 'id or URL of the link')
     .action((link: string, flags: NodeFlags) => print(revokeLink(link, flags)));
   return command;
-
-  function sub(name: string, description: string): Command {
-    const created = command.command(name).description(description);
-    return nodeOptions().reduce((made, option) => made.addOption(option), created);
-  }
 
   function listing(name: string, description: string): Command {
     return sub(name, description)

@@ -10,7 +10,7 @@ import { TOCSIN_API } from '../../api/operation.ts';
 import { openedPageSchema, type PageRequest } from '../../api/pages.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { userName } from './change-flags.ts';
@@ -37,8 +37,7 @@ export function pageCommand(io: CommandIo): Command {
       const message = 'give either a name and a summary, or --close with a fingerprint';
       return io.finish(await printFailure({ exit: EXIT.usage, message }, io));
     });
-  for (const option of nodeOptions()) command.addOption(option);
-  return command;
+  return withNodeOptions(command);
 }
 
 const HELP = `

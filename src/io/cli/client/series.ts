@@ -14,7 +14,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
@@ -37,8 +37,7 @@ export function seriesCommand(io: CommandIo, stdin?: Keyboard): Command {
     .action(async (pattern: string, flags: ForgetFlags) =>
       io.finish(await forgetSeries(pattern, flags, io, stdin ?? process.stdin)),
     );
-  for (const option of nodeOptions()) forget.addOption(option);
-  return new Command('series').addHelpText('after', HELP).addCommand(forget);
+  return new Command('series').addHelpText('after', HELP).addCommand(withNodeOptions(forget));
 }
 
 const HELP = `

@@ -14,7 +14,7 @@ import { importSchema } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { HOUR_MS } from '../../lib/time/durations.ts';
 import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
-import { CLIENT_EXIT_CODES, nodeOptions } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { importParts, partsOf } from './import-parts.ts';
@@ -24,6 +24,7 @@ import {
   collectPairs,
   filterQuery,
   parseInstant,
+  matchersArgument,
   type LabelPairs,
 } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -53,6 +54,7 @@ interface AddFlags extends TimeFlags {
 
 export function silenceCommand(io: CommandIo): Command {
   const command = new Command('silence').addHelpText('after', HELP);
+  const sub = nodeSubcommands(command);
   sub('ls', 'list active and pending silences')
     .alias('query')
     .argument('[matchers...]', 'show only silences with these matchers', collectMatchers)
@@ -69,11 +71,7 @@ export function silenceCommand(io: CommandIo): Command {
       io.finish(await listSilences(matchers, flags, io)),
     );
   addTimeFlags(sub('add', 'add a silence that mutes all matching alerts, and print its id'))
-    .argument(
-      '<matchers...>',
-      'label matchers that select alerts, such as alertname=Down host=~"web.*"',
-      collectMatchers,
-    )
+    .addArgument(matchersArgument())
     .option('-a, --author <name>', 'author of the silence', userName())
     .addOption(
       new Option('--annotation <name=value>', 'annotation of the silence; may be repeated')
@@ -105,11 +103,6 @@ export function silenceCommand(io: CommandIo): Command {
       io.finish(await importSilences(file, flags, io)),
     );
   return command;
-
-  function sub(name: string, description: string): Command {
-    const created = command.command(name).description(description);
-    return nodeOptions().reduce((made, option) => made.addOption(option), created);
-  }
 }
 
 const HELP = `

@@ -6,7 +6,7 @@
  * answer in time; the error message then has the address and the cause.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { z } from 'zod';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { memberSchema, nodeStatusSchema, type UpgradeAnswer } from '../../api/status.ts';
@@ -15,7 +15,7 @@ import { shardText } from '../../../projections/match/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { unreachedText } from '../../lib/text/failure-text.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { call, errorText, nodeOptions, urlOfMember } from '../shared/client.ts';
+import { call, errorText, urlOfMember, withNodeOptions } from '../shared/client.ts';
 import type { WebClient } from '../shared/web-client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
@@ -23,7 +23,13 @@ import { historyLines, holeWarnings } from './member-history.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
 import { Output } from '../shared/render-output.ts';
-import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
+import {
+  bytesText,
+  cellText,
+  tableLines,
+  outputOption,
+  type Column,
+} from '../shared/render-table.ts';
 
 const STATUS_FORMATS = ['table', 'json'] as const;
 
@@ -43,12 +49,8 @@ interface Flags {
 }
 
 export function statusCommand(io: CommandIo): Command {
-  const command = new Command('status');
-  for (const option of nodeOptions()) command.addOption(option);
-  return command
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(STATUS_FORMATS).default('table'),
-    )
+  return withNodeOptions(new Command('status'))
+    .addOption(outputOption(STATUS_FORMATS))
     .addHelpText('after', HELP)
     .action(async (flags: Flags) =>
       io.finish(

@@ -5,7 +5,7 @@
  * The exit code is 0 only if the alert was found and the whole range is known.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { runToCompletion } from '../../../projections/store/steps.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Stories, Story } from '../../api/stories.ts';
@@ -28,7 +28,7 @@ import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { wrapLine } from '../shared/render-cells.ts';
-import { terminalLines, terminalWidth } from '../shared/render-table.ts';
+import { terminalLines, terminalWidth, outputOption } from '../shared/render-table.ts';
 import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf } from './replay-summary.ts';
 import { counted } from '../../lib/text/counted.ts';
@@ -52,9 +52,7 @@ export function explainCommand(io: CommandIo): Command {
     .option('--receiver <name>', 'show only the notifications to this receiver')
     .option('--why-not <receiver>', 'explain why this receiver or person was not notified')
     .option('--full', 'do not shorten the output, and explain every matching alert in full')
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(EXPLAIN_FORMATS).default('text'),
-    )
+    .addOption(outputOption(EXPLAIN_FORMATS))
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, text: string, flags: Flags) => {

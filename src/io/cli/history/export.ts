@@ -8,7 +8,7 @@
 
 import { mkdir, readdir, rename } from 'node:fs/promises';
 import path from 'node:path';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { readConfig } from '../../config/read.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { VERSION } from '../../daemon/version.ts';
@@ -36,20 +36,19 @@ interface Flags extends RangeFlags {
 export function exportCommand(io: CommandIo): Command {
   const command: Command = new Command('export')
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
-    .addOption(
-      new Option('--out <folder>', 'directory to create; it must be empty or not exist')
-        .argParser(notEmpty)
-        .makeOptionMandatory(),
+    .requiredOption(
+      '--out <folder>',
+      'directory to create; it must be empty or not exist',
+      notEmpty,
     )
     .option(
       '--redact',
       'replace label values, names and series with pseudonyms, and omit free text and settings',
     )
-    .addOption(
-      new Option(
-        '--keep <labels>',
-        'with --redact, keep the values of these labels, such as alertname,severity',
-      ).argParser((text) => text.split(',').map((each) => each.trim())),
+    .option(
+      '--keep <labels>',
+      'with --redact, keep the values of these labels, such as alertname,severity',
+      (text) => text.split(',').map((each) => each.trim()),
     )
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);

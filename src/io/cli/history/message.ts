@@ -5,7 +5,7 @@
  * Nothing is sent, and no secret is shown. The exit code is 0 only if the text could be rendered.
  */
 
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import { isWaitingForBundle } from '../../../projections/bundles/bundles.ts';
 import { entries, get } from '../../../projections/store/table.ts';
@@ -24,6 +24,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { inRecording } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { exitOf, worstOf } from './replay-summary.ts';
+import { outputOption } from '../shared/render-table.ts';
 
 interface Flags {
   readonly output: 'text' | 'json';
@@ -37,11 +38,7 @@ export function messageCommand(io: CommandIo): Command {
       'notification id, such as 45.0, or the index of a log entry about the notification',
       parseId,
     )
-    .addOption(
-      new Option('-o, --output <format>', 'output format')
-        .choices(['text', 'json'])
-        .default('text'),
-    )
+    .addOption(outputOption(['text', 'json']))
     .addHelpText('after', HELP)
     .action(async (directory: string, asked: Asked, { output }: Flags) => {
       const run = (recording: Recording): Promise<ExitCode> =>

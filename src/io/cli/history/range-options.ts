@@ -8,7 +8,7 @@ import type { Parsed } from '../../lib/parsed.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { parseRange, type ReadRange } from '../../replay/recording/written-range.ts';
 import { zoneNamed } from '../../lib/time/zone.ts';
-import { env } from '../shared/environment.ts';
+import { envOption } from '../shared/environment.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 
 /** The values of the flags that {@link rangeOptions} defines. */
@@ -52,11 +52,10 @@ export function rangeOptions(): readonly Option[] {
 }
 
 export function zoneOption(): Option {
-  const option = new Option(
+  return envOption(
     '--tz <zone>',
     'time zone for reading and printing times, such as Europe/Berlin, or "local" for the zone of this machine',
-  );
-  return env(option).argParser((text) => {
+  ).argParser((text) => {
     const zone = zoneNamed(text);
     if (zone !== null) return zone;
     throw new InvalidArgumentError('write a name such as Europe/Berlin, UTC, or local.');

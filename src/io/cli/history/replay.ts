@@ -9,14 +9,14 @@
  * stderr. The exit code says whether the replay can be trusted.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
-import { FORMATS, type Format } from '../shared/render-table.ts';
+import { outputOption, type Format } from '../shared/render-table.ts';
 import { replayAgainst } from './replay-against.ts';
 import {
   isNeverHidden,
@@ -77,32 +77,25 @@ interface Flags extends RangeFlags, WhatIfFlags {
 export function replayCommand(io: CommandIo): Command {
   const command: Command = new Command('replay')
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
-    .addOption(
-      new Option(
-        '--alert <alert>',
-        'show only the alerts with this name or fingerprint, or that match these matchers',
-      ).argParser((text) => valueOf(parseAlertQuery(text))),
+    .option(
+      '--alert <alert>',
+      'show only the alerts with this name or fingerprint, or that match these matchers',
+      (text) => valueOf(parseAlertQuery(text)),
     )
     .option(
       '--against <other-data-dir>',
       'compare with another data directory, and show only the notifications that differ',
     )
-    .addOption(
-      new Option(
-        '--tolerance <duration>',
-        'treat notifications as simultaneous if their times differ by at most this (default: 30s with --against, 1s in a what-if)',
-      ).argParser((text) => valueOf(parseDuration(text))),
+    .option(
+      '--tolerance <duration>',
+      'treat notifications as simultaneous if their times differ by at most this (default: 30s with --against, 1s in a what-if)',
+      (text) => valueOf(parseDuration(text)),
     )
     .option('--other-cluster', 'with --against, allow comparing the logs of unrelated clusters')
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table'),
-    )
+    .addOption(outputOption())
     .option('--receiver <name>', 'show only decisions and notifications for this receiver')
-    .addOption(
-      new Option(
-        '--what <kinds>',
-        'show only events of these kinds, such as firing,notify',
-      ).argParser((text) => valueOf(parseEventKinds(text))),
+    .option('--what <kinds>', 'show only events of these kinds, such as firing,notify', (text) =>
+      valueOf(parseEventKinds(text)),
     )
     .option(
       '--by <cause>',

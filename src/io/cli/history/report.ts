@@ -54,15 +54,12 @@ export function reportCommand(io: CommandIo): Command {
         'output format; html is a single file without scripts (default: the extension of --out, or else html)',
       ).choices(REPORT_FORMATS),
     )
-    .addOption(
-      new Option('--out <file>', 'write to this file instead of stdout').argParser(notEmpty),
-    )
-    .addOption(new Option('--title <text>', 'the title of the document'))
-    .addOption(
-      new Option(
-        '--incident <file>',
-        'text or Markdown file with notes about the incident, to show at the top',
-      ).argParser(notEmpty),
+    .option('--out <file>', 'write to this file instead of stdout', notEmpty)
+    .option('--title <text>', 'the title of the document')
+    .option(
+      '--incident <file>',
+      'text or Markdown file with notes about the incident, to show at the top',
+      notEmpty,
     )
     .option(
       '--what-if',

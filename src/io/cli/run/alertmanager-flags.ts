@@ -55,21 +55,12 @@ export interface AlertmanagerFlags {
 
 export function addAlertmanagerFlags(command: Command): void {
   command
-    .addOption(
-      new Option('--config.file <file>', 'configuration file')
-        .default('alertmanager.yml')
-        .argParser(notEmpty),
-    )
-    .addOption(
-      new Option('--storage.path <dir>', 'directory for the log and the snapshots')
-        .default('data/')
-        .argParser(notEmpty),
-    )
-    .addOption(
-      new Option(
-        '--data.retention <duration>',
-        'how long history is kept (default: 14d)',
-      ).argParser(goDurationFlag),
+    .option('--config.file <file>', 'configuration file', notEmpty, 'alertmanager.yml')
+    .option('--storage.path <dir>', 'directory for the log and the snapshots', notEmpty, 'data/')
+    .option(
+      '--data.retention <duration>',
+      'how long history is kept (default: 14d)',
+      goDurationFlag,
     )
     .addOption(
       new Option(
@@ -79,32 +70,23 @@ export function addAlertmanagerFlags(command: Command): void {
         .default(0, '0s')
         .argParser(goDurationFlag),
     )
-    .addOption(
-      new Option(
-        '--web.listen-address <host:port>',
-        'listen address of the HTTP API and web interface (default: :9093); may be repeated',
-      ).argParser((text, before?: readonly HostPort[]) => [
-        ...(before ?? []),
-        parseWebAddress(text),
-      ]),
+    .option(
+      '--web.listen-address <host:port>',
+      'listen address of the HTTP API and web interface (default: :9093); may be repeated',
+      (text, before?: readonly HostPort[]) => [...(before ?? []), parseWebAddress(text)],
     )
-    .addOption(
-      new Option('--web.systemd-socket', 'not supported: the node does not start with this flag'),
-    )
+    .option('--web.systemd-socket', 'not supported: the node does not start with this flag')
     .addOption(new Option('--no-web.systemd-socket').hideHelp())
-    .addOption(
-      new Option(
-        '--web.config.file <file>',
-        'file with the TLS settings, users and tokens of the HTTP port',
-      ).default(''),
+    .option(
+      '--web.config.file <file>',
+      'file with the TLS settings, users and tokens of the HTTP port',
+      '',
     )
-    .addOption(
-      new Option(
-        '--web.external-url <url>',
-        'URL at which users reach Tocsin; links in notifications use it',
-      )
-        .default('')
-        .argParser(orEmpty(parseExternalUrl)),
+    .option(
+      '--web.external-url <url>',
+      'URL at which users reach Tocsin; links in notifications use it',
+      orEmpty(parseExternalUrl),
+      '',
     )
     .addOption(
       new Option(
@@ -115,11 +97,7 @@ export function addAlertmanagerFlags(command: Command): void {
         // Keep an explicit `/`, because an empty prefix would mean the path of the external URL.
         .argParser(orEmpty((text) => parsePrefix(text) || '/')),
     )
-    .addOption(
-      new Option('--web.cors.origin <regex>', 'the same as --cors-read-origin').argParser(
-        parseOriginPattern,
-      ),
-    )
+    .option('--web.cors.origin <regex>', 'the same as --cors-read-origin', parseOriginPattern)
     .addOption(
       new Option(
         '--cluster.listen-address <host:port>',
@@ -128,11 +106,10 @@ export function addAlertmanagerFlags(command: Command): void {
         .default(parseAddress(CLUSTER_ADDRESS), CLUSTER_ADDRESS)
         .argParser(orEmpty(parseAddress)),
     )
-    .addOption(
-      new Option(
-        '--cluster.advertise-address <host:port>',
-        'address at which other members reach this node',
-      ).default(''),
+    .option(
+      '--cluster.advertise-address <host:port>',
+      'address at which other members reach this node',
+      '',
     )
     .addOption(
       new Option(
@@ -142,23 +119,16 @@ export function addAlertmanagerFlags(command: Command): void {
         .default([], 'none')
         .argParser((text, before: readonly string[]) => [...before, text]),
     )
-    .addOption(
-      new Option(
-        '--cluster.label <text>',
-        'label of the cluster; nodes with different labels never join each other',
-      ).default(''),
+    .option(
+      '--cluster.label <text>',
+      'label of the cluster; nodes with different labels never join each other',
+      '',
     )
-    .addOption(
-      new Option(
-        '--cluster.peer-name <name>',
-        'name of this node (default: the host name)',
-      ).default(''),
-    )
-    .addOption(
-      new Option(
-        '--cluster.tls-config <file>',
-        'file with the TLS settings for traffic between members',
-      ).default(''),
+    .option('--cluster.peer-name <name>', 'name of this node (default: the host name)', '')
+    .option(
+      '--cluster.tls-config <file>',
+      'file with the TLS settings for traffic between members',
+      '',
     )
     .addOption(
       new Option('--log.level <level>', 'minimum log level')

@@ -3,10 +3,10 @@
  * set by an environment variable, because a Kubernetes operator may not allow extra arguments.
  */
 
-import { type Command, Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { SENDS_PER_INTEGRATION } from '../../../projections/next-commands.ts';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
-import { env, toggle } from '../shared/environment.ts';
+import { envOption, toggleOption } from '../shared/environment.ts';
 import {
   DEFAULT_RETENTION,
   durationFlag,
@@ -74,159 +74,93 @@ type CommonOptions = Pick<
 
 /** Adds the shared flags to `command`. `carbon` is the default value of `--carbon`. */
 export function addCommonFlags(command: Command, carbon: string): void {
-  command
-    .addOption(
-      address('--carbon', 'listen address for the Graphite line protocol, TCP and UDP', carbon),
+  const options = [
+    address('--carbon', 'listen address for the Graphite line protocol, TCP and UDP', carbon),
+    envOption(
+      '--pickle <host:port>',
+      "listen address for carbon's pickle protocol; off by default",
+    ).argParser(parseAddress),
+    envOption(
+      '--retention <limits>',
+      'how much history is kept: an age such as 14d, a size such as 20GB, or both separated by a comma',
     )
-    .addOption(
-      env(
-        new Option(
-          '--pickle <host:port>',
-          "listen address for carbon's pickle protocol; off by default",
-        ),
-      ).argParser(parseAddress),
+      .default(DEFAULT_RETENTION, '14d,20GB')
+      .argParser(parseRetention),
+    envOption(
+      '--journal-retention <duration>',
+      'how long the history of alerts and pages is kept (default: 400d, or the age in --retention unless that is 14d or 120h)',
+    ).argParser(durationFlag),
+    envOption(
+      '--memory-limit <size>',
+      'how much memory the process may use, such as 256Mi (default: the limit of its cgroup)',
+    ).argParser(parseMemoryLimit),
+    envOption(
+      '--allowed-host <names>',
+      'additional host names that HTTP requests may use for this node, separated by commas',
     )
-    .addOption(
-      env(
-        new Option(
-          '--retention <limits>',
-          'how much history is kept: an age such as 14d, a size such as 20GB, or both separated by a comma',
-        ),
-      )
-        .default(DEFAULT_RETENTION, '14d,20GB')
-        .argParser(parseRetention),
+      .default([], 'none')
+      .argParser(parseHostNames),
+    envOption(
+      '--cors-origin <origins>',
+      'origins of web pages that may make changes through the API, separated by commas',
     )
-    .addOption(
-      env(
-        new Option(
-          '--journal-retention <duration>',
-          'how long the history of alerts and pages is kept (default: 400d, or the age in --retention unless that is 14d or 120h)',
-        ),
-      ).argParser(durationFlag),
+      .default([], 'none')
+      .argParser(parseOrigins),
+    envOption(
+      '--cors-read-origin <regex>',
+      'regular expression for the origins of web pages that may read /api/v2; empty allows none (default: all origins)',
+    ).argParser(parseOriginPattern),
+    envOption(
+      '--trusted-proxy <address>',
+      'IP address or network of a proxy whose X-Forwarded-For is trusted; may be repeated',
     )
-    .addOption(
-      env(
-        new Option(
-          '--memory-limit <size>',
-          'how much memory the process may use, such as 256Mi (default: the limit of its cgroup)',
-        ),
-      ).argParser(parseMemoryLimit),
+      .default([], 'none')
+      .argParser(parseProxies),
+    envOption(
+      '--send-concurrency <count>',
+      'maximum number of notifications sent to one channel at the same time',
     )
-    .addOption(
-      env(
-        new Option(
-          '--allowed-host <names>',
-          'additional host names that HTTP requests may use for this node, separated by commas',
-        ),
-      )
-        .default([], 'none')
-        .argParser(parseHostNames),
+      .default(SENDS_PER_INTEGRATION)
+      .argParser(parseConcurrency),
+    envOption(
+      '--late-after <duration>',
+      'readings with a timestamp older than this are counted but not evaluated; 0s evaluates all readings',
     )
-    .addOption(
-      env(
-        new Option(
-          '--cors-origin <origins>',
-          'origins of web pages that may make changes through the API, separated by commas',
-        ),
-      )
-        .default([], 'none')
-        .argParser(parseOrigins),
+      .default(0, '0s')
+      .argParser(durationFlag),
+    envOption(
+      '--finalize-after <duration>',
+      'finalize an upgrade automatically once all members have run the new release for this long; with the value "never", only tocsin members finalize does it',
     )
-    .addOption(
-      env(
-        new Option(
-          '--cors-read-origin <regex>',
-          'regular expression for the origins of web pages that may read /api/v2; empty allows none (default: all origins)',
-        ),
-      ).argParser(parseOriginPattern),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--trusted-proxy <address>',
-          'IP address or network of a proxy whose X-Forwarded-For is trusted; may be repeated',
-        ),
-      )
-        .default([], 'none')
-        .argParser(parseProxies),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--send-concurrency <count>',
-          'maximum number of notifications sent to one channel at the same time',
-        ),
-      )
-        .default(SENDS_PER_INTEGRATION)
-        .argParser(parseConcurrency),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--late-after <duration>',
-          'readings with a timestamp older than this are counted but not evaluated; 0s evaluates all readings',
-        ),
-      )
-        .default(0, '0s')
-        .argParser(durationFlag),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--finalize-after <duration>',
-          'finalize an upgrade automatically once all members have run the new release for this long; with the value "never", only tocsin members finalize does it',
-        ),
-      )
-        .default(24 * 3_600_000, '24h')
-        .argParser(parseFinalizeAfter),
-    )
-    .addOption(
-      toggle(
-        new Option(
-          '--config-expand-env',
-          'replace ${NAME} in the secrets of the configuration with the environment variable NAME',
-        ),
-      ),
-    )
-    .addOption(
-      toggle(new Option('--config-auto-reload', 'reload the configuration when its file changes')),
-    )
-    .addOption(
-      env(new Option('--cluster <name>', 'name of the cluster in etcd and Graphite'))
-        .default('tocsin')
-        .argParser(notEmpty),
-    )
-    .addOption(
-      toggle(
-        new Option(
-          '--standalone',
-          'continue as a cluster of one member; use it only if the majority of the members is permanently lost',
-        ),
-      ),
-    )
-    .addOption(
-      toggle(
-        new Option('--shadow', 'run as a shadow, which decides on notifications but sends none'),
-      ),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--cluster-secret-file <file>',
-          'file with the secret that members use to authenticate each other',
-        ),
-      ).argParser(notEmpty),
-    )
-    .addOption(
-      env(
-        new Option('--graphite <host:port>', "push Tocsin's own metrics to this carbon address"),
-      ).argParser(parseAddress),
-    )
-    .addOption(
-      env(
-        new Option('--graphite-prefix <path>', 'prefix of the metric paths that --graphite pushes'),
-      ).default('tocsin'),
-    );
+      .default(24 * 3_600_000, '24h')
+      .argParser(parseFinalizeAfter),
+    toggleOption(
+      '--config-expand-env',
+      'replace ${NAME} in the secrets of the configuration with the environment variable NAME',
+    ),
+    toggleOption('--config-auto-reload', 'reload the configuration when its file changes'),
+    envOption('--cluster <name>', 'name of the cluster in etcd and Graphite')
+      .default('tocsin')
+      .argParser(notEmpty),
+    toggleOption(
+      '--standalone',
+      'continue as a cluster of one member; use it only if the majority of the members is permanently lost',
+    ),
+    toggleOption('--shadow', 'run as a shadow, which decides on notifications but sends none'),
+    envOption(
+      '--cluster-secret-file <file>',
+      'file with the secret that members use to authenticate each other',
+    ).argParser(notEmpty),
+    envOption(
+      '--graphite <host:port>',
+      "push Tocsin's own metrics to this carbon address",
+    ).argParser(parseAddress),
+    envOption(
+      '--graphite-prefix <path>',
+      'prefix of the metric paths that --graphite pushes',
+    ).default('tocsin'),
+  ];
+  for (const option of options) command.addOption(option);
 }
 
 export function commonOptions(flags: CommonFlags): CommonOptions {
@@ -256,7 +190,7 @@ export function commonOptions(flags: CommonFlags): CommonOptions {
 }
 
 export function address(flag: string, what: string, fallback: string): Option {
-  return env(new Option(`${flag} <host:port>`, what))
+  return envOption(`${flag} <host:port>`, what)
     .default(parseAddress(fallback), fallback)
     .argParser(parseAddress);
 }

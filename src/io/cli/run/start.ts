@@ -6,14 +6,14 @@
  */
 
 import { hostname } from 'node:os';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError, type Option } from 'commander';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { problemOfPeerPort } from '../../daemon/cluster/peer-port.ts';
 import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
 import { LABEL_LENGTH_MAX } from '../../ports/peer-list.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
-import { env, toggle } from '../shared/environment.ts';
+import { envOption, toggleOption } from '../shared/environment.ts';
 import {
   durationFlag,
   notEmpty,
@@ -57,166 +57,92 @@ interface Flags extends CommonFlags {
 
 /** Builds the subcommand. `finish` is called with the exit code when the node has stopped. */
 export function startCommand(finish: (code: ExitCode) => void): Command {
-  const command = new Command('start')
-    .addOption(
-      env(
-        new Option(
-          '--config <file>',
-          'configuration file, in the format of Tocsin or of Alertmanager',
-        ),
-      ),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--sharding-config <file>',
-          "file that makes this cluster a shard or the notifying cluster; only that cluster's part of --config is applied",
-        ),
-      ).argParser(notEmpty),
-    )
-    .addOption(
-      env(
-        new Option('--data-dir <dir>', 'directory for the log and the snapshots')
-          .default('data')
-          .argParser(notEmpty),
-      ),
-    )
-    .addOption(
-      env(new Option('--name <node>', 'name of this node').default(hostname()).argParser(notEmpty)),
-    )
-    .addOption(
-      address('--http', 'listen address of the HTTP API and web interface', '127.0.0.1:9093'),
-    )
-    .addOption(address('--peer', 'listen address for traffic between members', '127.0.0.1:9094'))
-    .addOption(
-      env(new Option('--http-prefix <path>', 'path prefix of all HTTP routes'))
-        .default('')
-        .argParser(parsePrefix),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--web-config <file>',
-          "file with the TLS settings, users and tokens of the HTTP port, in the format of Alertmanager's web.config.file",
-        ),
-      ),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--start-delay <duration>',
-          'how long to hold back notifications after the node starts',
-        ),
-      )
-        .default(0, '0s')
-        .argParser(durationFlag),
-    )
-    .addOption(classicNamesOption())
-    .addOption(
-      env(
-        new Option(
-          '--external-url <url>',
-          'URL at which users reach Tocsin; links in notifications use it',
-        ).argParser(parseExternalUrl),
-      ),
-    )
-    .addOption(
-      env(
-        new Option('--log-level <level>', 'minimum log level').choices(LOG_LEVELS).default('info'),
-      ),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--cluster.label <text>',
-          'label of the cluster; nodes with different labels never join each other',
-        ),
-      ).argParser(parseLabel),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--peers <addresses>',
-          'peer addresses of all members including this node, as HOST:PORT,HOST:PORT; the cluster adds and removes members to match this list',
-        ),
-      ).argParser(parseJoin),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--join <addresses>',
-          'peer addresses of members of the cluster to join, as HOST:PORT,HOST:PORT',
-        ),
-      )
-        .default([], 'none, so a node without data creates a new cluster')
-        .argParser(parseJoin),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--bootstrap-expect <nodes>',
-          'create one new cluster of this many nodes: this node and the nodes in --join',
-        ),
-      ).argParser(parseExpected),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--etcd <urls>',
-          'discover members through the etcd servers at these URLs, separated by commas',
-        ),
-      ),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--etcd-ca <file>',
-          'CA certificate for verifying etcd, instead of the CAs of the system',
-        ),
-      ),
-    )
-    .addOption(env(new Option('--etcd-cert <file>', 'client certificate for etcd')))
-    .addOption(env(new Option('--etcd-key <file>', 'private key of --etcd-cert')))
-    .addOption(
-      env(
-        new Option(
-          '--advertise <host>',
-          'host name or IP address at which other members reach this node',
-        ).argParser(parseHost),
-      ),
-    )
-    .addOption(
-      env(
-        new Option(
-          '--peer-cert <file>',
-          'TLS certificate of this node for traffic between members',
-        ),
-      ),
-    )
-    .addOption(env(new Option('--peer-key <file>', 'private key of --peer-cert')))
-    .addOption(
-      env(
-        new Option(
-          '--peer-ca <file>',
-          'certificate of the CA that signed the certificates of all members',
-        ),
-      ),
-    )
-    .addOption(
-      toggle(
-        new Option(
-          '--peer-insecure',
-          'accept other members without authentication; see docs/guides/security.md',
-        ),
-      ),
-    )
-    .addHelpText('after', HELP);
+  const command = new Command('start').addHelpText('after', HELP);
+  for (const option of startOptions()) command.addOption(option);
   addCommonFlags(command, '127.0.0.1:2003');
   groupFlags(command, FLAG_GROUPS);
   return command.action(async (flags: Flags) => {
     if (command.getOptionValue('config') === undefined) command.error(NO_CONFIG);
     finish(await start(flags));
   });
+}
+
+/** Returns the flags that `tocsin start` does not share with `tocsin alertmanager`. */
+function startOptions(): readonly Option[] {
+  return [
+    envOption('--config <file>', 'configuration file, in the format of Tocsin or of Alertmanager'),
+    envOption(
+      '--sharding-config <file>',
+      "file that makes this cluster a shard or the notifying cluster; only that cluster's part of --config is applied",
+    ).argParser(notEmpty),
+    envOption('--data-dir <dir>', 'directory for the log and the snapshots')
+      .default('data')
+      .argParser(notEmpty),
+    envOption('--name <node>', 'name of this node').default(hostname()).argParser(notEmpty),
+    address('--http', 'listen address of the HTTP API and web interface', '127.0.0.1:9093'),
+    address('--peer', 'listen address for traffic between members', '127.0.0.1:9094'),
+    envOption('--http-prefix <path>', 'path prefix of all HTTP routes')
+      .default('')
+      .argParser(parsePrefix),
+    envOption(
+      '--web-config <file>',
+      "file with the TLS settings, users and tokens of the HTTP port, in the format of Alertmanager's web.config.file",
+    ),
+    envOption(
+      '--start-delay <duration>',
+      'how long to hold back notifications after the node starts',
+    )
+      .default(0, '0s')
+      .argParser(durationFlag),
+    classicNamesOption(),
+    envOption(
+      '--external-url <url>',
+      'URL at which users reach Tocsin; links in notifications use it',
+    ).argParser(parseExternalUrl),
+    envOption('--log-level <level>', 'minimum log level').choices(LOG_LEVELS).default('info'),
+    envOption(
+      '--cluster.label <text>',
+      'label of the cluster; nodes with different labels never join each other',
+    ).argParser(parseLabel),
+    envOption(
+      '--peers <addresses>',
+      'peer addresses of all members including this node, as HOST:PORT,HOST:PORT; the cluster adds and removes members to match this list',
+    ).argParser(parseJoin),
+    envOption(
+      '--join <addresses>',
+      'peer addresses of members of the cluster to join, as HOST:PORT,HOST:PORT',
+    )
+      .default([], 'none, so a node without data creates a new cluster')
+      .argParser(parseJoin),
+    envOption(
+      '--bootstrap-expect <nodes>',
+      'create one new cluster of this many nodes: this node and the nodes in --join',
+    ).argParser(parseExpected),
+    envOption(
+      '--etcd <urls>',
+      'discover members through the etcd servers at these URLs, separated by commas',
+    ),
+    envOption(
+      '--etcd-ca <file>',
+      'CA certificate for verifying etcd, instead of the CAs of the system',
+    ),
+    envOption('--etcd-cert <file>', 'client certificate for etcd'),
+    envOption('--etcd-key <file>', 'private key of --etcd-cert'),
+    envOption(
+      '--advertise <host>',
+      'host name or IP address at which other members reach this node',
+    ).argParser(parseHost),
+    envOption('--peer-cert <file>', 'TLS certificate of this node for traffic between members'),
+    envOption('--peer-key <file>', 'private key of --peer-cert'),
+    envOption(
+      '--peer-ca <file>',
+      'certificate of the CA that signed the certificates of all members',
+    ),
+    toggleOption(
+      '--peer-insecure',
+      'accept other members without authentication; see docs/guides/security.md',
+    ),
+  ];
 }
 
 /** The headings of the help, with their flags. The flags that every node needs come first, under `Options:`. */

@@ -3,10 +3,10 @@
  * failure into a message for the user.
  */
 
-import { InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { Agent, request } from 'undici';
 import { parseDuration } from '../../lib/time/durations.ts';
-import { env } from './environment.ts';
+import { envOption } from './environment.ts';
 import { urlOption, webClientOption } from './node-address.ts';
 import { connectOptions, readWebClient, type WebClient } from './web-client.ts';
 
@@ -126,11 +126,22 @@ function causeOf(error: Error & { readonly code?: string }, timeoutMs: number): 
 export function nodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
   return [
     urlOption().argParser(parseUrl),
-    env(new Option('--timeout <duration>', "how long to wait for the node's answer"))
+    envOption('--timeout <duration>', "how long to wait for the node's answer")
       .default(5_000, '5s')
       .argParser(parseTimeout),
     webClientOption().argParser(parseWebClient),
   ];
+}
+
+/** Adds the flags of {@link nodeOptions} to `command`, and returns the command. */
+export function withNodeOptions(command: Command): Command {
+  for (const option of nodeOptions()) command.addOption(option);
+  return command;
+}
+
+/** Returns a function that adds a subcommand to `parent`. Each subcommand gets the flags of {@link nodeOptions}. */
+export function nodeSubcommands(parent: Command): (name: string, description: string) => Command {
+  return (name, description) => withNodeOptions(parent.command(name).description(description));
 }
 
 export function parseUrl(text: string): string {

@@ -6,7 +6,7 @@
  * or `0`.
  */
 
-import type { Option } from 'commander';
+import { Option } from 'commander';
 
 const PREFIX = 'TOCSIN_';
 
@@ -19,20 +19,21 @@ export function forgetEmptyVariables(environment: NodeJS.ProcessEnv): void {
   }
 }
 
-/** Lets the flag's environment variable set it. */
-export function env(option: Option): Option {
+/** Returns a flag that its environment variable can also set. */
+export function envOption(flags: string, description: string): Option {
+  const option = new Option(flags, description);
   return option.env(variableOf(option));
 }
 
 /**
- * Like {@link env}, for a boolean flag. Commander alone would treat any set variable as true, even
+ * Like {@link envOption}, for a boolean flag. Commander alone would treat any set variable as true, even
  * `TOCSIN_SHADOW=false`.
  */
-export function toggle(option: Option): Option {
-  const off = option.default(false);
-  return /^\s*(?:0|false|n|no|off)\s*$/i.test(process.env[variableOf(option)] ?? '')
-    ? off
-    : env(off);
+export function toggleOption(flags: string, description: string): Option {
+  const option = new Option(flags, description).default(false);
+  const variable = variableOf(option);
+  const isOff = /^\s*(?:0|false|n|no|off)\s*$/i.test(process.env[variable] ?? '');
+  return isOff ? option : option.env(variable);
 }
 
 function variableOf(option: Option): string {

@@ -3,7 +3,7 @@
  * value of `alertname`. Invalid input throws a Commander error, which ends the program with exit code 2.
  */
 
-import { InvalidArgumentError } from 'commander';
+import { Argument, InvalidArgumentError } from 'commander';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { parseMatcher } from '../../config/matcher-text.ts';
 
@@ -13,6 +13,12 @@ export function collectMatchers(text: string, before: readonly Matcher[] = []): 
   const parsed = parseMatcher(whole, false);
   if (parsed.ok) return [...before, parsed.value];
   throw new InvalidArgumentError(`${parsed.message}; write for example severity=critical.`);
+}
+
+/** Returns the argument that selects the alerts on which a command acts. */
+export function matchersArgument(): Argument {
+  const description = 'label matchers that select alerts, such as alertname=Down host=~"web.*"';
+  return new Argument('<matchers...>', description).argParser(collectMatchers);
 }
 
 export type LabelPairs = readonly (readonly [name: string, value: string])[];

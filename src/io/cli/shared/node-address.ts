@@ -3,20 +3,16 @@
  * history tool can offer the flags and still start quickly when it reads a data directory.
  */
 
-import { Option } from 'commander';
-import { env } from './environment.ts';
+import type { Option } from 'commander';
+import { envOption } from './environment.ts';
 
 export function urlOption(): Option {
-  return env(new Option('--url <url>', 'HTTP address of the node')).default(
-    'http://127.0.0.1:9093',
-  );
+  return envOption('--url <url>', 'HTTP address of the node').default('http://127.0.0.1:9093');
 }
 
 export function webClientOption(): Option {
-  return env(
-    new Option(
-      '--web-client-config <file>',
-      "file with credentials and TLS settings for the node, in the format of amtool's http.config.file",
-    ),
+  return envOption(
+    '--web-client-config <file>',
+    "file with credentials and TLS settings for the node, in the format of amtool's http.config.file",
   );
 }

@@ -25,9 +25,9 @@ export const FORMATS = ['table', 'wide', 'json', 'jsonl', 'csv', 'md'] as const;
 
 export type Format = (typeof FORMATS)[number];
 
-/** Returns the `--output` flag for a command that prints a list. */
-export function outputOption(): Option {
-  return new Option('-o, --output <format>', 'output format').choices(FORMATS).default('table');
+/** Returns the `--output` flag. The first of the formats is the default. */
+export function outputOption(formats: readonly string[] = FORMATS): Option {
+  return new Option('-o, --output <format>', 'output format').choices(formats).default(formats[0]);
 }
 
 export interface Column<Row> {

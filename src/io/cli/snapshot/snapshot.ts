@@ -7,7 +7,7 @@ import { Command, Option } from 'commander';
 import { redactSecrets } from '../../config/redact.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { clockOf, POINT_HELP, zoneOption, type ZoneFlag } from '../history/range-options.ts';
-import { FORMATS, type Format } from '../shared/render-table.ts';
+import { FORMATS, outputOption, type Format } from '../shared/render-table.ts';
 import { diffCommand } from './snapshot-diff.ts';
 import { filterOf, filterOptions, type FilterFlags } from './snapshot-filter.ts';
 import { listCommand } from './snapshot-ls.ts';
@@ -121,9 +121,7 @@ const STATE_FORMATS = ['table', 'json', 'jsonl'] as const;
 function sub(name: string, description: string, formats: readonly Format[] = FORMATS): Command {
   return new Command(name)
     .description(description)
-    .addOption(
-      new Option('-o, --output <format>', 'output format').choices(formats).default('table'),
-    )
+    .addOption(outputOption(formats))
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride();
 }

@@ -6,7 +6,7 @@
 import { Command } from 'commander';
 import type { Vendor } from '../../importer/vendor.ts';
 import type { NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { groupFlags } from '../shared/help-layout.ts';
 import type { ImportTask } from './import-task.ts';
@@ -81,8 +81,7 @@ export function vendorCommands(io: CommandIo): readonly Command[] {
         ]);
         io.finish(await runImport(vendor, task, io));
       });
-    for (const option of nodeOptions()) command.addOption(option);
-    groupFlags(command, {
+    groupFlags(withNodeOptions(command), {
       'Convert:': ['saved', ...CONVERT_FLAGS],
       'Post the overrides, with --saved:': ['overrides', ...NODE_FLAGS],
     });
