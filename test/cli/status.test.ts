@@ -1,7 +1,8 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { status, statusCommand, type StatusArgs } from '../../src/io/cli/client/status.ts';
+import { status, statusCommand, type StatusFlags } from '../../src/io/cli/client/status.ts';
+import { parseUrl } from '../../src/io/cli/shared/client.ts';
 import { Captured } from './recording.ts';
 
 const NODE = {
@@ -54,10 +55,10 @@ const answering =
     response.end(JSON.stringify(body));
   };
 
-async function asked(url: string, args: Partial<StatusArgs> = {}) {
+async function asked(url: string, args: Partial<StatusFlags> = {}) {
   const [stdout, stderr] = [new Captured(), new Captured()];
   const code = await status(
-    { url, timeoutMs: 60_000, format: 'table', ...args },
+    { url: parseUrl(url), timeout: 60_000, output: 'table', ...args },
     { stdout, stderr },
   );
   return { code, lines: stdout.lines, talk: stderr.text };
@@ -78,7 +79,7 @@ describe('status', () => {
   test('prints the whole answer of the node as JSON, also below a path prefix', async () => {
     const url = await node(answering({ ...NODE, news: 1 }, '/alerts'));
 
-    const { code, lines } = await asked(`${url}/alerts/`, { format: 'json' });
+    const { code, lines } = await asked(`${url}/alerts/`, { output: 'json' });
 
     expect(JSON.parse(lines.join('\n'))).toEqual({ schema: 'tocsin.status/1', ...NODE, news: 1 });
     expect(code).toBe(0);
@@ -143,10 +144,7 @@ describe('status', () => {
     const url = await node(answering({ ...NODE, failedReload, attention }));
     const terminal = new Captured();
 
-    await status(
-      { url, timeoutMs: 60_000, format: 'table' },
-      { stdout: terminal, stderr: terminal },
-    );
+    await status({ url, timeout: 60_000, output: 'table' }, { stdout: terminal, stderr: terminal });
 
     expect(terminal.text).toMatch(
       /^node-1: the last reload of --config was refused.*\n {2}a typo\n\nwarning: 1 check matches nothing.*\nNAME /,
@@ -174,7 +172,7 @@ describe('status', () => {
   });
 
   test('exits with 4 when no answer comes', async () => {
-    const { code, talk } = await asked(await node(() => undefined), { timeoutMs: 50 });
+    const { code, talk } = await asked(await node(() => undefined), { timeout: 50 });
 
     expect(talk).toContain('did not respond: timed out after 50 ms');
     expect(code).toBe(4);

@@ -177,7 +177,7 @@ it('tocsin status begins with the alerts for which nobody is on call, unless the
   const desk = await openDesk({}, configOf(UNSTAFFED));
   const printed = async (format: 'table' | 'json' = 'table'): Promise<string> => {
     const io = { stdout: new Captured(), stderr: new Captured() };
-    await status({ url: desk.url, timeoutMs: 60_000, format }, io);
+    await status({ url: desk.url, timeout: 60_000, output: format }, io);
     return io.stdout.text;
   };
   const acknowledge = (alertname: string) =>

@@ -244,7 +244,7 @@ checks:
       /Fine +file +\d+ +ok +1 series, 0 pending, 0 firing/,
     );
     expect(io.stdout.lines.join('\n')).toMatch(/site +file +\d+ +FAILING +status 502/);
-    await status({ url: desk.url, timeoutMs: 60_000, format: 'table' }, io);
+    await status({ url: desk.url, timeout: 60_000, output: 'table' }, io);
     expect(io.stderr.lines).toEqual([
       'warning: 2 checks match nothing: HighCpu, Half (see tocsin definition ls checks)',
       'warning: 1 monitor fails: site (see tocsin definition ls monitors)',

@@ -228,7 +228,7 @@ describe('the alerts that reach nobody', () => {
 
   async function printedStatus({ url }: Desk): Promise<readonly [exitCode: number, text: string]> {
     const io = { stdout: new Captured(), stderr: new Captured() };
-    const code = await status({ url, timeoutMs: 60_000, format: 'table' }, io);
+    const code = await status({ url, timeout: 60_000, output: 'table' }, io);
     return [code, io.stdout.text + io.stderr.text];
   }
 

@@ -62,7 +62,7 @@ async function printed(desk: Desk): Promise<{ listed: string; warnings: readonly
   const flags = ['--url', desk.url, '--timeout', '1m'];
   await definitionCommand(io).parseAsync(['ls', '-o', 'wide', ...flags], { from: 'user' });
   const listed = io.stdout.lines.join('\n');
-  await status({ url: desk.url, timeoutMs: 60_000, format: 'table' }, io);
+  await status({ url: desk.url, timeout: 60_000, output: 'table' }, io);
   return { listed, warnings: io.stderr.lines };
 }
 

@@ -21,6 +21,7 @@ import { verdictLines } from './print.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { envOption } from '../shared/environment.ts';
 import { Output } from '../shared/render-output.ts';
+import { replaceSignalHandlers } from '../run/signals.ts';
 
 const CHAOS_FORMATS = ['table', 'json'] as const;
 
@@ -125,8 +126,7 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
   const diagnostics = new Output(stderr);
   const directory = await directoryFor(flags.dir);
   if (directory === null) {
-    await diagnostics.lines([`error: ${flags.dir} is not empty: give an empty directory`]);
-    return EXIT.refused;
+    return diagnostics.fail(EXIT.refused, `${flags.dir} is not empty: give an empty directory`);
   }
   const signal = stopSignal();
   const options: ChaosOptions = {
@@ -182,12 +182,10 @@ function stopSignal(): AbortSignal {
     ['SIGTERM', 143],
     ['SIGHUP', 129],
   ] as const) {
-    const before = process.listeners(signal);
-    process.on(signal, () => {
+    replaceSignalHandlers([signal], () => {
       if (stop.signal.aborted) process.exit(code);
       stop.abort();
     });
-    for (const listener of before) process.off(signal, listener);
   }
   return stop.signal;
 }

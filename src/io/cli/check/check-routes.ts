@@ -27,6 +27,7 @@ import { readJsonList } from '../shared/json-file.ts';
 import { collectLabels, type LabelPairs } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import type { ListRow } from '../shared/documents.ts';
 
 interface Flags {
   readonly output: Format;
@@ -86,10 +87,7 @@ async function checkRoutes(
   const routing = routingOf(read.command.config);
   if (alerts !== undefined) {
     const list = await readAlerts(alerts);
-    if (typeof list === 'string') {
-      await stderr.lines([`error: ${list}`]);
-      return EXIT.refused;
-    }
+    if (typeof list === 'string') return stderr.fail(EXIT.refused, list);
     await stdout.lines(listLines('receivers', COUNT_COLUMNS, countsOf(read.command, list), output));
     return EXIT.ok;
   }
@@ -109,10 +107,10 @@ async function checkRoutes(
   await stdout.lines(listLines('routes', takenColumns(taken), taken, output));
   const receivers = taken.map(({ receiver }) => receiver);
   if (expect === undefined || expect.join() === receivers.join()) return EXIT.ok;
-  await stderr.lines([
-    `error: expected ${expect.join(', ')}, but the alert is routed to ${receivers.join(', ')}`,
-  ]);
-  return EXIT.refused;
+  return stderr.fail(
+    EXIT.refused,
+    `expected ${expect.join(', ')}, but the alert is routed to ${receivers.join(', ')}`,
+  );
 }
 
 interface RouteRow {
@@ -174,15 +172,7 @@ function* treeLines(node: RouteNode, depth: number): Generator<string> {
   for (const child of node.children) yield* treeLines(child, depth + 1);
 }
 
-interface ReceiverCount {
-  readonly receiver: string;
-  readonly alerts: number;
-  readonly groups: number;
-  /** The number of first notifications that would be sent if all of the alerts began to fire now. */
-  readonly notifications: number;
-  /** The number of alerts that an inhibition or a time interval would mute now. */
-  readonly withheld: number;
-}
+type ReceiverCount = ListRow<'receivers'>;
 
 const COUNT_COLUMNS: readonly Column<ReceiverCount>[] = [
   { title: 'RECEIVER', text: ({ receiver }) => receiver },

@@ -23,18 +23,8 @@ import { outputOption } from '../shared/render-table.ts';
 
 const CHECK_FORMATS = ['text', 'json'] as const;
 
-export interface CheckConfigArgs {
-  readonly file: string;
-  readonly format: (typeof CHECK_FORMATS)[number];
-  /** Whether only ASCII label names are accepted, as with `tocsin start --classic-names`. */
-  readonly classicNames: boolean;
-  /** Whether `${NAME}` in a secret is replaced by the environment variable NAME. */
-  readonly expandsEnv: boolean;
-  readonly shardingFile?: string | undefined;
-}
-
 interface Flags {
-  readonly output: CheckConfigArgs['format'];
+  readonly output: (typeof CHECK_FORMATS)[number];
   readonly classicNames: boolean;
   readonly configExpandEnv: boolean;
   readonly shardingConfig?: string;
@@ -59,21 +49,7 @@ export function checkCommand(io: CommandIo): Command {
     .showHelpAfterError('(add --help for the flags)')
     .exitOverride()
     .addHelpText('after', HELP)
-    .action(
-      async (file: string, { output, classicNames, configExpandEnv, shardingConfig }: Flags) =>
-        io.finish(
-          await checkConfig(
-            {
-              file,
-              format: output,
-              classicNames,
-              expandsEnv: configExpandEnv,
-              shardingFile: shardingConfig,
-            },
-            io,
-          ),
-        ),
-    );
+    .action(async (file: string, flags: Flags) => io.finish(await checkConfig(file, flags, io)));
   return new Command('check')
     .addHelpText('after', EXAMPLES)
     .addCommand(listChecksCommand(io))
@@ -105,19 +81,20 @@ Examples:
   tocsin check config alertmanager.yml -o json | jq '.problems[].line'`;
 
 /** Checks one file, and returns the exit code. */
-export async function checkConfig(
-  { file, format, classicNames, expandsEnv, shardingFile }: CheckConfigArgs,
+async function checkConfig(
+  file: string,
+  { output, classicNames, configExpandEnv, shardingConfig }: Flags,
   { stdout, stderr }: Terminals,
 ): Promise<ExitCode> {
   const read = await readConfigFile({
     file,
     classicNames,
-    shardingFile,
+    shardingFile: shardingConfig,
     needsKeys: true,
     now: Date.now(),
-    environment: expandsEnv ? process.env : null,
+    environment: configExpandEnv ? process.env : null,
   });
-  if (format === 'json')
+  if (output === 'json')
     await new Output(stdout).lines([
       JSON.stringify({ schema: 'tocsin.check/1', ...jsonOf(file, read) }, null, 2),
     ]);

@@ -24,18 +24,10 @@ import type { GoValue } from '../../template/values.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 
-export interface RenderArgs {
-  readonly globs: readonly string[];
-  readonly text: string;
-  readonly type: 'text' | 'html';
-  /** The path of a JSON file with the data of a notification. If undefined, example data is used. */
-  readonly data: string | undefined;
-}
-
 interface Flags {
   readonly 'template.glob': readonly string[];
   readonly 'template.text': string;
-  readonly 'template.type': RenderArgs['type'];
+  readonly 'template.type': 'text' | 'html';
   readonly 'template.data'?: string;
 }
 
@@ -62,15 +54,7 @@ export function templateCommand(io: CommandIo): Command {
       'JSON file with the data of a notification (default: example data)',
     )
     .addHelpText('after', HELP)
-    .action(async (flags: Flags) => {
-      const args = {
-        globs: flags['template.glob'],
-        text: flags['template.text'],
-        type: flags['template.type'],
-        data: flags['template.data'],
-      };
-      io.finish(await renderTemplate(args, io));
-    });
+    .action(async (flags: Flags) => io.finish(await renderTemplate(flags, io)));
   return new Command('template').addCommand(render);
 }
 
@@ -92,10 +76,8 @@ Examples:
 class Refused extends Error {}
 
 /** Renders one template, and returns the exit code. */
-export async function renderTemplate(
-  { data, globs, text, type }: RenderArgs,
-  { stderr, stdout }: Terminals,
-): Promise<ExitCode> {
+async function renderTemplate(flags: Flags, { stderr, stdout }: Terminals): Promise<ExitCode> {
+  const { 'template.data': data, 'template.glob': globs } = flags;
   try {
     const templates = Templates.parse([...DEFAULT_TEMPLATES, ...(await filesOf(globs, stderr))]);
     const context = { nowMs: Date.now(), zones: timeZones };
@@ -104,12 +86,12 @@ export async function renderTemplate(
       templates,
       context,
     }));
+    const { 'template.text': text, 'template.type': type } = flags;
     await new Output(stdout).data(templates[type](text, value, { ...context, routeLabel }));
     return EXIT.ok;
   } catch (error) {
     if (!(error instanceof TemplateError) && !(error instanceof Refused)) throw error;
-    await new Output(stderr).lines([`error: ${error.message}`]);
-    return EXIT.refused;
+    return new Output(stderr).fail(EXIT.refused, error.message);
   }
 }
 

@@ -49,16 +49,12 @@ export interface RecordArgs {
 
 export function recordTest(args: RecordArgs, { stderr }: Terminals): Promise<ExitCode> {
   const diagnostics = new Output(stderr);
-  const fail = async (code: ExitCode, message: string): Promise<ExitCode> => {
-    await diagnostics.lines([`error: ${message}`]);
-    return code;
-  };
   const { directory } = args;
   return inRange({ directory, written: args.range.range }, { stderr }, async (recording, range) => {
     const incident = await readIncident(recording, await timesOf(recording, range));
-    if (!incident.ok) return fail(EXIT.unknown, sentenceOf(incident));
+    if (!incident.ok) return diagnostics.fail(EXIT.unknown, sentenceOf(incident));
     const written = await writeTest(incident.value, args);
-    if (!written.ok) return fail(EXIT.refused, sentenceOf(written));
+    if (!written.ok) return diagnostics.fail(EXIT.refused, sentenceOf(written));
     await diagnostics.lines([...args.range.remarks, ...written.value]);
     return EXIT.ok;
   });

@@ -115,14 +115,13 @@ async function runTests(
     results = files.flatMap((file) => resultsOf(file, run));
   } catch (error) {
     if (!(error instanceof TooLong)) throw error;
-    await diagnostics.lines([`error: ${error.message}`]);
-    return EXIT.usage;
+    return diagnostics.fail(EXIT.usage, error.message);
   }
   if (results.length === 0) {
-    await diagnostics.lines([
-      'error: there is no such test (hint: --run takes a part of its name)',
-    ]);
-    return EXIT.usage;
+    return diagnostics.fail(
+      EXIT.usage,
+      'there is no such test (hint: --run takes a part of its name)',
+    );
   }
   await new Output(io.stdout).lines(resultLines(results, output));
   return results.every(({ judgement }) => judgement.passed) ? EXIT.ok : EXIT.refused;

@@ -24,20 +24,16 @@ import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
-import { connectOptions, type WebClient } from '../shared/web-client.ts';
-
-interface Flags {
-  readonly url: string;
-  readonly timeout: number;
-  readonly webClientConfig?: WebClient;
-}
+import { connectOptions } from '../shared/web-client.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
+import type { NodeFlags } from '../shared/ask-node.ts';
 
 export function backupCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('backup'))
     .argument('<file>', 'backup file to create, which must not exist yet, or - for stdout')
 
     .addHelpText('after', HELP)
-    .action(async (file: string, flags: Flags) => io.finish(await backup(file, flags, io)));
+    .action(async (file: string, flags: NodeFlags) => io.finish(await backup(file, flags, io)));
 }
 
 const HELP = `
@@ -56,16 +52,6 @@ Examples:
   tocsin backup --url http://127.0.0.1:9093 /var/backups/tocsin-monday
   kubectl exec tocsin-0 -- tocsin backup - > tocsin-monday`;
 
-/** An error that ends a backup, with its exit code. */
-class BackupFailed extends Error {
-  readonly exit: ExitCode;
-
-  constructor(message: string, exit: ExitCode) {
-    super(message);
-    this.exit = exit;
-  }
-}
-
 interface Validated extends BackupHead {
   /** What the backup lacks of the journal. */
   readonly warnings: readonly string[];
@@ -77,7 +63,7 @@ interface Written extends Validated {
 
 async function backup(
   file: string,
-  flags: Flags,
+  flags: NodeFlags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const output = new Output(stderr);
@@ -92,13 +78,12 @@ async function backup(
     ]);
     return EXIT.ok;
   } catch (error) {
-    if (!(error instanceof BackupFailed)) throw error;
-    await output.lines([`error: ${error.message}`]);
-    return error.exit;
+    if (!(error instanceof CommandFailed)) throw error;
+    return output.fail(error.exit, error.message);
   }
 }
 
-function toFile(file: string, flags: Flags): Promise<Written> {
+function toFile(file: string, flags: NodeFlags): Promise<Written> {
   const unfinished = `${file}.unfinished-${process.pid}`;
   return withCleanup([unfinished], async () => {
     await refuseExisting(file);
@@ -113,10 +98,10 @@ function toFile(file: string, flags: Flags): Promise<Written> {
  * Streams the backup to stdout and checks it on the way. No temporary file is used, because a container may have no
  * writable directory.
  */
-async function toStdout(stdout: Terminal, flags: Flags): Promise<Written> {
+async function toStdout(stdout: Terminal, flags: NodeFlags): Promise<Written> {
   if (stdout.isTTY === true) {
     const hint = 'redirect it to a file, and run kubectl exec or docker exec without -t';
-    throw new BackupFailed(`a backup is binary, and stdout is a terminal: ${hint}`, EXIT.usage);
+    throw new CommandFailed(EXIT.usage, `a backup is binary, and stdout is a terminal: ${hint}`);
   }
   let bytes = 0;
   async function* copyToStdout(chunks: Chunks): Chunks {
@@ -142,14 +127,14 @@ async function refuseExisting(file: string): Promise<void> {
     () => true,
   );
   if (!isFree)
-    throw new BackupFailed(`${file} exists: give another name, or remove it first`, EXIT.refused);
+    throw new CommandFailed(EXIT.refused, `${file} exists: give another name, or remove it first`);
 }
 
 type Chunks = AsyncIterable<Uint8Array>;
 
 /** Requests a backup from the node, and passes its bytes to `take`. */
 async function fetchBackup<Result>(
-  { timeout, url, webClientConfig: web }: Flags,
+  { timeout, url, webClientConfig: web }: NodeFlags,
   take: (chunks: Chunks) => Promise<Result>,
 ): Promise<Result> {
   const endpoint = `${url}/tocsin/v1/backup`;
@@ -162,7 +147,7 @@ async function fetchBackup<Result>(
   const headers = authorization === null ? {} : { authorization };
   const ask = (key: Readonly<Record<string, string>>) =>
     request(endpoint, { dispatcher, headers: { ...headers, ...key } }).catch((error: Error) => {
-      throw new BackupFailed(`${endpoint} did not respond: ${error.message}`, EXIT.unavailable);
+      throw new CommandFailed(EXIT.unavailable, `${endpoint} did not respond: ${error.message}`);
     });
   try {
     let answer = await ask({});
@@ -173,16 +158,16 @@ async function fetchBackup<Result>(
       if (answer.statusCode === 403) {
         const hint =
           'give the address of one member with --url, and not the address of a load balancer';
-        throw new BackupFailed(
-          `${endpoint} has refused the key in ${keyFile}: ${hint}`,
+        throw new CommandFailed(
           EXIT.refused,
+          `${endpoint} has refused the key in ${keyFile}: ${hint}`,
         );
       }
     }
     if (answer.statusCode !== 200) {
       const text = (await answer.body.text()).slice(0, 1_000);
       const code = answer.statusCode < 500 ? EXIT.refused : EXIT.unavailable;
-      throw new BackupFailed(`${endpoint} answered ${answer.statusCode}: ${text}`, code);
+      throw new CommandFailed(code, `${endpoint} answered ${answer.statusCode}: ${text}`);
     }
     return await take(chunksOf(answer.body, endpoint));
   } finally {
@@ -199,9 +184,9 @@ async function* chunksOf(body: Readable, endpoint: string): Chunks {
     }
   } catch (error) {
     const { message } = error as Error;
-    throw new BackupFailed(
-      `${endpoint} closed the connection after ${bytes} bytes: ${message}`,
+    throw new CommandFailed(
       EXIT.unavailable,
+      `${endpoint} closed the connection after ${bytes} bytes: ${message}`,
     );
   }
 }
@@ -229,17 +214,17 @@ async function write(file: string, chunks: Chunks): Promise<number> {
 async function readBackupKey(file: string, endpoint: string): Promise<string> {
   const asks = `${endpoint} requires the key in ${file}`;
   if (!isLoopback(new URL(endpoint).hostname) || path.basename(file) !== BACKUP_KEY_FILE) {
-    throw new BackupFailed(`${asks}: run this on the machine of the node`, EXIT.refused);
+    throw new CommandFailed(EXIT.refused, `${asks}: run this on the machine of the node`);
   }
   const key = await readFile(file, 'utf8').catch((error: Error) => {
     const hint = 'run this as the user of the node, on its machine or in its container';
-    throw new BackupFailed(
-      `${asks}, which cannot be read: ${error.message}. ${hint}`,
+    throw new CommandFailed(
       EXIT.refused,
+      `${asks}, which cannot be read: ${error.message}. ${hint}`,
     );
   });
   if (!/^[0-9a-f]{64}\n$/.test(key))
-    throw new BackupFailed(`${asks}, which contains no key`, EXIT.refused);
+    throw new CommandFailed(EXIT.refused, `${asks}, which contains no key`);
   return key.trim();
 }
 
@@ -263,9 +248,9 @@ async function validateBackup(chunks: Chunks): Promise<Validated> {
     throw new BackupDamaged('it is empty');
   } catch (error) {
     if (!(error instanceof BackupDamaged)) throw error;
-    throw new BackupFailed(
-      `the received file is not a complete backup: ${error.message}`,
+    throw new CommandFailed(
       EXIT.unavailable,
+      `the received file is not a complete backup: ${error.message}`,
     );
   }
 }
@@ -280,7 +265,7 @@ async function publish(from: string, to: string): Promise<void> {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST')
-      throw new BackupFailed(`${to} was created in the meantime`, EXIT.refused);
+      throw new CommandFailed(EXIT.refused, `${to} was created in the meantime`);
     await refuseExisting(to);
     await rename(from, to).catch(cannotWrite(to));
   }
@@ -289,6 +274,6 @@ async function publish(from: string, to: string): Promise<void> {
 
 function cannotWrite(file: string): (error: Error) => never {
   return (error) => {
-    throw new BackupFailed(`${file} cannot be written: ${error.message}`, EXIT.disk);
+    throw new CommandFailed(EXIT.disk, `${file} cannot be written: ${error.message}`);
   };
 }

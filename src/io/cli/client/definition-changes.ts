@@ -99,11 +99,7 @@ export async function removeDefinition(
     return printFailure({ exit: EXIT.refused, message: printable(unaddressable(name)) }, io);
   }
   const asked = await askNode({ method: 'DELETE', path: pathOf(kind, name) }, doneSchema, flags);
-  if (!asked.ok) return printFailure({ ...asked, message: printable(asked.message) }, io);
-  const { warnings = [] } = asked.value;
-  await new Output(io.stderr).lines(warnings.map((each) => printable(`warning: ${each}`)));
-  await new Output(io.stdout).lines([printable(`${definitionKey(kind, name)} deleted`)]);
-  return EXIT.ok;
+  return printChange(asked, `${definitionKey(kind, name)} deleted`, io);
 }
 
 export async function renameDefinition(
@@ -117,10 +113,18 @@ export async function renameDefinition(
   }
   const path = `${TOCSIN_API}/definitions/${kind}/${encodeURIComponent(from)}/rename`;
   const asked = await askNode({ method: 'POST', path, body: { name: to } }, doneSchema, flags);
+  return printChange(asked, `${definitionKey(kind, from)} renamed to ${to}`, io);
+}
+
+async function printChange(
+  asked: NodeResponse<z.infer<typeof doneSchema>>,
+  done: string,
+  io: Terminals,
+): Promise<ExitCode> {
   if (!asked.ok) return printFailure({ ...asked, message: printable(asked.message) }, io);
   const { warnings = [] } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => printable(`warning: ${each}`)));
-  await new Output(io.stdout).lines([printable(`${definitionKey(kind, from)} renamed to ${to}`)]);
+  await new Output(io.stdout).lines([printable(done)]);
   return EXIT.ok;
 }
 

@@ -11,29 +11,20 @@ import { z } from 'zod';
 import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
 import { memberSchema } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import {
-  CLIENT_EXIT_CODES,
-  call,
-  errorText,
-  urlOfMember,
-  nodeSubcommands,
-  type Call,
-} from '../shared/client.ts';
-import type { WebClient } from '../shared/web-client.ts';
+import { CLIENT_EXIT_CODES, call, nodeSubcommands, type Call } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, healthOf } from './member-health.ts';
 import { removalWarnings } from './member-history.ts';
 import { fetchStatus } from './status.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
 
-interface Flags {
-  readonly url: string;
-  readonly timeout: number;
+interface Flags extends NodeFlags {
   readonly output?: Format;
-  readonly webClientConfig?: WebClient;
 }
 
+const MEMBERS_PATH = '/tocsin/v1/members';
 const FINALIZE_PATH = '/tocsin/v1/finalize';
 
 export function membersCommand(io: CommandIo): Command {
@@ -48,7 +39,7 @@ export function membersCommand(io: CommandIo): Command {
   )
     .argument('<node>', 'member name, or node id if the name is ambiguous')
     .action(async (node: string, flags: Flags) => {
-      const path = `/tocsin/v1/members/${encodeURIComponent(node)}`;
+      const path = `${MEMBERS_PATH}/${encodeURIComponent(node)}`;
       const warnings = await historyWarnings(node, flags);
       io.finish(await change({ method: 'DELETE', path }, flags, io, () => printDone(io, warnings)));
     });
@@ -114,52 +105,31 @@ const COLUMNS: readonly Column<Member>[] = [
   { title: 'NODE ID', text: ({ nodeId }) => nodeId },
 ];
 
-async function listMembers(
-  { output, timeout, url, webClientConfig: web }: Flags,
-  io: Terminals,
-): Promise<ExitCode> {
-  const asked = await fetchMembers(url, timeout, web);
-  if (typeof asked === 'string') return printError(asked, io);
+async function listMembers(flags: Flags, io: Terminals): Promise<ExitCode> {
+  const asked = await fetchDocument(MEMBERS_PATH, listSchema, flags);
+  if (!asked.ok) return new Output(io.stderr).fail(EXIT.unavailable, asked.message);
   // Ask the leader too, because only the leader knows how far each member lags.
-  const leader = asked.find(({ role }) => role === 'leader');
+  const leader = asked.value.find(({ role }) => role === 'leader');
   const itself =
-    leader === undefined
-      ? asked
-      : await fetchMembers(urlOfMember(url, leader.httpAddress), timeout, web);
-  const members = typeof itself === 'string' ? asked : itself;
-  await new Output(io.stdout).lines(listLines('members', COLUMNS, members, output ?? 'table'));
+    leader && (await fetchDocument(MEMBERS_PATH, listSchema, flagsForMember(flags, leader)));
+  const members = itself?.ok === true ? itself.value : asked.value;
+  await new Output(io.stdout).lines(
+    listLines('members', COLUMNS, members, flags.output ?? 'table'),
+  );
   await new Output(io.stderr).lines(downWarnings(members));
   return EXIT.ok;
 }
 
-async function fetchMembers(
-  base: string,
-  timeoutMs: number,
-  web: WebClient | undefined,
-): Promise<readonly Member[] | string> {
-  const url = `${base}/tocsin/v1/members`;
-  const answer = await call({ method: 'GET', url, timeoutMs, web });
-  if (!answer.ok) return answer.message;
-  if (answer.status !== 200) {
-    return errorText(url, answer);
-  }
-  const parsed = listSchema.safeParse(answer.json);
-  return parsed.success ? parsed.data : `${url} is not a Tocsin node: unexpected response`;
-}
-
 /** Returns a warning if only the member `node` has a part of the history. A member that is down cannot be asked. */
-async function historyWarnings(
-  node: string,
-  { timeout, url, webClientConfig: web }: Flags,
-): Promise<readonly string[]> {
-  const asked = await fetchStatus(url, timeout, web);
+async function historyWarnings(node: string, flags: Flags): Promise<readonly string[]> {
+  const asked = await fetchStatus(flags);
   if (!asked.ok) return [];
   const answers = await Promise.all(
-    asked.node.members
-      .filter(({ health, nodeId }) => health !== 'down' && nodeId !== asked.node.nodeId)
-      .map(({ httpAddress }) => fetchStatus(urlOfMember(url, httpAddress), timeout, web)),
+    asked.value.members
+      .filter(({ health, nodeId }) => health !== 'down' && nodeId !== asked.value.nodeId)
+      .map((member) => fetchStatus(flagsForMember(flags, member))),
   );
-  const members = [asked, ...answers].flatMap((answer) => (answer.ok ? answer.node : []));
+  const members = [asked, ...answers].flatMap((answer) => (answer.ok ? answer.value : []));
   const removed = members.find(({ name, nodeId }) => name === node || nodeId === node);
   const others = members.filter((member) => member !== removed);
   return removed === undefined ? [] : removalWarnings(removed, others);
@@ -174,15 +144,15 @@ async function change(
   print: (json: unknown) => Promise<ExitCode> = () => printDone(io),
 ): Promise<ExitCode> {
   const answer = await call({ ...what, url: `${url}${path}`, timeoutMs: timeout, web });
-  if (!answer.ok) return printError(answer.message, io);
+  if (!answer.ok) return new Output(io.stderr).fail(EXIT.unavailable, answer.message);
   const { json, status } = answer;
   if (status === 200) return print(json);
   if (status === 404 && path === FINALIZE_PATH) {
     const why = `${url} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
-    return printError(why, io, EXIT.refused);
+    return new Output(io.stderr).fail(EXIT.refused, why);
   }
   const message = typeof json === 'string' ? json : `${url} answered ${status}`;
-  return printError(message, io, status < 500 ? EXIT.refused : EXIT.unavailable);
+  return new Output(io.stderr).fail(status < 500 ? EXIT.refused : EXIT.unavailable, message);
 }
 
 async function printDone(
@@ -199,7 +169,11 @@ async function printFinalized(
   io: Terminals,
 ): Promise<ExitCode> {
   const { data } = finalizedSchema.safeParse(json);
-  if (data === undefined) return printError(`${url} is not a Tocsin node: unexpected response`, io);
+  if (data === undefined)
+    return new Output(io.stderr).fail(
+      EXIT.unavailable,
+      `${url} is not a Tocsin node: unexpected response`,
+    );
   const result = data.changed ? 'upgrade finalized' : 'nothing to finalize';
   await new Output(io.stdout).lines([
     output === 'json'
@@ -207,13 +181,4 @@ async function printFinalized(
       : `${result}: the cluster runs reducer version ${data.reducerVersion}`,
   ]);
   return EXIT.ok;
-}
-
-async function printError(
-  message: string,
-  { stderr }: Terminals,
-  code: ExitCode = EXIT.unavailable,
-): Promise<ExitCode> {
-  await new Output(stderr).lines([`error: ${message}`]);
-  return code;
 }

@@ -64,16 +64,15 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
   if (file === '-' && process.stdin.isTTY) {
     const hint =
       'redirect the backup into it, and run kubectl exec or docker run with -i and without -t';
-    await output.lines([`error: stdin is a terminal: ${hint}`]);
-    return EXIT.usage;
+    return output.fail(EXIT.usage, `stdin is a terminal: ${hint}`);
   }
   try {
     const listed = (await readdir(directory).catch(unlessMissing)) ?? [];
     if (listed.length > 0) {
-      await output.lines([
-        `error: ${directory} is not empty: give a directory that is empty or missing`,
-      ]);
-      return EXIT.refused;
+      return await output.fail(
+        EXIT.refused,
+        `${directory} is not empty: give a directory that is empty or missing`,
+      );
     }
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
@@ -92,12 +91,10 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (error instanceof BackupDamaged) {
-      await output.lines([`error: ${file === '-' ? 'stdin' : file}: ${message}`]);
-      return EXIT.corrupt;
+      return output.fail(EXIT.corrupt, `${file === '-' ? 'stdin' : file}: ${message}`);
     }
     if (code === undefined) throw error;
-    await output.lines([`error: ${message}`]);
-    return code === 'ENOSPC' || code === 'EIO' ? EXIT.disk : EXIT.refused;
+    return output.fail(code === 'ENOSPC' || code === 'EIO' ? EXIT.disk : EXIT.refused, message);
   }
 }
 

@@ -15,8 +15,7 @@ import { shardText } from '../../../projections/match/ownership.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { unreachedText } from '../../lib/text/failure-text.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { call, errorText, urlOfMember, withNodeOptions } from '../shared/client.ts';
-import type { WebClient } from '../shared/web-client.ts';
+import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
 import { historyLines, holeWarnings } from './member-history.ts';
@@ -30,41 +29,19 @@ import {
   outputOption,
   type Column,
 } from '../shared/render-table.ts';
+import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
 
 const STATUS_FORMATS = ['table', 'json'] as const;
 
-export interface StatusArgs {
-  /** The HTTP address of the node, with its `--http-prefix` if it has one. */
-  readonly url: string;
-  readonly timeoutMs: number;
-  readonly web?: WebClient | undefined;
-  readonly format: (typeof STATUS_FORMATS)[number];
-}
-
-interface Flags {
-  readonly url: string;
-  readonly timeout: number;
-  readonly output: StatusArgs['format'];
-  readonly webClientConfig?: WebClient;
+export interface StatusFlags extends NodeFlags {
+  readonly output: (typeof STATUS_FORMATS)[number];
 }
 
 export function statusCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('status'))
     .addOption(outputOption(STATUS_FORMATS))
     .addHelpText('after', HELP)
-    .action(async (flags: Flags) =>
-      io.finish(
-        await status(
-          {
-            url: flags.url,
-            timeoutMs: flags.timeout,
-            format: flags.output,
-            web: flags.webClientConfig,
-          },
-          io,
-        ),
-      ),
-    );
+    .action(async (flags: StatusFlags) => io.finish(await status(flags, io)));
 }
 
 const HELP = `
@@ -97,24 +74,20 @@ Examples:
 
 /** Requests and prints the status, and returns the exit code. */
 export async function status(
-  { url, timeoutMs, format, web }: StatusArgs,
+  { output: format, ...flags }: StatusFlags,
   { stdout, stderr }: Terminals,
 ): Promise<ExitCode> {
-  const base = url.replace(/\/+$/, '');
-  const answer = await fetchStatus(base, timeoutMs, web);
-  if (!answer.ok) {
-    await new Output(stderr).lines([`error: ${answer.message}`]);
-    return EXIT.unavailable;
-  }
-  const { node } = answer;
+  const answer = await fetchStatus(flags);
+  if (!answer.ok) return new Output(stderr).fail(EXIT.unavailable, answer.message);
+  const node = answer.value;
   const others = node.members.filter(({ nodeId }) => nodeId !== node.nodeId);
   const asked = await Promise.all(
     others.map(async (member) => ({
       member,
-      answer: await fetchStatus(urlOfMember(base, member.httpAddress), timeoutMs, web),
+      answer: await fetchStatus(flagsForMember(flags, member)),
     })),
   );
-  const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.node] : []))];
+  const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.value] : []))];
   const seen = answers.find(({ role }) => role === 'leader') ?? node;
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   // What needs attention comes first, and the worst of it at the top: notifications that cannot be sent outrank a
@@ -122,7 +95,6 @@ export async function status(
   if (node.leader === null) await diagnostics.lines([`error: ${node.name} knows no leader`]);
   if (format === 'table') {
     await out.lines(troubleLines(seen, answers));
-    const flags = { url: base, timeout: timeoutMs, ...(web && { webClientConfig: web }) };
     if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
   }
   await diagnostics.lines([
@@ -471,23 +443,6 @@ const SENDER_COLUMNS: readonly Column<NonNullable<NodeAnswer['senders']>[number]
   { title: 'HEARD', text: ({ heardAt }) => heardAt ?? 'never' },
 ];
 
-type Answer =
-  | { readonly ok: true; readonly node: NodeAnswer; readonly json: unknown }
-  | { readonly ok: false; readonly message: string };
-
-export async function fetchStatus(
-  base: string,
-  timeoutMs: number,
-  web: WebClient | undefined,
-): Promise<Answer> {
-  const url = `${base}/tocsin/v1/status`;
-  const answer = await call({ method: 'GET', url, timeoutMs, web });
-  if (!answer.ok) return answer;
-  const { json, status: code } = answer;
-  if (code !== 200) {
-    return { ok: false, message: errorText(url, answer) };
-  }
-  const parsed = nodeSchema.safeParse(json);
-  if (parsed.success) return { ok: true, node: parsed.data, json };
-  return { ok: false, message: `${url} is not a Tocsin node: unexpected response` };
+export function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
+  return fetchDocument('/tocsin/v1/status', nodeSchema, flags);
 }

@@ -54,8 +54,7 @@ export async function askTool(
     node = readNode(own);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
-    await diagnostics.lines([`error: ${error.message}`]);
-    return EXIT.usage;
+    return diagnostics.fail(EXIT.usage, error.message);
   }
   const { web } = node;
   const file = own.get(FILE_FLAG);
@@ -80,8 +79,10 @@ export async function askTool(
     if (status !== 200) {
       const json = jsonOf(await body.text(), status);
       const hint = status === 401 ? ` (hint: ${CREDENTIALS_HINT})` : '';
-      await diagnostics.lines([`error: ${errorText(url, { status, json })}${hint}`]);
-      return status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused;
+      return await diagnostics.fail(
+        status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
+        `${errorText(url, { status, json })}${hint}`,
+      );
     }
     // The body emits an error if the request is aborted because the reader closed the output. That error is expected.
     body.on('error', () => undefined);
@@ -99,8 +100,7 @@ export async function askTool(
       else report += line.out;
       if (out.isClosed) return EXIT.ok;
     }
-    await diagnostics.lines([`error: the response of ${url} was interrupted`]);
-    return EXIT.unavailable;
+    return await diagnostics.fail(EXIT.unavailable, `the response of ${url} was interrupted`);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     await diagnostics.lines([

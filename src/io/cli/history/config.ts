@@ -280,10 +280,7 @@ async function choose(
   const wanted: RequestedChange[] = [];
   for (const name of names) {
     const point = await wantedBy(name, session);
-    if (!point.ok) {
-      await diagnostics.lines([`error: ${sentenceOf(point)}`]);
-      return EXIT.usage;
-    }
+    if (!point.ok) return diagnostics.fail(EXIT.usage, sentenceOf(point));
     wanted.push(point.value);
   }
   const found = new Map<number, Revision>();
@@ -300,8 +297,10 @@ async function choose(
   const missing = names.find((_, i) => chosen[i] === undefined);
   if (missing === undefined) return chosen.filter((each) => each !== undefined);
   const last = latest === undefined ? 'none' : `config:1 to config:${latest.file.number}`;
-  await diagnostics.lines([`error: no configuration is known for ${missing}; there are ${last}`]);
-  return EXIT.refused;
+  return diagnostics.fail(
+    EXIT.refused,
+    `no configuration is known for ${missing}; there are ${last}`,
+  );
 }
 
 type RequestedChange = Point | { readonly kind: 'number'; readonly number: number };

@@ -121,20 +121,17 @@ async function explainRecording(
   const isDoubtful =
     asked !== undefined && stories.stories.length > 0 && !isNamedIn(stories, asked);
   const problem = isDoubtful ? receiverProblem(asked, [reader.state]) : null;
-  if (problem !== null) {
-    await diagnostics.lines([`error: ${problem}`]);
-    return EXIT.usage;
-  }
+  if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
   const only =
     args.receiver === undefined ? {} : { receiver: integrationName(args.receiver, reader.state) };
   await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }));
   const findings = findingsOf(reader);
   await diagnostics.lines(closingLines(findings, performance.now() - began));
   if (stories.more > 0) {
-    await diagnostics.lines([
-      `error: ${counted(stories.more, 'more alert matches', 'more alerts match')} (hint: add matchers or a range)`,
-    ]);
-    return EXIT.usage;
+    return diagnostics.fail(
+      EXIT.usage,
+      `${counted(stories.more, 'more alert matches', 'more alerts match')} (hint: add matchers or a range)`,
+    );
   }
   const exit = exitOf(findings);
   if (stories.stories.length > 0 || exit !== EXIT.ok) return exit;

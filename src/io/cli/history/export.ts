@@ -117,8 +117,10 @@ async function write(
     });
     if (listed === null || listed.length > 0) {
       const what = listed === null ? 'is a file' : 'is not empty';
-      await diagnostics.lines([`error: ${out} ${what}: give a directory that is empty or missing`]);
-      return EXIT.refused;
+      return await diagnostics.fail(
+        EXIT.refused,
+        `${out} ${what}: give a directory that is empty or missing`,
+      );
     }
     const onProgress = (index: number): void => progress.at(index);
     const redaction = keptLabels === null ? null : new Redaction(new Set(keptLabels), readRedacted);
@@ -143,8 +145,7 @@ async function write(
     progress.clear();
     const { code, message } = error as NodeJS.ErrnoException;
     if (!(error instanceof NotExported) && code === undefined) throw error;
-    await diagnostics.lines([`error: ${message}`]);
-    return error instanceof NotExported ? EXIT.unknown : EXIT.disk;
+    return diagnostics.fail(error instanceof NotExported ? EXIT.unknown : EXIT.disk, message);
   }
 }
 

@@ -99,10 +99,10 @@ async function printMessages(
   const shown = new Set<string>();
   for (const each of ids) exits.push(await printMessage(recording, each, format, io, shown));
   if (ids.length > 0) return worstOf(exits);
-  await new Output(io.stderr).lines([
-    `error: entry ${index} does not concern a notification (hint: ${HINT})`,
-  ]);
-  return EXIT.refused;
+  return new Output(io.stderr).fail(
+    EXIT.refused,
+    `entry ${index} does not concern a notification (hint: ${HINT})`,
+  );
 }
 
 const HINT = 'tocsin replay and tocsin explain show the entries that do';
@@ -163,8 +163,7 @@ async function printMessage(
       : printMessage(recording, bundle, format, io, shown.add(bundle));
   const message = found === null ? null : await messageIn(found.state, id, recording);
   if (found === null || message === null) {
-    await diagnostics.lines([`error: there is no notification ${id} (hint: ${HINT})`]);
-    return EXIT.refused;
+    return diagnostics.fail(EXIT.refused, `there is no notification ${id} (hint: ${HINT})`);
   }
   const { messages, problem } = message;
   const onCall = onCallText(get(found.state.notifications, id));

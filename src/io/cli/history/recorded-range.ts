@@ -19,10 +19,7 @@ export async function inRecording(
   run: (recording: Recording) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const opened = await openRecording(directory);
-  if (!opened.ok) {
-    await new Output(stderr).lines([`error: ${opened.message}`]);
-    return EXIT[opened.code];
-  }
+  if (!opened.ok) return new Output(stderr).fail(EXIT[opened.code], opened.message);
   const recording = withCheckpoints(opened.recording, checkpoint);
   await new Output(stderr).lines(recording.notes);
   try {
@@ -41,10 +38,7 @@ export function inRange(
   return inRecording(directory, io, async (recording) => {
     const range = await rangeIn(recording, written);
     const diagnostics = new Output(io.stderr);
-    if (!range.ok) {
-      await diagnostics.lines([`error: ${sentenceOf(range)}`]);
-      return EXIT.usage;
-    }
+    if (!range.ok) return diagnostics.fail(EXIT.usage, sentenceOf(range));
     await diagnostics.lines(clampNotes(written, range.value));
     return run(recording, range.value);
   });

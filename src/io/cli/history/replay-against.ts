@@ -64,18 +64,14 @@ export async function replayAgainst(args: AgainstArgs, terminals: Terminals): Pr
     // Open both directories before folding either, so that a wrong path is reported at once.
     for (const directory of [args.a, args.b]) {
       const opened = await openRecording(directory);
-      if (!opened.ok) {
-        await stderr.lines([`error: ${opened.message}`]);
-        return EXIT[opened.code];
-      }
+      if (!opened.ok) return await stderr.fail(EXIT[opened.code], opened.message);
       recordings.push(opened.recording);
     }
     const [first, second] = recordings;
     if (first === undefined || second === undefined) return EXIT.refused;
     const relation = relationOf(first.clusterId, second.clusterId);
     if (relation === 'unrelated' && !args.isOtherCluster) {
-      await stderr.lines([`error: ${unrelated(first, second)}`]);
-      return EXIT.usage;
+      return await stderr.fail(EXIT.usage, unrelated(first, second));
     }
     if (relation !== 'same') await stderr.lines([`note: ${otherClusters(first, second)}`]);
     const resolved = { ...args, to: await commonEnd(recordings, args.to) };

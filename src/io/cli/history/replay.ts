@@ -279,10 +279,7 @@ async function replayRecording(
   const receiver = filter?.receiver ?? null;
   const isNothing = filter !== null && found.count === 0;
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
-  if (problem !== null) {
-    await diagnostics.lines([`error: ${problem}`]);
-    return EXIT.usage;
-  }
+  if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
   await diagnostics.lines(closingLines(run, tookMs()));
   await diagnostics.lines(await journalNotes(run, recording));
   if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);

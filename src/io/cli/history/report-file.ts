@@ -81,6 +81,5 @@ function replace(file: string, text: string): Promise<void> {
 async function refuse(file: string, { message }: Error, diagnostics: Output): Promise<ExitCode> {
   // Cut off the end of Node's error message, which names the temporary file.
   const why = message.replace(/, \w+ '.*$/s, '');
-  await diagnostics.lines([`error: ${file} cannot be written: ${why}`]);
-  return EXIT.disk;
+  return diagnostics.fail(EXIT.disk, `${file} cannot be written: ${why}`);
 }

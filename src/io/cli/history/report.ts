@@ -104,10 +104,7 @@ export async function report(args: ReportArgs, io: Terminals): Promise<ExitCode>
   const refused = out === undefined ? null : await problemOfReport(out, new Output(io.stderr));
   if (refused !== null) return refused;
   const notes = args.incident === undefined ? good(null) : await notesIn(args.incident);
-  if (!notes.ok) {
-    await new Output(io.stderr).lines([`error: ${sentenceOf(notes)}`]);
-    return EXIT.usage;
-  }
+  if (!notes.ok) return new Output(io.stderr).fail(EXIT.usage, sentenceOf(notes));
   return inRange({ directory: args.directory, written: args.range }, io, (recording, range) =>
     write(recording, range, { ...args, notes: notes.value }, io),
   );

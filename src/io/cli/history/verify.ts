@@ -79,10 +79,7 @@ async function verifyDirectories(
   try {
     for (const directory of new Set(directories)) {
       const opened = await openRecording(directory);
-      if (!opened.ok) {
-        await diagnostics.lines([`error: ${opened.message}`]);
-        return EXIT[opened.code];
-      }
+      if (!opened.ok) return await diagnostics.fail(EXIT[opened.code], opened.message);
       stores.push({ directory, recording: opened.recording });
       await new Output(stderr).lines(opened.recording.notes);
     }

@@ -12,7 +12,7 @@ import { unescape } from 'node:querystring';
 import { Command, InvalidArgumentError } from 'commander';
 import { readConfigText } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { ExitCode } from '../../daemon/process/exit.ts';
 import type { FlagNames } from '../../daemon/process/flag-names.ts';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import {
@@ -31,7 +31,7 @@ import {
 import { ignoredFlagNotes } from './alertmanager-ignored.ts';
 import { readClusterTls } from './alertmanager-tls.ts';
 import { addCommonFlags, type CommonFlags, commonOptions } from './common-flags.ts';
-import { runNode } from './run-node.ts';
+import { runNode, refuseStart } from './run-node.ts';
 
 type Flags = AlertmanagerFlags & CommonFlags;
 
@@ -116,11 +116,11 @@ Example:
 
 async function start(flags: Flags, ignored: readonly string[]): Promise<ExitCode> {
   if (flags['web.systemdSocket'] === true) {
-    return refuse('--web.systemd-socket is not supported: use --web.listen-address');
+    return refuseStart('--web.systemd-socket is not supported: use --web.listen-address');
   }
   const tlsFile = flags['cluster.tlsConfig'];
   const peerTls = tlsFile === '' ? null : await readClusterTls(tlsFile);
-  if (typeof peerTls === 'string') return refuse(peerTls);
+  if (typeof peerTls === 'string') return refuseStart(peerTls);
   for (const line of ignored) process.stderr.write(`note: ${line}\n`);
   if (flags['log.format'] === 'logfmt') process.stderr.write('note: log lines are JSON\n');
   const { ms } = flags.retention;
@@ -128,7 +128,7 @@ async function start(flags: Flags, ignored: readonly string[]): Promise<ExitCode
     process.stderr.write('note: --data.retention overrides the duration of --retention\n');
   }
   const cluster = clusterOf(flags);
-  if (typeof cluster === 'string') return refuse(cluster);
+  if (typeof cluster === 'string') return refuseStart(cluster);
   return runNode({ ...optionsOf(flags, cluster), peerTls });
 }
 
@@ -159,11 +159,6 @@ function clusterOf(flags: Flags): Cluster | string {
     if (error instanceof InvalidArgumentError) return `${flag}: ${error.message}`;
     throw error;
   }
-}
-
-function refuse(message: string): ExitCode {
-  process.stderr.write(`error: ${message}\n`);
-  return EXIT.usage;
 }
 
 function optionsOf(

@@ -47,31 +47,6 @@ export interface CommonFlags {
   readonly graphitePrefix: string;
 }
 
-type CommonOptions = Pick<
-  DaemonOptions,
-  | 'expandsEnv'
-  | 'autoReloads'
-  | 'carbon'
-  | 'pickle'
-  | 'allowedHosts'
-  | 'corsOrigins'
-  | 'readOrigins'
-  | 'trustedProxies'
-  | 'sendConcurrency'
-  | 'lateAfterMs'
-  | 'finalizeAfterMs'
-  | 'retentionMs'
-  | 'retentionBytes'
-  | 'journalAges'
-  | 'memoryLimitBytes'
-  | 'cluster'
-  | 'standalone'
-  | 'shadow'
-  | 'clusterSecretFile'
-  | 'graphite'
-  | 'graphitePrefix'
->;
-
 /** Adds the shared flags to `command`. `carbon` is the default value of `--carbon`. */
 export function addCommonFlags(command: Command, carbon: string): void {
   const options = [
@@ -163,7 +138,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
   for (const option of options) command.addOption(option);
 }
 
-export function commonOptions(flags: CommonFlags): CommonOptions {
+export function commonOptions(flags: CommonFlags) {
   return {
     expandsEnv: flags.configExpandEnv,
     autoReloads: flags.configAutoReload,
@@ -186,7 +161,7 @@ export function commonOptions(flags: CommonFlags): CommonOptions {
     clusterSecretFile: flags.clusterSecretFile ?? null,
     graphite: flags.graphite ?? null,
     graphitePrefix: flags.graphitePrefix,
-  };
+  } satisfies Partial<DaemonOptions>;
 }
 
 export function address(flag: string, what: string, fallback: string): Option {

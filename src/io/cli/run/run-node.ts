@@ -31,3 +31,9 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
     { stop: stop.signal, reload },
   );
 }
+
+/** Prints why the flags do not let a node start, and returns the exit code. */
+export function refuseStart(message: string): ExitCode {
+  process.stderr.write(`error: ${message}\n`);
+  return EXIT.usage;
+}

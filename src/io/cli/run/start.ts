@@ -8,7 +8,7 @@
 import { hostname } from 'node:os';
 import { Command, InvalidArgumentError, type Option } from 'commander';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
-import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import type { ExitCode } from '../../daemon/process/exit.ts';
 import { problemOfPeerPort } from '../../daemon/cluster/peer-port.ts';
 import { LOG_LEVELS, type LogLevel } from '../../daemon/process/system-ports.ts';
 import { LABEL_LENGTH_MAX } from '../../ports/peer-list.ts';
@@ -25,7 +25,7 @@ import {
 } from '../shared/flag-values.ts';
 import { groupFlags } from '../shared/help-layout.ts';
 import { addCommonFlags, address, type CommonFlags, commonOptions } from './common-flags.ts';
-import { runNode } from './run-node.ts';
+import { runNode, refuseStart } from './run-node.ts';
 
 interface Flags extends CommonFlags {
   readonly config: string;
@@ -215,21 +215,12 @@ Examples:
 
 async function start(flags: Flags): Promise<ExitCode> {
   const conflict = problemOfPeers(flags);
-  if (conflict !== null) {
-    process.stderr.write(`error: ${conflict}\n`);
-    return EXIT.usage;
-  }
+  if (conflict !== null) return refuseStart(conflict);
   const peerTls = peerTlsOf(flags);
-  if (typeof peerTls === 'string') {
-    process.stderr.write(`error: ${peerTls}\n`);
-    return EXIT.usage;
-  }
+  if (typeof peerTls === 'string') return refuseStart(peerTls);
   const { clusterSecretFile = null, peer, peerInsecure } = flags;
   const open = problemOfPeerPort({ clusterSecretFile, peer, peerInsecure, peerTls });
-  if (open !== null) {
-    process.stderr.write(`error: ${open}\n`);
-    return EXIT.usage;
-  }
+  if (open !== null) return refuseStart(open);
   return runNode({ ...optionsOf(flags), peerTls });
 }
 

@@ -66,10 +66,41 @@ export async function askNode<Answer>(
 }
 
 /** Prints the error message of a failed request, and returns its exit code. */
-export async function printFailure(
+export function printFailure(
   { exit, message }: { readonly exit: ExitCode; readonly message: string },
   { stderr }: Terminals,
 ): Promise<ExitCode> {
-  await new Output(stderr).lines([`error: ${message}`]);
-  return exit;
+  return new Output(stderr).fail(exit, message);
+}
+
+export type Fetched<Answer> =
+  | { readonly ok: true; readonly value: Answer; readonly json: unknown }
+  | { readonly ok: false; readonly message: string };
+
+/**
+ * Fetches a small document that only a Tocsin node has, such as its status. Unlike {@link askNode}, it also returns the
+ * JSON as it came, and its failures have no exit code.
+ */
+export async function fetchDocument<Answer>(
+  path: string,
+  schema: z.ZodType<Answer>,
+  { timeout: timeoutMs, url: base, webClientConfig: web }: NodeFlags,
+): Promise<Fetched<Answer>> {
+  const url = `${base}${path}`;
+  const answer = await call({ method: 'GET', url, timeoutMs, web });
+  if (!answer.ok) return answer;
+  if (answer.status !== 200) return { ok: false, message: errorText(url, answer) };
+  const parsed = schema.safeParse(answer.json);
+  if (parsed.success) return { ok: true, value: parsed.data, json: answer.json };
+  return { ok: false, message: `${url} is not a Tocsin node: unexpected response` };
+}
+
+/** Returns the flags for asking another member: the same scheme and path prefix, with the member's host and port. */
+export function flagsForMember(
+  flags: NodeFlags,
+  member: { readonly httpAddress: string },
+): NodeFlags {
+  const url = new URL(flags.url);
+  url.host = member.httpAddress;
+  return { ...flags, url: url.href.replace(/\/+$/, '') };
 }

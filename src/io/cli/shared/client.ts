@@ -161,12 +161,3 @@ export function parseWebClient(file: string): WebClient {
   if (read.ok) return read.value;
   throw new InvalidArgumentError(read.message);
 }
-
-/**
- * Returns the base URL of another member: the scheme and path prefix of `url`, with the host and port of `httpAddress`.
- */
-export function urlOfMember(url: string, httpAddress: string): string {
-  const other = new URL(url);
-  other.host = httpAddress;
-  return other.href.replace(/\/+$/, '');
-}

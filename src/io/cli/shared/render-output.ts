@@ -9,6 +9,7 @@
  */
 
 import type { Writable } from 'node:stream';
+import type { ExitCode } from '../../daemon/process/exit.ts';
 import { escapedLines } from '../../lib/text/characters.ts';
 
 /** The streams of a subcommand: results go to stdout, messages go to stderr. */
@@ -63,6 +64,12 @@ export class Output {
       block = '';
     }
     await this.#write(block);
+  }
+
+  /** Writes `message` as an error line, and returns `exit` so that the command can end with it. */
+  async fail(exit: ExitCode, message: string): Promise<ExitCode> {
+    await this.lines([`error: ${message}`]);
+    return exit;
   }
 
   /** Writes a string without adding a line break. */

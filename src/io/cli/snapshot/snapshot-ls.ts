@@ -1,39 +1,26 @@
 /** `tocsin snapshot ls` lists the snapshots with their sizes, and shows how many bytes each one added to the store. */
 
-import type { ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
-import { bytesText, type Column } from '../shared/render-table.ts';
+import { bytesText, listLines, type Column, type Format } from '../shared/render-table.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import type { Damage } from './snapshot-damage.ts';
-import { printListing, type ListingArgs } from './snapshot-listing.ts';
-import {
-  stateText,
-  type Session,
-  type SnapshotIo,
-  type SnapshotState,
-} from './snapshot-session.ts';
+import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
+import type { ListRow } from '../shared/documents.ts';
 
-export function listCommand(args: ListingArgs, io: SnapshotIo): Promise<ExitCode> {
-  return printListing(args, io, { name: 'snapshots', columns: COLUMNS, rowsOf });
+export function listCommand(dataDir: string, format: Format, io: SnapshotIo): Promise<ExitCode> {
+  return inSession(dataDir, io, async (session) => {
+    await session.out.lines(listLines('snapshots', COLUMNS, await rowsOf(session), format));
+    return EXIT.ok;
+  });
 }
 
-/** One snapshot in the list. The fields that come from the manifest are null if the manifest cannot be read. */
-interface Row {
-  readonly index: number;
-  readonly state: SnapshotState;
-  readonly term: number | null;
-  readonly at: number | null;
-  readonly chunks: number | null;
-  /** The number of chunks that cannot be read. Their sizes are not included in `bytes`. */
-  readonly damagedChunks: number;
-  /** The total size of the snapshot's chunks. */
-  readonly bytes: number | null;
-  /** The size of the chunks that the previous snapshot does not have. Null if the previous snapshot cannot be read. */
-  readonly newBytes: number | null;
-  readonly root: string | null;
-  readonly damage: readonly Damage[];
-}
+/**
+ * One snapshot in the list. The fields that come from the manifest are null if the manifest cannot be read. `bytes`
+ * leaves out the damaged chunks. `newBytes` is the size of the chunks that the previous snapshot does not have, or null
+ * if the previous snapshot cannot be read.
+ */
+type Row = ListRow<'snapshots'>;
 
 /** The number of digits of a root hash shown in the table, enough to tell two apart. JSON output has the whole hash. */
 const ROOT_DIGITS = 16;

@@ -59,8 +59,10 @@ async function inOpened(
 ): Promise<ExitCode> {
   const diagnostics = new Output(io.stderr);
   if (!opened.ok) {
-    await diagnostics.lines([`error: ${opened.message}`]);
-    return opened.code === 'damaged' ? EXIT.corrupt : EXIT.refused;
+    return diagnostics.fail(
+      opened.code === 'damaged' ? EXIT.corrupt : EXIT.refused,
+      opened.message,
+    );
   }
   const snapshots = snapshotsWithCheckpoints(opened.snapshots, io.checkpoint);
   try {

@@ -1,32 +1,20 @@
 /** `tocsin snapshot verify` reads every chunk of every snapshot, and reports the damaged chunks. */
 
-import type { ExitCode } from '../../daemon/process/exit.ts';
-import type { Column } from '../shared/render-table.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import type { Damage } from './snapshot-damage.ts';
-import { printListing, type ListingArgs } from './snapshot-listing.ts';
-import {
-  stateText,
-  type Session,
-  type SnapshotIo,
-  type SnapshotState,
-} from './snapshot-session.ts';
+import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
+import type { ListRow } from '../shared/documents.ts';
 
-export function verifyCommand(args: ListingArgs, io: SnapshotIo): Promise<ExitCode> {
-  return printListing(args, io, { name: 'verified', columns: COLUMNS, rowsOf });
+export function verifyCommand(dataDir: string, format: Format, io: SnapshotIo): Promise<ExitCode> {
+  return inSession(dataDir, io, async (session) => {
+    await session.out.lines(listLines('verified', COLUMNS, await rowsOf(session), format));
+    return EXIT.ok;
+  });
 }
 
-interface Row {
-  readonly index: number;
-  readonly state: SnapshotState;
-  /** The time of the snapshot, in epoch milliseconds. Null if its manifest cannot be read. */
-  readonly at: number | null;
-  readonly chunks: number | null;
-  readonly damagedChunks: number;
-  readonly damage: readonly Damage[];
-  readonly problems: readonly string[];
-}
+type Row = ListRow<'verified'>;
 
 const COLUMNS: readonly Column<Row>[] = [
   { title: 'INDEX', text: (row) => String(row.index) },

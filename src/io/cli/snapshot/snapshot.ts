@@ -38,7 +38,7 @@ export function snapshotCommand({
   const ls = sub('ls', 'list the snapshots, newest first')
     .argument('<data-dir>', DATA_DIR)
     .action(async (dataDir: string, { output }: Flags) =>
-      finish(await listCommand({ dataDir, format: output }, io)),
+      finish(await listCommand(dataDir, output, io)),
     );
   const show: Command = sub(
     'show',
@@ -76,7 +76,7 @@ export function snapshotCommand({
   const verify = sub('verify', 'read every snapshot completely, and report any damage')
     .argument('<data-dir>', DATA_DIR)
     .action(async (dataDir: string, { output }: Flags) =>
-      finish(await verifyCommand({ dataDir, format: output }, io)),
+      finish(await verifyCommand(dataDir, output, io)),
     );
   return [ls, show, diff, verify].reduce(
     (parent, each) => parent.addCommand(each),

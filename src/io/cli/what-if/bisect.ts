@@ -21,8 +21,6 @@ import { parseYaml } from '../../config/files/yaml.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { ChangeRefused } from '../../replay/what-if/changes.ts';
-import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
 import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
@@ -34,7 +32,6 @@ import {
   sentenceOf,
   type RangeFlags,
 } from '../history/range-options.ts';
-import { inRecording } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
 import { Progress } from '../history/replay-progress.ts';
@@ -46,8 +43,10 @@ import {
   spanOf,
   STILL_WAITS,
   whatIfOver,
+  inWhatIf,
   type Span,
 } from './what-if-run.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
 
 interface Flags extends RangeFlags {
   readonly expect: string;
@@ -120,38 +119,16 @@ interface BisectArgs extends WrittenRange {
   readonly text: string;
 }
 
-/** Ends the search with an error message and an exit code. */
-class Refused extends Error {
-  readonly code: ExitCode;
-
-  constructor(code: ExitCode, message: string) {
-    super(message);
-    this.code = code;
-  }
-}
-
 function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
-  return inRecording(args.directory, terminals, async (recording) => {
-    try {
-      const span = await spanOf(recording, args, stderr);
-      if (!span.ok) throw new Refused(EXIT.usage, sentenceOf(span));
-      const known: ExitCode[] = [];
-      const { isOpen, lines } = await bisectLines(
-        recording,
-        { ...args, ...span.value, known },
-        terminals,
-      );
-      await new Output(terminals.stdout).lines(lines);
-      if (worstOf(known) !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
-      if (isOpen) await stderr.lines([`unknown: with one file, ${STILL_WAITS}`]);
-      return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
-    } catch (error) {
-      const isUsage = error instanceof ChangeRefused || error instanceof TooManyMessages;
-      if (!(error instanceof Refused) && !isUsage) throw error;
-      await stderr.lines([`error: ${error.message}`]);
-      return error instanceof Refused ? error.code : EXIT.usage;
-    }
+  return inWhatIf(args.directory, terminals, async (recording) => {
+    const span = await spanOf(recording, args, stderr);
+    const known: ExitCode[] = [];
+    const { isOpen, lines } = await bisectLines(recording, { ...args, ...span, known }, terminals);
+    await new Output(terminals.stdout).lines(lines);
+    if (worstOf(known) !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
+    if (isOpen) await stderr.lines([`unknown: with one file, ${STILL_WAITS}`]);
+    return worstOf([...known, isOpen ? EXIT.unknown : EXIT.ok]);
   });
 }
 
@@ -167,7 +144,7 @@ async function bisectLines(
 ): Promise<{ readonly lines: readonly string[]; readonly isOpen: boolean }> {
   const [before, after] = [await read(args.a), await read(args.b)];
   const differences = differencesBetween(before.sections, after.sections);
-  if (differences.length === 0) throw new Refused(EXIT.refused, 'both files say the same');
+  if (differences.length === 0) throw new CommandFailed(EXIT.refused, 'both files say the same');
   const { edits, inA, inB, isOpen, whatIfs } = await findCausingEdits({
     ...args,
     a: before.command,
@@ -180,9 +157,9 @@ async function bisectLines(
     const both = `${inA ? 'both files lead' : 'neither file leads'} to the notification ${args.text}`;
     const known = worstOf(args.known);
     if (known === EXIT.ok && isOpen)
-      throw new Refused(EXIT.unknown, `${both} so far; ${STILL_WAITS}`);
-    if (known === EXIT.ok) throw new Refused(EXIT.refused, both);
-    throw new Refused(known, `${both} in what is known; part of the range is not`);
+      throw new CommandFailed(EXIT.unknown, `${both} so far; ${STILL_WAITS}`);
+    if (known === EXIT.ok) throw new CommandFailed(EXIT.refused, both);
+    throw new CommandFailed(known, `${both} in what is known; part of the range is not`);
   }
   const shown = differencesBetween(
     sectionsOf(redactSecrets(before.source)),
@@ -206,7 +183,7 @@ interface ReadFile {
 
 async function read(file: string): Promise<ReadFile> {
   const config = await readConfigFile({ file }, 'the command line');
-  if (!config.ok) throw new Refused(EXIT.usage, config.problems.map(problemText).join('\n'));
+  if (!config.ok) throw new CommandFailed(EXIT.usage, config.problems.map(problemText).join('\n'));
   const { source } = config.command;
   const sections = sectionsOf(source);
   return { file, source, sections, command: { kind: 'config', ...config.command } };
@@ -248,7 +225,7 @@ async function runWith(
   });
   progress.clear();
   if (run.fault !== null) {
-    throw new Refused(EXIT.fault, `the proof failed, so there is no answer: ${run.fault}`);
+    throw new CommandFailed(EXIT.fault, `the proof failed, so there is no answer: ${run.fault}`);
   }
   known.push(coverageExitOf(run, { start, end }));
   return run;

@@ -14,16 +14,13 @@ import type { Clock } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
-import { ChangeRefused } from '../../replay/what-if/changes.ts';
 import { lacksMemory } from '../../replay/what-if/results/deferrals.ts';
 import { documentOf } from '../../replay/what-if/document.ts';
-import { isTo, TooManyMessages } from '../../replay/what-if/results/messages.ts';
+import { isTo } from '../../replay/what-if/results/messages.ts';
 import type { WhatIf } from '../../replay/what-if/what-if.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import type { Terminals } from '../shared/command-io.ts';
-import { sentenceOf } from '../history/range-options.ts';
 import { receiverProblem } from '../history/receiver-names.ts';
-import { inRecording } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import type { Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
@@ -36,7 +33,14 @@ import {
   unknownOf,
 } from './what-if-print.ts';
 import { queryOf, type WhatIfQuery, type WhatIfFlags } from './what-if-options.ts';
-import { coverageExitOf, spanOf, whatIfOver, type Span } from './what-if-run.ts';
+import {
+  coverageExitOf,
+  spanOf,
+  whatIfOver,
+  inWhatIf,
+  orUsageError,
+  type Span,
+} from './what-if-run.ts';
 
 export interface WhatIfArgs extends WrittenRange {
   readonly directory: string;
@@ -51,32 +55,12 @@ export const WHAT_IF_TOLERANCE_MS = 1_000;
 
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
-  return inRecording(args.directory, terminals, async (recording) => {
-    try {
-      const query = await queryOf(recording, args.flags, args.clock);
-      if (!query.ok) return await printUsageError(stderr, query);
-      const range = await spanOf(recording, args, stderr);
-      if (!range.ok) return await printUsageError(stderr, range);
-      await stderr.lines(recording.remarks);
-      return await runAndPrint(
-        recording,
-        { ...args, query: query.value, ...range.value },
-        terminals,
-      );
-    } catch (error) {
-      if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
-      await stderr.lines([`error: ${error.message}`]);
-      return EXIT.usage;
-    }
+  return inWhatIf(args.directory, terminals, async (recording) => {
+    const query = orUsageError(await queryOf(recording, args.flags, args.clock));
+    const span = await spanOf(recording, args, stderr);
+    await stderr.lines(recording.remarks);
+    return runAndPrint(recording, { ...args, query, ...span }, terminals);
   });
-}
-
-async function printUsageError(
-  stderr: Output,
-  problem: { readonly hint: string; readonly message: string },
-): Promise<ExitCode> {
-  await stderr.lines([`error: ${sentenceOf(problem)}`]);
-  return EXIT.usage;
 }
 
 async function runAndPrint(
@@ -115,17 +99,17 @@ async function runAndPrint(
   // all.
   if (unused.length > 0 && end >= run.replay.knownAt) {
     const texts = unused.map(({ wanted }) => (wanted.kind === 'edit' ? wanted.text : ''));
-    await stderr.lines([
-      `error: no configuration of the range has what is to be changed: ${texts.join(', ')}`,
-    ]);
-    return EXIT.usage;
+    return stderr.fail(
+      EXIT.usage,
+      `no configuration of the range has what is to be changed: ${texts.join(', ')}`,
+    );
   }
   const { endedAt } = run.replay;
   const last = Math.min(end, endedAt);
   const isLate = query.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
   if (isLate && isKnown) {
     const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
-    return printUsageError(stderr, { message, hint: `name a point up to ${timeText(last)}` });
+    return stderr.fail(EXIT.usage, `${message} (hint: name a point up to ${timeText(last)})`);
   }
   const whole = documentOf(run, differences, {
     build: VERSION,
@@ -145,21 +129,18 @@ async function runAndPrint(
   for (const { receiver } of query.outages) {
     const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
-    if (!isNotified && problem !== null)
-      return printUsageError(stderr, { message: problem, hint: '' });
+    if (!isNotified && problem !== null) return stderr.fail(EXIT.usage, problem);
   }
   const document = filterByText(whole, flags.text);
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
-    if (problem !== null) return printUsageError(stderr, { message: problem, hint: '' });
+    if (problem !== null) return stderr.fail(EXIT.usage, problem);
   }
   if (alertFilter?.size === 0 && isKnown) {
     const message = 'no alert that --alert names fired in A or in B';
-    return printUsageError(stderr, {
-      message,
-      hint: 'tocsin replay --what firing lists the alerts that fired in A',
-    });
+    const hint = 'tocsin replay --what firing lists the alerts that fired in A';
+    return stderr.fail(EXIT.usage, `${message} (hint: ${hint})`);
   }
   const overdue = differences.overdue.length;
   const { zone } = args.clock;

@@ -19,7 +19,6 @@ import {
 import type { Recording } from '../../replay/recording/recording.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { ChangeRefused } from '../../replay/what-if/changes.ts';
-import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
 import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -30,7 +29,6 @@ import {
   sentenceOf,
   type RangeFlags,
 } from '../history/range-options.ts';
-import { inRecording } from '../history/recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { Progress } from '../history/replay-progress.ts';
@@ -44,6 +42,7 @@ import {
   spanOf,
   STILL_WAITS,
   whatIfOver,
+  inWhatIf,
   type Span,
 } from './what-if-run.ts';
 
@@ -228,36 +227,25 @@ type Row = ListRow<'values'>;
 
 function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
-  return inRecording(args.directory, terminals, async (recording) => {
-    try {
-      const span = await spanOf(recording, args, stderr);
-      if (!span.ok) {
-        await stderr.lines([`error: ${sentenceOf(span)}`]);
-        return EXIT.usage;
-      }
-      const { lastRun, rows, seriesLeftOut, waiting } = await tryValues(
-        { ...args, ...span.value },
-        callbacksOf(recording, args, span.value, terminals),
-      );
-      if (lastRun.fault !== null) {
-        await stderr.lines([`error: the proof failed, so there is no answer: ${lastRun.fault}`]);
-        return EXIT.fault;
-      }
-      if (seriesLeftOut > 0) await stderr.lines([`note: ${leftOutText(seriesLeftOut)}`]);
-      const known = coverageExitOf(lastRun, span.value);
-      if (known !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
-      if (rows.length === 0) return known;
-      await new Output(terminals.stdout).lines(
-        listLines('values', columnsOf(args.knob), rows, args.format),
-      );
-      if (waiting.length === 0) return known;
-      await stderr.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
-      return known === EXIT.ok ? EXIT.unknown : known;
-    } catch (error) {
-      if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
-      await stderr.lines([`error: ${error.message}`]);
-      return EXIT.usage;
+  return inWhatIf(args.directory, terminals, async (recording) => {
+    const span = await spanOf(recording, args, stderr);
+    const { lastRun, rows, seriesLeftOut, waiting } = await tryValues(
+      { ...args, ...span },
+      callbacksOf(recording, args, span, terminals),
+    );
+    if (lastRun.fault !== null) {
+      return stderr.fail(EXIT.fault, `the proof failed, so there is no answer: ${lastRun.fault}`);
     }
+    if (seriesLeftOut > 0) await stderr.lines([`note: ${leftOutText(seriesLeftOut)}`]);
+    const known = coverageExitOf(lastRun, span);
+    if (known !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
+    if (rows.length === 0) return known;
+    await new Output(terminals.stdout).lines(
+      listLines('values', columnsOf(args.knob), rows, args.format),
+    );
+    if (waiting.length === 0) return known;
+    await stderr.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
+    return known === EXIT.ok ? EXIT.unknown : known;
   });
 }
 

@@ -1,21 +1,26 @@
 /** Runs one what-if over a range. `tocsin replay`, `tocsin tune` and `tocsin bisect` share this code. */
 
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
-import { good, type Parsed } from '../../lib/parsed.ts';
+import type { Parsed } from '../../lib/parsed.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { touches } from '../../replay/recording/unknown.ts';
-import type { RequestedChange } from '../../replay/what-if/changes.ts';
+import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
 import type { Differences } from '../../replay/what-if/results/differences.ts';
 import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
 import { warmUpOf } from '../../replay/what-if/warm-up.ts';
 import type { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
 import { AFTER_MS, WhatIf, type WhatIfModules } from '../../replay/what-if/what-if.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
-import type { Output } from '../shared/render-output.ts';
+import { Output } from '../shared/render-output.ts';
 import { timeAt, type WhatIfQuery } from './what-if-options.ts';
+import { CommandFailed } from '../shared/command-failed.ts';
+import { sentenceOf } from '../history/range-options.ts';
+import { inRecording } from '../history/recorded-range.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
 
 /** A range in epoch milliseconds. A bound is infinite where the range is open. */
 export interface Span {
@@ -110,14 +115,34 @@ export async function spanOf(
   recording: Recording,
   written: WrittenRange,
   stderr: Output,
-): Promise<Parsed<Span>> {
-  const range = await rangeIn(recording, written);
-  if (!range.ok) return range;
-  await stderr.lines(clampNotes(written, range.value));
-  const { from, to } = range.value;
-  const start = from === null ? null : await timeAt(recording, from);
-  if (start !== null && !start.ok) return start;
-  const end = to === null ? null : await timeAt(recording, to);
-  if (end !== null && !end.ok) return end;
-  return good({ start: start?.value ?? -Infinity, end: end?.value ?? Infinity });
+): Promise<Span> {
+  const range = orUsageError(await rangeIn(recording, written));
+  await stderr.lines(clampNotes(written, range));
+  const { from, to } = range;
+  return {
+    start: from === null ? -Infinity : orUsageError(await timeAt(recording, from)),
+    end: to === null ? Infinity : orUsageError(await timeAt(recording, to)),
+  };
+}
+
+/** Returns the parsed value, or ends the command of {@link inWhatIf} with a usage error. */
+export function orUsageError<Value>(parsed: Parsed<Value>): Value {
+  if (parsed.ok) return parsed.value;
+  throw new CommandFailed(EXIT.usage, sentenceOf(parsed));
+}
+
+/** Like {@link inRecording}, but also prints the errors that end a what-if, and returns their exit code. */
+export function inWhatIf(
+  directory: string,
+  terminals: Terminals,
+  run: (recording: Recording) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  return inRecording(directory, terminals, (recording) =>
+    run(recording).catch((error: unknown) => {
+      const stderr = new Output(terminals.stderr);
+      if (error instanceof CommandFailed) return stderr.fail(error.exit, error.message);
+      if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
+      return stderr.fail(EXIT.usage, error.message);
+    }),
+  );
 }

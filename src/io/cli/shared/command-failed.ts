@@ -1,0 +1,13 @@
+/** The error with which a step deep inside a command ends the command. */
+
+import type { ExitCode } from '../../daemon/process/exit.ts';
+
+/** The command catches this error, prints its message, and exits with `exit`. */
+export class CommandFailed extends Error {
+  readonly exit: ExitCode;
+
+  constructor(exit: ExitCode, message: string) {
+    super(message);
+    this.exit = exit;
+  }
+}
