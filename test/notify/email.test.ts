@@ -296,6 +296,32 @@ describe.skipIf(!hasSmtpServer)('a mail', { timeout: 60_000 }, () => {
     expect(broken).toMatchObject({ result: 'rejected' });
     expect(broken.detail).toContain('to: is not an address');
   });
+
+  test.each([
+    ['Ops @ Acme <a@example.com>', '"Ops @ Acme" <a@example.com>'],
+    ['ops@example.com <a@example.com>', '"ops@example.com" <a@example.com>'],
+    ['<a@example.com> Ana', 'Ana <a@example.com>'],
+    ['a@example.com Ana', 'Ana <a@example.com>'],
+    ['"a@example.com"', 'a@example.com'],
+  ])('reaches the one clear address in the malformed entry %s', async (entry, header) => {
+    const server = await startSmtpServer({ tls: 'none' });
+
+    const result = await send(server.port, `require_tls: false, to: 'b@example.com, ${entry}'`);
+
+    expect(result).toMatchObject({ result: 'delivered' });
+    await until(() => server.mails.length > 0);
+    expect(server.mails[0]?.to).toEqual(['b@example.com', 'a@example.com']);
+    expect(server.mails[0]?.headers['to']).toBe(`b@example.com, ${header}`);
+  });
+
+  test('is rejected if two addresses have no comma between them', async () => {
+    const server = await startSmtpServer({ tls: 'none' });
+
+    const result = await send(server.port, `require_tls: false, to: 'a@example.com b@example.com'`);
+
+    expect(result).toMatchObject({ result: 'rejected' });
+    expect(result.detail).toContain('to: is not an address');
+  });
 });
 
 // The mail of the stable Alertmanager has another layout, so only the long run compares.
