@@ -106,7 +106,7 @@ function* listText(
     );
     yield (
       (i === 0 ? '' : ',') +
-        JSON.stringify({ ...row, ...(unreachable.length > 0 && { unreachable }) })
+      JSON.stringify({ ...row, ...(unreachable.length > 0 && { unreachable }) })
     );
   }
   yield ']';
