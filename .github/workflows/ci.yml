@@ -13,10 +13,15 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest supported major version of Node.js, and the version that the packages ship.
+        node: ['20', '24.16.0']
     runs-on: ubuntu-24.04
     # The tests compare Tocsin with the programs of Debian 12, and some mount small file systems.
     container:
-      image: node:20-bookworm
+      image: node:${{ matrix.node }}-bookworm
       options: --init --privileged
     timeout-minutes: 330
     steps:
