@@ -15,7 +15,9 @@ it.runIf(canMount)(
     const disk = path.join(folder, 'disk');
     await mkdir(disk);
     await command('mount', '-t', 'tmpfs', '-o', 'size=2m', 'tmpfs', disk);
-    onTestFinished(async () => void (await command('umount', '-l', disk)));
+    onTestFinished(async () => {
+      await command('umount', '-l', disk);
+    });
     const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');
     const before = await start({ config, dataDir: `${disk}/data` });
     // At `exit` the last lines of the log may still be in the pipe.
@@ -39,7 +41,9 @@ it.runIf(canMount)('a start on a full disk ends with 6 and says which disk', asy
   const disk = path.join(folder, 'disk');
   await mkdir(disk);
   await command('mount', '-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', disk);
-  onTestFinished(async () => void (await command('umount', '-l', disk)));
+  onTestFinished(async () => {
+    await command('umount', '-l', disk);
+  });
   const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');
   for (const left of thorough([0, 4, 8, 12], [0, 12])) {
     await rm(`${disk}/data`, { recursive: true, force: true });

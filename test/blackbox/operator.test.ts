@@ -162,7 +162,7 @@ schedules: [{name: web, rotations: [{people: [${person}], start: 2020-01-06T09:0
 it('attempts that were open at a kill give one line, which says that their outcome is unknown', async () => {
   // given a receiver that never answers
   let requests = 0;
-  const server = createServer(() => void requests++).listen(0, '127.0.0.1');
+  const server = createServer(() => requests++).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const folder = await scratch();

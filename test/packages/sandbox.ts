@@ -67,7 +67,9 @@ export async function startIn(mounts: readonly string[], ...call: readonly strin
     if (child.exitCode === null) process.kill(pid, signal);
     return (await ended)[0];
   };
-  onTestFinished(async () => void (await stop('SIGKILL')));
+  onTestFinished(async () => {
+    await stop('SIGKILL');
+  });
   return { pid, stop, log: (await started).log };
 }
 

@@ -27,7 +27,9 @@ export async function startPrometheus(
     child.kill('SIGKILL');
     return exited;
   };
-  onTestFinished(async () => void (await kill()));
+  onTestFinished(async () => {
+    await kill();
+  });
   return kill;
 }
 

@@ -145,7 +145,7 @@ export async function obstacles(page: Page): Promise<readonly string[]> {
 
 /** Whether the page is wider than its screen, so that a phone would scroll sideways. */
 export function isTooWide(page: Page): Promise<boolean> {
-  return page.evaluate('document.documentElement.scrollWidth > innerWidth') as Promise<boolean>;
+  return page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth');
 }
 
 /** Looks only at ordinary words, because a long name, a URL or code has to break somewhere. */

@@ -137,7 +137,10 @@ function callsOver(
     grant: (seconds) => ask(async () => (await client.leaseClient.leaseGrant({ TTL: seconds })).ID),
     renew: (lease) => ask(() => renew(client, lease, deadline)),
     keep: (key, value, lease) => ask(() => keep(client, key, value, lease)),
-    revoke: (lease) => ask(async () => void (await client.leaseClient.leaseRevoke({ ID: lease }))),
+    revoke: (lease) =>
+      ask(async () => {
+        await client.leaseClient.leaseRevoke({ ID: lease });
+      }),
     close: () => {
       isClosed = true;
       client.close();

@@ -124,7 +124,9 @@ export function notificationTexts(
   const context = { ...outside, routeLabel: (name: string): string => RouteLabels[name] ?? '' };
   /** The share of the budget for the template that is being rendered. */
   let own: Allowance | undefined;
-  const spend = (steps: number): void => void (own && (own.used += steps));
+  const spend = (steps: number): void => {
+    if (own !== undefined) own.used += steps;
+  };
   const rendered = (template: string, steps: number, render: (context: RenderContext) => string) =>
     budget.spendOn(template, steps, (allowance) => {
       own = allowance;

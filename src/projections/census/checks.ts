@@ -332,7 +332,9 @@ function tallyOf<Row>(
   const known = tallies.get(page);
   if (known !== undefined) return known;
   const tally = new Map<number, AlertCounts>();
-  const add: Add = (id, isFiring) => void countsIn(tally, id)[isFiring ? 'firing' : 'pending']++;
+  const add: Add = (id, isFiring) => {
+    countsIn(tally, id)[isFiring ? 'firing' : 'pending']++;
+  };
   for (const row of page.rows) read(row, add);
   tallies.set(page, tally.size === 0 ? NO_TALLY : tally);
   return tally;

@@ -180,8 +180,10 @@ function hasAll(name: string, texts: readonly string[]): boolean {
 /** Returns substrings that every name which matches the glob must contain, the longest first. */
 function literalTextsOf({ parts, tags }: Glob): readonly string[] {
   const texts = [''];
-  const add = (text: string | null): void =>
-    void (text === null ? texts.push('') : (texts[texts.length - 1] += text));
+  const add = (text: string | null): void => {
+    if (text === null) texts.push('');
+    else texts[texts.length - 1] += text;
+  };
   const addPart = ({ alternatives }: Glob['parts'][number]): void => {
     const [tokens = []] = alternatives;
     if (alternatives.length !== 1) return add(null);

@@ -147,7 +147,9 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
         this.settings,
         {
           logger: this.logger,
-          onUp: () => void this.#polls++,
+          onUp: () => {
+            this.#polls++;
+          },
           press: () => Promise.reject(new Error('a phone has no buttons')),
           report: () => Promise.resolve('unchanged'),
           wasRefused: () => false,

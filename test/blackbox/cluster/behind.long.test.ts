@@ -33,7 +33,7 @@ it('a follower takes what another member has just committed, and answers 503 onc
     const answers = Promise.all([
       fetch(follower.url(`/ping/job${round}`)),
       remove(`/tocsin/v1/checks/Load${round}`),
-      remove(`/api/v2/silence/${await silence(leader)}`),
+      silence(leader).then((id) => remove(`/api/v2/silence/${id}`)),
     ]);
     follower.process.kill('SIGCONT');
     expect((await answers).map(({ status }) => status)).toEqual([200, 200, 200]);

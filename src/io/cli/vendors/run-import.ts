@@ -172,8 +172,8 @@ async function fetchInto(
   const token = await readToken(tokenFile, vendor);
   claimFolder(folder, vendor);
   // Reading these files reports a mistake in them now, and not only after the fetch.
-  void new KeysFile(folder);
-  void new NamesFile(folder);
+  new KeysFile(folder);
+  new NamesFile(folder);
   const apiUrl = apiUrlOf(vendor, url);
   if (url.pathname.split('/').includes(token))
     throw new ImportFailure(`--api-url must not contain the token. ${vendor.urlHint}`);

@@ -30,12 +30,14 @@ export function* patchBetween(before: unknown, after: unknown): Steps<Patch | nu
 function* listPatch(before: readonly unknown[], after: readonly unknown[]): Steps<Patch | null> {
   const shortest = Math.min(before.length, after.length);
   let [start, sameAtEnd] = [0, 0];
-  while (start < shortest && isSameData(before[start], after[start])) yield void start++;
+  for (; start < shortest && isSameData(before[start], after[start]); start++) yield;
   while (
     start + sameAtEnd < shortest &&
     isSameData(before.at(-1 - sameAtEnd), after.at(-1 - sameAtEnd))
-  )
-    yield void sameAtEnd++;
+  ) {
+    sameAtEnd++;
+    yield;
+  }
   const removed = before.length - start - sameAtEnd;
   const added = after.slice(start, after.length - sameAtEnd);
   return removed + added.length === 0 ? null : { start, removed, added };

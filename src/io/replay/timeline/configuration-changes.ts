@@ -298,7 +298,7 @@ function* listChanges(
   after: readonly unknown[],
 ): Sentences {
   let same = 0;
-  while (same < before.length && textOf(before[same]) === textOf(after[same])) yield void same++;
+  for (; same < before.length && textOf(before[same]) === textOf(after[same]); same++) yield;
   if (same === Math.max(before.length, after.length)) return [];
   return [
     `the same ${what === 'person' ? 'people' : `${what}s`}, ${before.length === after.length ? 'in another order' : 'with other repetitions'}`,
