@@ -39,7 +39,6 @@ export async function ensureInstalled() {
     '--global=false',
     '--dry-run=false',
     `--prefix=${root}`,
-    '--prefer-offline',
     '--loglevel=error',
   ]);
   writeFileSync(installStamp, wanted);
