@@ -154,9 +154,9 @@ test.each([
 tests:
 - name: a storm
   ${key}
-  alerts: [${alerts}]
+  alerts: [${alerts.join()}]
   end: 2m
-  expect: {pages: [${pages}]}`);
+  expect: {pages: [${pages.join()}]}`);
   const { code, talk, text } = await ask(testCommand, tests);
   expect(code === 0 ? 'passed' : talk + text).toBe('passed');
 });

@@ -99,7 +99,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
 
   it('acknowledges until 09:00 after a plain acknowledgement, and until a time that is typed', async () => {
     const endsAt = async (): Promise<string> => {
-      const [{ expiresAt = null } = {}] = await get<AckAnswer[]>('acks');
+      const expiresAt = (await get<AckAnswer[]>('acks'))[0]?.expiresAt ?? null;
       if (expiresAt === null) return 'never';
       expect(Date.parse(expiresAt) - Date.now()).toBeLessThan(25 * 3_600_000);
       return page.evaluate((at) => new Date(at).toTimeString().slice(0, 5), expiresAt);

@@ -110,7 +110,7 @@ async function compareGuidedTeam(
   const missed = pages.filter(
     ({ at, to }) => !guided.some((line) => isLoud(line) && line.to === to && line.at <= at),
   );
-  expect(ledgerOf(missed), ledgerOf(guided)).toBe(ledgerOf([]));
+  expect(ledgerOf(missed)).toBe(ledgerOf([]));
 }
 
 type Line = Received & { readonly at: string };

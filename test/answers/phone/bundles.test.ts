@@ -20,7 +20,7 @@ async function bundled(alerts: readonly object[], keys = '') {
     alerts.map((labels) => ({ labels, annotations, endsAt })),
   );
   await phone.notify();
-  await phone.desk.clock.advance(60_000);
+  phone.desk.clock.advance(60_000);
   await phone.notify();
   const text = phone.twilio.textsTo(ANA).at(-1) ?? '';
   const acknowledged = async () => (await phone.acks()).filter((each) => !/^[V-Z]/.test(each));

@@ -25,7 +25,7 @@ async function startNtfyMock(): Promise<{ url: string; logins: readonly unknown[
     logins.push(request.headers.authorization);
     request.resume().on('end', () => response.end('{"id": "1", "event": "message"}'));
   });
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   return { url: `http://127.0.0.1:${await listenOnNewPort(server)}`, logins };
 }
 

@@ -71,7 +71,8 @@ export function readSchedules(
       };
     });
     const { people: toPeople = false, receiver = null } = given.announce ?? {};
-    if (receiver !== null) names.require(['receivers'], receiver, [...path, 'announce', 'receiver']);
+    if (receiver !== null)
+      names.require(['receivers'], receiver, [...path, 'announce', 'receiver']);
     return [
       {
         name: given.name,
