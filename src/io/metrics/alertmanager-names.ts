@@ -7,11 +7,11 @@
  */
 
 import { subscriptionOfReceiver } from '../../commands/config/subscriptions.ts';
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { Histogram } from 'prom-client';
 import { withoutPeople, type Route } from '../../commands/config/config.ts';
 import type { Transition } from '../../projections/transitions.ts';
 import type { NodeHandle } from '../ports/node.ts';
-import { readGauges, type ReadGauges } from './read-gauges.ts';
+import { samplesBy, type MetricSet, type ReadGauges } from './metric-set.ts';
 import type { StateCounts } from './state-counts.ts';
 
 const REASONS = [
@@ -37,73 +37,61 @@ export interface AlertmanagerNames {
 
 export function alertmanagerNames(
   integrations: readonly string[],
-  registers: Registry[],
+  metrics: MetricSet,
 ): AlertmanagerNames {
-  const total = new Counter({
-    name: 'alertmanager_notifications_total',
-    help: 'Notifications whose first attempt has started; counted by the leader.',
-    labelNames: ['integration'],
-    registers,
-  });
-  const failed = new Counter({
-    name: 'alertmanager_notifications_failed_total',
-    help: 'Notifications that were attempted and ended without delivery; counted by the leader.',
-    labelNames: ['integration', 'reason'],
-    registers,
-  });
-  const requests = new Counter({
-    name: 'alertmanager_notification_requests_total',
-    help: 'Delivery attempts; counted by the leader.',
-    labelNames: ['integration'],
-    registers,
-  });
-  const requestsFailed = new Counter({
-    name: 'alertmanager_notification_requests_failed_total',
-    help: 'Failed delivery attempts; counted by the leader.',
-    labelNames: ['integration'],
-    registers,
-  });
+  const byType = { integration: integrations };
+  const total = metrics.counter(
+    'alertmanager_notifications_total',
+    'Notifications whose first attempt has started; counted by the leader.',
+    byType,
+  );
+  const failed = metrics.counter(
+    'alertmanager_notifications_failed_total',
+    'Notifications that were attempted and ended without delivery; counted by the leader.',
+    { ...byType, reason: REASONS },
+  );
+  const requests = metrics.counter(
+    'alertmanager_notification_requests_total',
+    'Delivery attempts; counted by the leader.',
+    byType,
+  );
+  const requestsFailed = metrics.counter(
+    'alertmanager_notification_requests_failed_total',
+    'Failed delivery attempts; counted by the leader.',
+    byType,
+  );
   const latency = new Histogram({
     name: 'alertmanager_notification_latency_seconds',
     help: 'Response time of receivers.',
     labelNames: ['integration'],
     buckets: [1, 5, 10, 15, 20],
-    registers,
+    registers: metrics.registers,
   });
-  for (const integration of integrations) {
-    for (const counter of [total, requests, requestsFailed]) counter.inc({ integration }, 0);
-    latency.zero({ integration });
-    for (const reason of REASONS) failed.inc({ integration, reason }, 0);
-  }
-  const received = new Counter({
-    name: 'alertmanager_alerts_received_total',
-    help: 'Valid alerts pushed to this node.',
-    labelNames: ['status', 'version'],
-    registers,
-  });
-  const invalid = new Counter({
-    name: 'alertmanager_alerts_invalid_total',
-    help: 'Alerts pushed to this node and rejected.',
-    labelNames: ['version'],
-    registers,
-  });
-  for (const status of ['firing', 'resolved']) received.inc({ status, version: 'v2' }, 0);
-  invalid.inc({ version: 'v2' }, 0);
-  const reloadOk = new Gauge({
-    name: 'alertmanager_config_last_reload_successful',
-    help: 'Whether the last configuration reload on this node succeeded.',
-    registers,
-  });
-  const reloadedAt = new Gauge({
-    name: 'alertmanager_config_last_reload_success_timestamp_seconds',
-    help: 'Time of the last successful configuration reload on this node.',
-    registers,
-  });
-  new Gauge({
-    name: 'process_start_time_seconds',
-    help: 'Start time of the process in seconds since the epoch.',
-    registers,
-  }).set(Math.round(performance.timeOrigin) / 1_000);
+  for (const integration of integrations) latency.zero({ integration });
+  const received = metrics.counter(
+    'alertmanager_alerts_received_total',
+    'Valid alerts pushed to this node.',
+    { status: ['firing', 'resolved'], version: ['v2'] },
+  );
+  const invalid = metrics.counter(
+    'alertmanager_alerts_invalid_total',
+    'Alerts pushed to this node and rejected.',
+    { version: ['v2'] },
+  );
+
+  const reloadOk = metrics.gauge(
+    'alertmanager_config_last_reload_successful',
+    'Whether the last configuration reload on this node succeeded.',
+  );
+  const reloadedAt = metrics.gauge(
+    'alertmanager_config_last_reload_success_timestamp_seconds',
+    'Time of the last successful configuration reload on this node.',
+  );
+  const startedAt = metrics.gauge(
+    'process_start_time_seconds',
+    'Start time of the process in seconds since the epoch.',
+  );
+  startedAt.set(Math.round(performance.timeOrigin) / 1_000);
   return {
     notified: (
       integration,
@@ -153,7 +141,7 @@ export function alertmanagerGauges(
   node: NodeHandle,
   countsNow: () => StateCounts,
   muted: () => number,
-  registers: Registry[],
+  metrics: MetricSet,
 ): void {
   const config = () => node.view().state.config;
   const numbers: ReadGauges = {
@@ -194,29 +182,20 @@ export function alertmanagerGauges(
       () => node.view().state.groups.size,
     ],
   };
-  readGauges(numbers, registers);
-  new Gauge({
-    name: 'alertmanager_alerts',
-    help: 'Firing alerts by state. An alert is suppressed if it was muted at the last flush of its group.',
-    labelNames: ['state'],
-    registers,
-    collect() {
+  metrics.readGauges(numbers);
+  metrics.readGauge(
+    'alertmanager_alerts',
+    'Firing alerts by state. An alert is suppressed if it was muted at the last flush of its group.',
+    ['state'],
+    () => {
       const { firing } = countsNow().alerts;
       const suppressed = Math.min(firing, muted());
-      this.set({ state: 'active' }, firing - suppressed);
-      this.set({ state: 'suppressed' }, suppressed);
-      this.set({ state: 'unprocessed' }, 0);
+      return samplesBy('state', { active: firing - suppressed, suppressed, unprocessed: 0 });
     },
-  });
-  new Gauge({
-    name: 'alertmanager_silences',
-    help: 'Silences by state.',
-    labelNames: ['state'],
-    registers,
-    collect() {
-      for (const [state, count] of Object.entries(countsNow().silences)) this.set({ state }, count);
-    },
-  });
+  );
+  metrics.readGauge('alertmanager_silences', 'Silences by state.', ['state'], () =>
+    samplesBy('state', countsNow().silences),
+  );
 }
 
 function receiversOf(route: Route): ReadonlySet<string> {

@@ -3,11 +3,11 @@
  * scrape reads them from the replicated state, so all members show the same values.
  */
 
-import { Gauge, type Registry } from 'prom-client';
 import { deliveries, type DeliveryView } from '../../projections/notifications/deliveries.ts';
 import { runInSlices } from '../lib/long-work.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import { unreachableIn } from '../queries/notifications/unreachable.ts';
+import type { MetricSet } from './metric-set.ts';
 
 /**
  * The maximum number of integrations that get series. Failing integrations come first, then the integrations with the
@@ -34,54 +34,42 @@ const FIGURES: Readonly<Record<string, readonly [help: string, read: Read]>> = {
 };
 
 /** Registers the gauges. Each scrape then reads their values from `node`. */
-export function deliveryGauges(node: NodeHandle, registers: Registry[]): void {
-  unreachableGauges(node, registers);
+export function deliveryGauges(node: NodeHandle, metrics: MetricSet): void {
+  unreachableGauges(node, metrics);
   for (const [name, [help, read]] of Object.entries(FIGURES)) {
-    new Gauge({
-      name,
-      help,
-      labelNames: ['receiver', 'integration', 'index'],
-      registers,
-      collect() {
-        this.reset();
-        const now = node.time().at;
-        for (const view of deliveries(node.view().state).slice(0, INTEGRATIONS_MAX)) {
-          const { position, receiver, type } = view;
-          this.set({ receiver, integration: type, index: String(position) }, read(view, now));
-        }
-      },
+    metrics.readGauge(name, help, ['receiver', 'integration', 'index'], () => {
+      const now = node.time().at;
+      const views = deliveries(node.view().state).slice(0, INTEGRATIONS_MAX);
+      return views.map((view) => {
+        const { position, receiver, type } = view;
+        return [{ receiver, integration: type, index: String(position) }, read(view, now)];
+      });
     });
   }
 }
 
-function unreachableGauges(node: NodeHandle, registers: Registry[]): void {
+function unreachableGauges(node: NodeHandle, metrics: MetricSet): void {
   const read = () => runInSlices(unreachableIn(node.view().state));
-  new Gauge({
-    name: 'tocsin_people_unreachable',
-    help: 'People who have a channel that cannot be reached, and no other channel that works.',
-    registers,
-    async collect() {
+  metrics.readGauge(
+    'tocsin_people_unreachable',
+    'People who have a channel that cannot be reached, and no other channel that works.',
+    [],
+    async () => {
       const all = await read();
-      this.set(all.filter((each) => each.isPerson && each.otherChannels.length === 0).length);
+      return [[{}, all.filter((each) => each.isPerson && each.otherChannels.length === 0).length]];
     },
-  });
-  new Gauge({
-    name: 'tocsin_channel_unreachable',
-    help: '1 for each obstacle of a channel, such as a STOP, a blocked bot or a revoked token.',
-    labelNames: ['receiver', 'channel', 'obstacle'],
-    registers,
-    async collect() {
-      const series = (await read()).flatMap(({ channels, name }) =>
-        channels.map(({ integration, obstacle }) => ({
-          receiver: name,
-          channel: integration,
-          obstacle,
-        })),
+  );
+  metrics.readGauge(
+    'tocsin_channel_unreachable',
+    '1 for each obstacle of a channel, such as a STOP, a blocked bot or a revoked token.',
+    ['receiver', 'channel', 'obstacle'],
+    async () => {
+      const series = (await read()).flatMap(({ channels, name: receiver }) =>
+        channels.map(({ integration: channel, obstacle }) => ({ receiver, channel, obstacle })),
       );
-      this.reset();
-      for (const labels of series.slice(0, INTEGRATIONS_MAX)) this.set(labels, 1);
+      return series.slice(0, INTEGRATIONS_MAX).map((labels) => [labels, 1]);
     },
-  });
+  );
 }
 
 function secondsSince(at: number, now: number): number {

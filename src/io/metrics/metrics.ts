@@ -36,9 +36,9 @@ import { eventLoopLag } from './event-loop.ts';
 import { intakeMetrics, type CountRequest } from './intake-metrics.ts';
 import { journalGauges, type JournalFigures } from './journal-gauges.ts';
 import { memoryGauges, type ProcessMemory } from './memory-gauges.ts';
+import { MetricSet } from './metric-set.ts';
 import { monitorCounters } from './monitor-counters.ts';
 import { nodeGauges } from './node-gauges.ts';
-import { readGauges } from './read-gauges.ts';
 import { countsInSteps, escalationsInSteps, mutedInSteps } from './state-counts.ts';
 import {
   omittedByLimit,
@@ -109,17 +109,17 @@ export interface Metrics extends NodeObserver {
 const ALERTMANAGER_VERSION = '0.28.0';
 
 export function createMetrics(options: MetricsOptions, registry = new Registry()): Metrics {
-  const registers = [registry];
-  buildInfo(options, registers);
-  memoryGauges(options.memory, registers);
+  const metrics = new MetricSet(registry);
+  buildInfo(options, metrics);
+  memoryGauges(options.memory, metrics);
   let readJournal = (): JournalFigures | null => null;
-  journalGauges(() => readJournal(), registers);
-  const counts = counters(options, registers);
+  journalGauges(() => readJournal(), metrics);
+  const counts = counters(options, metrics);
   const drops: (() => Readonly<Record<string, number>>)[] = [];
-  droppedReadings(options, counts.dropped, drops, registers);
-  const refused = refusedByLimit(registers);
-  const omitted = omittedByLimit(registers);
-  const alertmanager = alertmanagerNames(options.integrations, registers);
+  droppedReadings(options, counts.dropped, drops, metrics);
+  const refused = refusedByLimit(metrics);
+  const omitted = omittedByLimit(metrics);
+  const alertmanager = alertmanagerNames(options.integrations, metrics);
   let watched: NodeHandle | null = null;
   let muted = 0;
   let escalations = 0;
@@ -128,8 +128,8 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   let unknown: UnknownChecks = { names: [], instances: new Map() };
   let failingRules: readonly string[] = [];
   let replicas: readonly FailingReplica[] = [];
-  const connections = connectionCounters(options.connectionReasons, registers);
-  const ticked = eventLoopLag(registers);
+  const connections = connectionCounters(options.connectionReasons, metrics);
+  const ticked = eventLoopLag(metrics.registers);
   return {
     contentType: registry.contentType,
     *count() {
@@ -147,21 +147,21 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
     text: () => registry.metrics(),
     watch: (node) => {
       watched = node;
-      nodeGauges(node, options.integrations, () => muted, registers);
-      stateLimitGauges(node, registers);
-      reachGauges(() => reachingNobody, registers);
-      unmatchedGauges(() => unmatched, registers);
-      unknownGauges(() => unknown, registers);
-      ruleGauges(() => failingRules, registers);
-      replicaGauges(() => replicas, registers);
-      senderGauges(() => node.view().state, registers);
-      onCallGauges(node, () => escalations, registers);
+      nodeGauges(node, options.integrations, () => muted, metrics);
+      stateLimitGauges(node, metrics);
+      reachGauges(() => reachingNobody, metrics);
+      unmatchedGauges(() => unmatched, metrics);
+      unknownGauges(() => unknown, metrics);
+      ruleGauges(() => failingRules, metrics);
+      replicaGauges(() => replicas, metrics);
+      senderGauges(() => node.view().state, metrics);
+      onCallGauges(node, () => escalations, metrics);
     },
     watchJournal: (read) => void (readJournal = read),
     watchDrops: (read) => void drops.push(read),
     watchMonitors: (read) => {
-      monitorCounters(read, registers);
-      failingGauges(read, registers);
+      monitorCounters(read, metrics.registers);
+      failingGauges(read, metrics);
     },
     readingsDropped: (reason, count) => {
       counts.dropped.set(reason, (counts.dropped.get(reason) ?? 0) + count);
@@ -174,7 +174,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       counts.alertsInvalid.inc(count);
       alertmanager.alertsInvalid(count);
     },
-    intakeRequest: intakeMetrics(() => watched?.view().state, registers),
+    intakeRequest: intakeMetrics(() => watched?.view().state, metrics.registers),
     overLimit: (limit) => counts.overLimit.inc({ limit }),
     bytesInFlight: (bytes) => counts.bytesInFlight.set(bytes),
     eventStreams: (count) => connections.eventStreams.set(count),
@@ -201,8 +201,6 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   };
 }
 
-type Registers = Registry[];
-
 function* countReachingNobody(node: NodeHandle): Steps<number> {
   const { at, offsetMs } = node.time();
   const found = yield* alertsReachingNobody({
@@ -213,35 +211,32 @@ function* countReachingNobody(node: NodeHandle): Steps<number> {
   return found?.count ?? 0;
 }
 
-function onCallGauges(node: NodeHandle, escalations: () => number, registers: Registers): void {
-  readGauges(
-    {
-      tocsin_alerts_acknowledged: [
-        'Firing alerts that are acknowledged.',
-        () => node.view().state.acks.size,
-      ],
-      tocsin_escalations_running: ['Groups with a running escalation.', escalations],
-      tocsin_answer_connections_down: [
-        'Connections to Slack, Telegram or Twilio over which no answer can arrive.',
-        () => downConnections(node.view().state).length,
-      ],
-    },
-    registers,
-  );
+function onCallGauges(node: NodeHandle, escalations: () => number, metrics: MetricSet): void {
+  metrics.readGauges({
+    tocsin_alerts_acknowledged: [
+      'Firing alerts that are acknowledged.',
+      () => node.view().state.acks.size,
+    ],
+    tocsin_escalations_running: ['Groups with a running escalation.', escalations],
+    tocsin_answer_connections_down: [
+      'Connections to Slack, Telegram or Twilio over which no answer can arrive.',
+      () => downConnections(node.view().state).length,
+    ],
+  });
 }
 
-function buildInfo({ version, revision }: MetricsOptions, registers: Registers): void {
+function buildInfo({ version, revision }: MetricsOptions, metrics: MetricSet): void {
   new Gauge({
     name: 'tocsin_build_info',
     help: 'Build information; the value is always 1.',
     labelNames: ['version', 'revision', 'nodeversion'],
-    registers,
+    registers: metrics.registers,
   }).set({ version, revision, nodeversion: process.version }, 1);
   new Gauge({
     name: 'alertmanager_build_info',
     help: 'Alertmanager version whose API is served; the value is always 1.',
     labelNames: ['version', 'revision', 'branch', 'goversion'],
-    registers,
+    registers: metrics.registers,
   }).set({ version: ALERTMANAGER_VERSION, revision, branch: '', goversion: '' }, 1);
 }
 
@@ -256,102 +251,78 @@ const TRANSFER_REASONS: readonly TransferReason[] = [
 
 type Counters = ReturnType<typeof counters>;
 
-function counters({ integrations, limits }: MetricsOptions, registers: Registers) {
-  const notifications = new Counter({
-    name: 'tocsin_notifications_total',
-    help: 'Delivery attempts, by channel type and outcome.',
-    labelNames: ['integration', 'outcome'],
-    registers,
-  });
-  for (const integration of integrations) {
-    for (const outcome of RESULTS) notifications.inc({ integration, outcome }, 0);
-  }
-  const accepted = new Counter({
-    name: 'tocsin_notifications_accepted_total',
-    help: 'Delivery attempts that a service has only queued. Each is counted by outcome once the service reports the result.',
-    labelNames: ['integration'],
-    registers,
-  });
-  const unreadable = new Counter({
-    name: 'tocsin_notifications_unreadable_total',
-    help: 'Delivery attempts with an unparsable response from the receiver; they need investigation.',
-    labelNames: ['integration'],
-    registers,
-  });
-  for (const integration of integrations) unreadable.inc({ integration }, 0);
-  const overLimit = new Counter({
-    name: 'tocsin_over_limit_total',
-    help: 'HTTP requests, or parts of them, that were rejected or truncated, by exceeded limit.',
-    labelNames: ['limit'],
-    registers,
-  });
-  for (const limit of limits) overLimit.inc({ limit }, 0);
-  const transfers = new Counter({
-    name: 'tocsin_leadership_transfers_total',
-    help: 'Leadership transfers that this node started because it was unhealthy, by reason.',
-    labelNames: ['reason'],
-    registers,
-  });
-  for (const reason of TRANSFER_REASONS) transfers.inc({ reason }, 0);
+function counters({ integrations, limits }: MetricsOptions, metrics: MetricSet) {
   return {
-    notifications,
-    accepted,
-    unreadable,
-    transfers,
+    notifications: metrics.counter(
+      'tocsin_notifications_total',
+      'Delivery attempts, by channel type and outcome.',
+      { integration: integrations, outcome: RESULTS },
+    ),
+    accepted: metrics.counter(
+      'tocsin_notifications_accepted_total',
+      'Delivery attempts that a service has only queued. Each is counted by outcome once the service reports the result.',
+      { integration: [] },
+    ),
+    unreadable: metrics.counter(
+      'tocsin_notifications_unreadable_total',
+      'Delivery attempts with an unparsable response from the receiver; they need investigation.',
+      { integration: integrations },
+    ),
+    overLimit: metrics.counter(
+      'tocsin_over_limit_total',
+      'HTTP requests, or parts of them, that were rejected or truncated, by exceeded limit.',
+      { limit: limits },
+    ),
+    transfers: metrics.counter(
+      'tocsin_leadership_transfers_total',
+      'Leadership transfers that this node started because it was unhealthy, by reason.',
+      { reason: TRANSFER_REASONS },
+    ),
     dropped: new Map<string, number>(),
-    observations: new Counter({
-      name: 'tocsin_observations_applied_total',
-      help: 'Readings committed and applied on this node.',
-      registers,
-    }),
-    alertsReceived: new Counter({
-      name: 'tocsin_alerts_received_total',
-      help: 'Valid alerts pushed to this node through API v2.',
-      registers,
-    }),
-    alertsInvalid: new Counter({
-      name: 'tocsin_alerts_invalid_total',
-      help: 'Alerts pushed to this node through API v2 and rejected.',
-      registers,
-    }),
-    overLimit,
-    bytesInFlight: new Gauge({
-      name: 'tocsin_request_bytes_in_flight',
-      help: 'Total size of request bodies in flight; the limit is 32 MiB.',
-      registers,
-    }),
+    observations: metrics.counter(
+      'tocsin_observations_applied_total',
+      'Readings committed and applied on this node.',
+    ),
+    alertsReceived: metrics.counter(
+      'tocsin_alerts_received_total',
+      'Valid alerts pushed to this node through API v2.',
+    ),
+    alertsInvalid: metrics.counter(
+      'tocsin_alerts_invalid_total',
+      'Alerts pushed to this node through API v2 and rejected.',
+    ),
+    bytesInFlight: metrics.gauge(
+      'tocsin_request_bytes_in_flight',
+      'Total size of request bodies in flight; the limit is 32 MiB.',
+    ),
     append: new Histogram({
       name: 'tocsin_append_seconds',
       help: 'Time from appending an entry on this node until it is durable.',
       buckets: [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
-      registers,
+      registers: metrics.registers,
     }),
     snapshot: new Histogram({
       name: 'tocsin_snapshot_seconds',
       help: 'Time to save a snapshot, including the sync of its manifest.',
       buckets: [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
-      registers,
+      registers: metrics.registers,
     }),
-    recoveredAt: new Gauge({
-      name: 'tocsin_cluster_last_recovery_timestamp_seconds',
-      help: 'Time at which this node last continued alone in a new epoch, without the other members; 0 if it never did.',
-      registers,
-    }),
-    mergedAt: new Gauge({
-      name: 'tocsin_cluster_last_merge_timestamp_seconds',
-      help: 'Time at which this node last set its data aside to merge into another cluster; 0 if it never did.',
-      registers,
-    }),
-    reloadOk: new Gauge({
-      name: 'tocsin_config_last_reload_successful',
-      help: 'Whether the last configuration reload succeeded.',
-      registers,
-    }),
-    reloadedAt: new Gauge({
-      name: 'tocsin_config_last_reload_success_timestamp_seconds',
-      help: 'Time of the last successful configuration reload on this node.',
-      registers,
-    }),
+    recoveredAt: metrics.gauge(
+      'tocsin_cluster_last_recovery_timestamp_seconds',
+      'Time at which this node last continued alone in a new epoch, without the other members; 0 if it never did.',
+    ),
+    mergedAt: metrics.gauge(
+      'tocsin_cluster_last_merge_timestamp_seconds',
+      'Time at which this node last set its data aside to merge into another cluster; 0 if it never did.',
+    ),
+    reloadOk: metrics.gauge(
+      'tocsin_config_last_reload_successful',
+      'Whether the last configuration reload succeeded.',
+    ),
+    reloadedAt: metrics.gauge(
+      'tocsin_config_last_reload_success_timestamp_seconds',
+      'Time of the last successful configuration reload on this node.',
+    ),
   };
 }
 
@@ -389,13 +360,13 @@ function droppedReadings(
   { dropReasons }: MetricsOptions,
   reported: ReadonlyMap<string, number>,
   watched: readonly (() => Readonly<Record<string, number>>)[],
-  registers: Registers,
+  metrics: MetricSet,
 ): void {
   new Counter({
     name: 'tocsin_observations_dropped_total',
     help: 'Readings received by this node and dropped, by reason.',
     labelNames: ['reason'],
-    registers,
+    registers: metrics.registers,
     collect() {
       const totals = new Map(dropReasons.map((reason) => [reason, 0]));
       for (const counts of [Object.fromEntries(reported), ...watched.map((read) => read())]) {

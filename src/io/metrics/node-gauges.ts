@@ -3,14 +3,13 @@
  * state. They cost nothing between scrapes.
  */
 
-import { Gauge, type Registry } from 'prom-client';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import { nextTimer } from '../../projections/store/timers.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { FitnessReport, Role } from '../ports/status.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';
 import { deliveryGauges } from './delivery-gauges.ts';
-import { readGauges, type ReadGauges } from './read-gauges.ts';
+import { samplesBy, type MetricSet, type ReadGauges } from './metric-set.ts';
 import { stateCounter } from './state-counts.ts';
 
 const ROLES: readonly Role[] = ['follower', 'candidate', 'leader', 'learner'];
@@ -23,7 +22,7 @@ export function nodeGauges(
   node: NodeHandle,
   integrationTypes: readonly string[],
   muted: () => number,
-  registers: Registry[],
+  metrics: MetricSet,
 ): void {
   const numbers: ReadGauges = {
     tocsin_ready: [
@@ -78,27 +77,26 @@ export function nodeGauges(
       () => (node.shed(0) === null ? 0 : 1),
     ],
   };
-  readGauges(numbers, registers);
-  new Gauge({
-    name: 'tocsin_raft_role',
-    help: 'Role of this node: 1 for its current role, 0 for the others.',
-    labelNames: ['role'],
-    registers,
-    collect() {
+  metrics.readGauges(numbers);
+  metrics.readGauge(
+    'tocsin_raft_role',
+    'Role of this node: 1 for its current role, 0 for the others.',
+    ['role'],
+    () => {
       const { role } = node.status();
-      for (const each of ROLES) this.set({ role: each }, each === role ? 1 : 0);
+      return ROLES.map((each) => [{ role: each }, each === role ? 1 : 0]);
     },
-  });
-  fitnessGauges(node, registers);
-  stateGauges(node, muted, registers);
-  deliveryGauges(node, registers);
+  );
+  fitnessGauges(node, metrics);
+  stateGauges(node, muted, metrics);
+  deliveryGauges(node, metrics);
 }
 
 /**
  * Registers gauges for the fitness that each member last reported, so that a scrape of one node shows which members
  * could lead.
  */
-function fitnessGauges(node: NodeHandle, registers: Registry[]): void {
+function fitnessGauges(node: NodeHandle, metrics: MetricSet): void {
   const figures: Readonly<
     Record<string, readonly [help: string, read: (fitness: FitnessReport) => number | null]>
   > = {
@@ -124,23 +122,16 @@ function fitnessGauges(node: NodeHandle, registers: Registry[]): void {
     ],
   };
   for (const [name, [help, read]] of Object.entries(figures)) {
-    new Gauge({
-      name,
-      help,
-      labelNames: ['member'],
-      registers,
-      collect() {
-        this.reset();
-        for (const { fitness, name: member } of node.status().members) {
-          const value = fitness === null ? null : read(fitness);
-          if (value !== null) this.set({ member }, value);
-        }
-      },
-    });
+    metrics.readGauge(name, help, ['member'], () =>
+      node.status().members.flatMap(({ fitness, name: member }) => {
+        const value = fitness === null ? null : read(fitness);
+        return value === null ? [] : [[{ member }, value] as const];
+      }),
+    );
   }
 }
 
-function stateGauges(node: NodeHandle, muted: () => number, registers: Registry[]): void {
+function stateGauges(node: NodeHandle, muted: () => number, metrics: MetricSet): void {
   const tables = [
     ['tocsin_alerts', 'Alerts by state.', 'alerts', 'state'],
     ['tocsin_silences', 'Silences by state.', 'silences', 'state'],
@@ -153,17 +144,8 @@ function stateGauges(node: NodeHandle, muted: () => number, registers: Registry[
   ] as const;
   const countsOf = stateCounter();
   const countsNow = () => countsOf(node.view().state, node.time().at);
-  alertmanagerGauges(node, countsNow, muted, registers);
+  alertmanagerGauges(node, countsNow, muted, metrics);
   for (const [name, help, table, label] of tables) {
-    new Gauge({
-      name,
-      help,
-      labelNames: [label],
-      registers,
-      collect() {
-        const counts = countsNow()[table];
-        for (const [word, count] of Object.entries(counts)) this.set({ [label]: word }, count);
-      },
-    });
+    metrics.readGauge(name, help, [label], () => samplesBy(label, countsNow()[table]));
   }
 }

@@ -3,13 +3,13 @@
  * members show the same values.
  */
 
-import { Gauge, type Registry } from 'prom-client';
 import { ruleIndexOf } from '../../projections/prometheus/definitions.ts';
 import { isFailing } from '../../projections/prometheus/replicas.ts';
 import { ruleStatus } from '../../projections/prometheus/views.ts';
 import type { State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { linkOf, urlsById } from '../lib/replica-urls.ts';
+import type { MetricSet } from './metric-set.ts';
 
 export type FailingReplica = Readonly<Record<'monitor' | 'url', string>>;
 
@@ -28,15 +28,11 @@ export function* failingReplicas(state: State): Steps<readonly FailingReplica[]>
   return [...found.values()].slice(0, SHOWN_MAX);
 }
 
-export function replicaGauges(read: () => readonly FailingReplica[], registers: Registry[]): void {
-  new Gauge({
-    name: 'tocsin_replica_failing',
-    help: `1 for each of the first ${SHOWN_MAX} URLs of Prometheus monitors that gave no result for a rule twice in a row, while another URL gave one.`,
-    labelNames: ['monitor', 'url'],
-    registers,
-    collect() {
-      this.reset();
-      for (const labels of read()) this.set(labels, 1);
-    },
-  });
+export function replicaGauges(read: () => readonly FailingReplica[], metrics: MetricSet): void {
+  metrics.readGauge(
+    'tocsin_replica_failing',
+    `1 for each of the first ${SHOWN_MAX} URLs of Prometheus monitors that gave no result for a rule twice in a row, while another URL gave one.`,
+    ['monitor', 'url'],
+    () => read().map((labels) => [labels, 1]),
+  );
 }

@@ -1,10 +1,11 @@
 /** Metrics for the limits of the state, and for the input that was rejected because of them. */
 
-import { Counter, Gauge, type Registry } from 'prom-client';
+import { type Counter, Gauge } from 'prom-client';
 import { DEFINITION_KINDS, DEFINITIONS_MAX } from '../../commands/config/definitions.ts';
 import { definedOfKind } from '../../projections/definitions/lists.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { NodeHandle, StateLimitName } from '../ports/node.ts';
+import type { MetricSet } from './metric-set.ts';
 
 const LIMITS: Readonly<Record<StateLimitName, true>> = {
   max_series: true,
@@ -14,39 +15,32 @@ const LIMITS: Readonly<Record<StateLimitName, true>> = {
   memory: true,
 };
 
-export function refusedByLimit(registers: Registry[]): Counter<'limit'> {
-  const refused = new Counter({
-    name: 'tocsin_state_refused_total',
-    help:
-      'New series, alerts and silences that this node rejected at a state limit, ' +
+export function refusedByLimit(metrics: MetricSet): Counter<'limit'> {
+  return metrics.counter(
+    'tocsin_state_refused_total',
+    'New series, alerts and silences that this node rejected at a state limit, ' +
       'and inputs that it rejected for lack of memory, by limit.',
-    labelNames: ['limit'],
-    registers,
-  });
-  for (const limit of Object.keys(LIMITS)) refused.inc({ limit }, 0);
-  return refused;
+    { limit: Object.keys(LIMITS) },
+  );
 }
 
 const OMITTING_LIMITS = ['body-bytes', 'group-size'] as const;
 export type OmittingLimit = (typeof OMITTING_LIMITS)[number];
 
-export function omittedByLimit(registers: Registry[]): Counter<'limit'> {
-  const omitted = new Counter({
-    name: 'tocsin_notification_alerts_omitted_total',
-    help: 'Alerts that this node omitted from a decision or a notification body, by limit.',
-    labelNames: ['limit'],
-    registers,
-  });
-  for (const limit of OMITTING_LIMITS) omitted.inc({ limit }, 0);
-  return omitted;
+export function omittedByLimit(metrics: MetricSet): Counter<'limit'> {
+  return metrics.counter(
+    'tocsin_notification_alerts_omitted_total',
+    'Alerts that this node omitted from a decision or a notification body, by limit.',
+    { limit: OMITTING_LIMITS },
+  );
 }
 
-export function stateLimitGauges(node: NodeHandle, registers: Registry[]): void {
+export function stateLimitGauges(node: NodeHandle, metrics: MetricSet): void {
   new Gauge({
     name: 'tocsin_state_limit',
     help: 'Configured maximum of series, alerts and silences; for memory, the alert count above which alerts of checks are deferred (a group counts as four).',
     labelNames: ['limit'],
-    registers,
+    registers: metrics.registers,
     collect() {
       const { state } = node.view();
       const { maxAlerts, maxSeries, maxSilences } = stateLimitsOf(state);
@@ -56,17 +50,16 @@ export function stateLimitGauges(node: NodeHandle, registers: Registry[]): void 
       if (state.facts.room !== undefined) this.set({ limit: 'memory' }, state.facts.room);
     },
   });
-  new Gauge({
-    name: 'tocsin_definitions',
-    help: `Definitions that the API owns, by kind; each kind may have ${DEFINITIONS_MAX}.`,
-    labelNames: ['kind'],
-    registers,
-    collect() {
+  metrics.readGauge(
+    'tocsin_definitions',
+    `Definitions that the API owns, by kind; each kind may have ${DEFINITIONS_MAX}.`,
+    ['kind'],
+    () => {
       const config = node.view().state.config?.command.config;
-      for (const kind of DEFINITION_KINDS) {
-        const owned = config ? definedOfKind(config, kind) : [];
-        this.set({ kind }, owned.length);
-      }
+      return DEFINITION_KINDS.map((kind) => [
+        { kind },
+        config ? definedOfKind(config, kind).length : 0,
+      ]);
     },
-  });
+  );
 }
