@@ -25,6 +25,7 @@ import type { Delivery, DeliveryResult, ReadableMessage } from '../ports/notifie
 import { TemplateError } from '../template/errors.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyReservation } from './body-memory.ts';
+import { goJson } from './go-json.ts';
 import { post, type Post, type PostResult } from './http-post.ts';
 import { readSecretFile, UnsendableText, UnusableSetting } from './http-settings.ts';
 import type {
@@ -321,6 +322,19 @@ export async function canConnect(
   } catch {
     return false;
   }
+}
+
+/** Returns a request whose body is `value` as JSON, byte for byte as Go writes it. */
+export function jsonMessage(value: unknown, headers: Headers = {}): HttpMessage {
+  return {
+    headers: { 'content-type': 'application/json', ...headers },
+    body: Buffer.from(goJson(value)),
+  };
+}
+
+/** Returns the header for a bearer token, or no header if the token is empty. */
+export function bearerHeader(token: string): Headers {
+  return token === '' ? {} : { authorization: `Bearer ${token}` };
 }
 
 /** The usual classification: 2xx is `delivered`, 429 and 5xx are `retry`, and any other status is `rejected`. */

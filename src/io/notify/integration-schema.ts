@@ -35,6 +35,9 @@ import type { SettingsWarning, IntegrationSchema } from './integration.ts';
  */
 export const plainText = maybe(text(LIMITS.labelValue));
 
+/** An optional string that is rendered as a template. */
+export const template = maybe(templated);
+
 /** The values of the keys as read from the file. A key that the file omits is undefined. */
 export type Given<S extends Shape> = { readonly [K in keyof S]: z.infer<S[K]> };
 
@@ -217,11 +220,11 @@ export function checkAnswerKeys(
 
 /** One item of `fields` in an attachment of Slack or Mattermost. */
 export const attachmentField = fields({
-  title: maybe(templated),
-  value: maybe(templated),
+  title: template,
+  value: template,
   short: maybe(flag),
 }).superRefine((given, context) => {
   for (const key of ['title', 'value'] as const) {
-    if ((given[key] ?? '') === '') refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
+    if (!isGiven(given[key])) refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
   }
 });

@@ -69,3 +69,13 @@ export function alertsInWords({ text }: NotificationTexts): ReadableMessage {
 export function readableFrom(title: string, ...text: readonly string[]): ReadableExtractor {
   return (at) => ({ title: at(title), text: at(...text) });
 }
+
+/** The extractor for a message with Slack's attachments, which Mattermost has too. */
+export const readableAttachments = readableFrom(
+  'attachments.0.title',
+  'text',
+  'attachments.*.pretext',
+  'attachments.*.text',
+  'attachments.*.fields.*.*',
+  'attachments.*.footer',
+);

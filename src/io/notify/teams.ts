@@ -5,6 +5,7 @@
 import { goJson } from './go-json.ts';
 import {
   classifyByStatus,
+  jsonMessage,
   type HttpAnswer,
   type HttpMessage,
   type ResultKind,
@@ -49,10 +50,7 @@ export function teamsMessage(
   };
   return shrinkIfTooLarge(
     SIZES,
-    (max) => ({
-      headers: { 'content-type': 'application/json' },
-      body: Buffer.from(goJson(cardOf(fitted(max)))),
-    }),
+    (max) => jsonMessage(cardOf(fitted(max))),
     (answer) => statusOf(answer) === 413,
   );
 }

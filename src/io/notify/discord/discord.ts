@@ -2,10 +2,11 @@
  * Sends notifications to a Discord webhook. Discord does not deduplicate messages, so a possible duplicate is marked.
  */
 
-import { goJson, unlessEmpty } from '../go-json.ts';
+import { unlessEmpty } from '../go-json.ts';
 import {
-  httpIntegration,
   classifyByStatus,
+  httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpMessage,
 } from '../http-integration.ts';
@@ -51,10 +52,8 @@ export const discord = httpIntegration({
       texts.text(settings.content, ''),
       LIMITS.content,
     );
-    const messageOf = (sender: object): HttpMessage => ({
-      headers: { 'content-type': 'application/json' },
-      body: Buffer.from(goJson({ content, embeds: [embed], ...sender })),
-    });
+    const messageOf = (sender: object): HttpMessage =>
+      jsonMessage({ content, embeds: [embed], ...sender });
     return {
       ...messageOf({
         username: unlessEmpty(cutText(texts, 'username', settings.username ?? '', LIMITS.username)),

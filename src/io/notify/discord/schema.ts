@@ -1,11 +1,11 @@
 /** The settings of `discord_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, templated } from '../../schema/fields.ts';
 import {
   checkWebhookUrl,
   integrationSchema,
-  webhookUrlKeys,
   plainText,
+  template,
+  webhookUrlKeys,
 } from '../integration-schema.ts';
 
 export const discordSchema = integrationSchema({
@@ -13,9 +13,9 @@ export const discordSchema = integrationSchema({
   sendResolved: true,
   keys: {
     ...webhookUrlKeys,
-    content: maybe(templated),
-    title: maybe(templated),
-    message: maybe(templated),
+    content: template,
+    title: template,
+    message: template,
     username: plainText,
     avatar_url: plainText,
   },

@@ -12,9 +12,7 @@ import {
 } from '../../schema/fields.ts';
 import { tlsConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const threading = fields({ enabled: maybe(flag), thread_by_date: plainText });
 
@@ -46,7 +44,7 @@ export const emailSchema = integrationSchema({
   },
   defaults: { html: DEFAULT_HTML, text: '' },
   check: (given, context) => {
-    if ((given.to ?? '') === '') {
+    if (!isGiven(given.to)) {
       refuse(context, [], 'missing to address', 'add to: team@example.com');
     }
     const names = new Set<string>();

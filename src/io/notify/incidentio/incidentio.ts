@@ -3,7 +3,7 @@
  * identifies an incident by the group key.
  */
 
-import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.ts';
+import { bearerHeader, classifyByStatus, httpIntegration, readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import { runInSlices } from '../../lib/long-work.ts';
 import { inUnits } from '../../lib/text/truncate.ts';
@@ -31,7 +31,7 @@ export const incidentio = httpIntegration({
       headers: {
         'content-type': 'application/json',
         'idempotency-key': delivery.idempotencyKey,
-        ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
+        ...bearerHeader(token),
       },
       body: await runInSlices(limitedPayload(delivery.notification, texts, limits)),
       secrets: [token],

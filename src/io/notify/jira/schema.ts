@@ -14,9 +14,7 @@ import {
   valueOr,
 } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const apiType = leaf((value) =>
   ['', 'auto', 'cloud', 'datacenter'].includes(value)
@@ -28,9 +26,7 @@ const apiType = leaf((value) =>
  * Either a template, or a map with `template` and `enable_update`, which says whether the field is also updated in an
  * existing issue.
  */
-const updatedField = maybe(
-  valueOr(templated, fields({ template: template, enable_update: maybe(flag) })),
-);
+const updatedField = maybe(valueOr(templated, fields({ template, enable_update: maybe(flag) })));
 
 export const jiraSchema = integrationSchema({
   type: 'jira',
@@ -57,10 +53,10 @@ export const jiraSchema = integrationSchema({
     priority: '{{ template "jira.default.priority" . }}',
   },
   check: (given, context) => {
-    if ((given.project ?? '') === '') {
+    if (!isGiven(given.project)) {
       refuse(context, [], 'missing project in jira_config', 'add project: KEY');
     }
-    if ((given.issue_type ?? '') === '') {
+    if (!isGiven(given.issue_type)) {
       refuse(context, [], 'missing issue_type in jira_config', 'add issue_type: Bug');
     }
   },

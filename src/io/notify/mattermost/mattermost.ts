@@ -4,15 +4,15 @@
  */
 
 import type { Notification } from '../../../projections/state.ts';
-import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.ts';
+import { unlessEmpty } from '../go-json.ts';
+import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { inRunes } from '../../lib/text/truncate.ts';
 import { cutAsAlertmanager, cutMessage, cutText } from '../text-limits.ts';
-import { readableFrom } from '../readable-message.ts';
+import { readableAttachments } from '../readable-message.ts';
 import { mattermostSchema } from './schema.ts';
 
 type MattermostSettings = ReturnType<typeof mattermostSchema.stored.parse>;
@@ -29,23 +29,13 @@ const SIZES = [Infinity, 4_000] as const;
 export const mattermost = httpIntegration({
   schema: mattermostSchema,
   repeatability: 'marked',
-  extractReadable: readableFrom(
-    'attachments.0.title',
-    'text',
-    'attachments.*.pretext',
-    'attachments.*.text',
-    'attachments.*.fields.*.*',
-    'attachments.*.footer',
-  ),
+  extractReadable: readableAttachments,
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const whole = messageBody(notification, settings, texts);
     return shrinkIfTooLarge(
       SIZES,
-      (max) => ({
-        headers: { 'content-type': 'application/json' },
-        body: Buffer.from(goJson(max === Infinity ? whole : truncateStrings(whole, max, texts))),
-      }),
+      (max) => jsonMessage(max === Infinity ? whole : truncateStrings(whole, max, texts)),
       ({ status, body }) => status >= 400 && body.includes('split_props_length'),
     );
   },

@@ -1,15 +1,14 @@
 /** The settings of `mattermost_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, fields, flag, maps, maybe, templated } from '../../schema/fields.ts';
+import { exclusive, fields, flag, maps, maybe } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
   attachmentField,
   integrationSchema,
   isGiven,
+  template,
   webhookUrlKeys,
 } from '../integration-schema.ts';
-
-const template = maybe(templated);
 
 const attachmentKeys = {
   fallback: template,

@@ -1,16 +1,20 @@
 /** The settings of `msteams_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, templated } from '../../schema/fields.ts';
-import { checkWebhookUrl, integrationSchema, webhookUrlKeys } from '../integration-schema.ts';
+import {
+  checkWebhookUrl,
+  integrationSchema,
+  template,
+  webhookUrlKeys,
+} from '../integration-schema.ts';
 
 export const msteamsSchema = integrationSchema({
   type: 'msteams',
   sendResolved: true,
   keys: {
     ...webhookUrlKeys,
-    title: maybe(templated),
-    summary: maybe(templated),
-    text: maybe(templated),
+    title: template,
+    summary: template,
+    text: template,
   },
   defaults: {
     title: '{{ template "msteams.default.title" . }}',

@@ -1,13 +1,17 @@
 /** The settings of `msteamsv2_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, templated } from '../../schema/fields.ts';
 import { good } from '../../lib/parsed.ts';
-import { checkWebhookUrl, integrationSchema, webhookUrlKeys } from '../integration-schema.ts';
+import {
+  checkWebhookUrl,
+  integrationSchema,
+  template,
+  webhookUrlKeys,
+} from '../integration-schema.ts';
 
 export const msteamsv2Schema = integrationSchema({
   type: 'msteamsv2',
   sendResolved: true,
-  keys: { ...webhookUrlKeys, title: maybe(templated), text: maybe(templated) },
+  keys: { ...webhookUrlKeys, title: template, text: template },
   defaults: {
     title: '{{ template "msteamsv2.default.title" . }}',
     text: '{{ template "msteamsv2.default.text" . }}',

@@ -8,8 +8,10 @@ import { fits } from '../../lib/text/truncate.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
-  httpIntegration,
+  bearerHeader,
   classifyByStatus,
+  httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpAnswer,
   type ResponseOutcome,
@@ -71,11 +73,7 @@ export const ntfy = httpIntegration({
         const messageBytes = Math.max(MESSAGE_BYTES_MIN, max - bytesOf(head));
         const message = cutMessage(texts, 'message', whole, inJsonBytes(messageBytes));
         return {
-          headers: {
-            'content-type': 'application/json',
-            ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
-          },
-          body: Buffer.from(goJson({ ...head, message })),
+          ...jsonMessage({ ...head, message }, bearerHeader(token)),
           secrets: [token, topic],
           readable: { title: head.title ?? '', text: message },
         };

@@ -1,7 +1,7 @@
 /** The settings of `ntfy_configs`, which Alertmanager does not have. */
 
-import { exclusive, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
-import { integrationSchema, isGiven, plainText } from '../integration-schema.ts';
+import { exclusive, maybe, refuse, secret, url } from '../../schema/fields.ts';
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 export const NTFY_PUBLIC_URL = 'https://ntfy.sh/';
 
@@ -16,8 +16,6 @@ export function priorityOf(text: string): number | null {
   if (/^[1-5]$/.test(word)) return Number(word);
   return PRIORITIES.indexOf(word === 'urgent' ? 'max' : word) + 1 || null;
 }
-
-const template = maybe(templated);
 
 export const ntfySchema = integrationSchema({
   type: 'ntfy',

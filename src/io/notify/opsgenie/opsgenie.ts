@@ -10,10 +10,11 @@ import { valueLengthFor } from '../../lib/text/cut-labels.ts';
 import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
-import { goJson, goMap, unlessEmpty } from '../go-json.ts';
+import { goMap, unlessEmpty } from '../go-json.ts';
 import {
-  httpIntegration,
   classifyByStatus,
+  httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpMessage,
 } from '../http-integration.ts';
@@ -64,12 +65,7 @@ export const opsgenie = httpIntegration({
     const request = (method: 'POST' | 'PUT', path: string, body: object): HttpMessage => ({
       url: alertUrl(home, path),
       method,
-      headers: {
-        'content-type': 'application/json',
-        authorization: `GenieKey ${key}`,
-        ...clusterHeaderOf(delivery),
-      },
-      body: Buffer.from(goJson(body)),
+      ...jsonMessage(body, { authorization: `GenieKey ${key}`, ...clusterHeaderOf(delivery) }),
       secrets: [key],
     });
     const alias = incidentKey(delivery.notification);

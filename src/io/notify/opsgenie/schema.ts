@@ -13,9 +13,7 @@ import {
   url,
 } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const TYPES = ['team', 'teams', 'user', 'escalation', 'schedule'];
 
@@ -25,7 +23,7 @@ const responder = fields({
   username: template,
   type: template,
 }).superRefine(({ id, name, username, type = '' }, context) => {
-  if ([id, name, username].every((each) => (each ?? '') === '')) {
+  if (!isGiven(id, name, username)) {
     refuse(context, [], 'has neither id, name nor username', 'add name: NAME');
   }
   if (type.includes('{{') || TYPES.includes(type.toLowerCase())) return;

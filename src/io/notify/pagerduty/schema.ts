@@ -7,14 +7,11 @@ import {
   maybe,
   refuse,
   secret,
-  templated,
   textTrees,
   url,
 } from '../../schema/fields.ts';
 import { good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const image = fields({ src: template, alt: template, href: template });
 const link = fields({ href: template, text: template });
@@ -49,13 +46,8 @@ export const pagerdutySchema = integrationSchema({
   check: (given, context) => {
     exclusive(context, given, ['routing_key', 'routing_key_file']);
     exclusive(context, given, ['service_key', 'service_key_file']);
-    const keys = [
-      given.routing_key,
-      given.routing_key_file,
-      given.service_key,
-      given.service_key_file,
-    ];
-    if (keys.some((key) => (key ?? '') !== '')) return;
+    if (isGiven(given.routing_key, given.routing_key_file)) return;
+    if (isGiven(given.service_key, given.service_key_file)) return;
     refuse(context, [], 'missing service or routing key', 'add routing_key: KEY');
   },
   fromGlobal: (_, global) => good({ url: global.pagerduty_url }),

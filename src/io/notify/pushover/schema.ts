@@ -1,25 +1,15 @@
 /** The settings of `pushover_configs`, as Alertmanager 0.34 has them, with `api_url` and the keys for answers. */
 
-import {
-  exclusive,
-  flag,
-  goDuration,
-  maybe,
-  refuse,
-  secret,
-  templated,
-  url,
-} from '../../schema/fields.ts';
+import { exclusive, flag, goDuration, maybe, refuse, secret, url } from '../../schema/fields.ts';
 import { providerHint } from '../../schema/providers.ts';
 import {
   answerKeys,
   checkAnswerKeys,
   integrationSchema,
-  plainText,
   isGiven,
+  plainText,
+  template,
 } from '../integration-schema.ts';
-
-const template = maybe(templated);
 
 export const pushoverSchema = integrationSchema({
   type: 'pushover',

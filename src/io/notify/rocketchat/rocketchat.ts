@@ -5,10 +5,11 @@
 
 import type { Delivery } from '../../ports/notifier.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
-import { goJson, unlessEmpty } from '../go-json.ts';
+import { unlessEmpty } from '../go-json.ts';
 import {
-  httpIntegration,
   classifyByStatus,
+  httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpAnswer,
   type ResponseOutcome,
@@ -59,8 +60,10 @@ export const rocketchat = httpIntegration({
         const shown = unlessEmpty(cutMessage(texts, 'message_text', messageText, inUnits(max)));
         const head = { channel, text: shown, ...rest };
         return {
-          headers: { 'content-type': 'application/json', 'x-auth-token': token, 'x-user-id': user },
-          body: Buffer.from(goJson({ ...head, attachments: [{ ...attachment, text }] })),
+          ...jsonMessage(
+            { ...head, attachments: [{ ...attachment, text }] },
+            { 'x-auth-token': token, 'x-user-id': user },
+          ),
           secrets: [token, user],
         };
       },

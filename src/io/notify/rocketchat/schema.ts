@@ -1,20 +1,8 @@
 /** The settings of `rocketchat_configs`, as Alertmanager 0.35 has them. */
 
-import {
-  exclusive,
-  fields,
-  flag,
-  maps,
-  maybe,
-  refuse,
-  secret,
-  templated,
-  url,
-} from '../../schema/fields.ts';
+import { exclusive, fields, flag, maps, maybe, refuse, secret, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const field = fields({ title: template, value: template, short: maybe(flag) });
 const action = fields({ type: template, text: template, url: template, msg: template });

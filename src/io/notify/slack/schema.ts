@@ -10,7 +10,6 @@ import {
   maybe,
   refuse,
   secret,
-  templated,
   text,
   url,
 } from '../../schema/fields.ts';
@@ -19,17 +18,16 @@ import type { HttpConfig } from '../../schema/http-config.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
   answerKeys,
-  buttonHints,
   attachmentField,
+  buttonHints,
   checkAnswerKeys,
   integrationSchema,
   isGiven,
   plainText,
+  template,
 } from '../integration-schema.ts';
 
 export const DEFAULT_TEXT = '{{ template "slack.default.text" . }}';
-
-const template = maybe(templated);
 
 /** The only method of Slack whose messages can be updated later. */
 const POST_MESSAGE = 'https://slack.com/api/chat.postMessage';
@@ -40,7 +38,7 @@ const confirmation = fields({
   ok_text: template,
   dismiss_text: template,
 }).superRefine((given, context) => {
-  if ((given.text ?? '') === '') refuse(context, [], 'has no text', 'add text: TEXT');
+  if (!isGiven(given.text)) refuse(context, [], 'has no text', 'add text: TEXT');
 });
 
 const action = fields({
@@ -53,9 +51,9 @@ const action = fields({
   confirm: maybe(confirmation),
 }).superRefine((given, context) => {
   for (const key of ['type', 'text'] as const) {
-    if ((given[key] ?? '') === '') refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
+    if (!isGiven(given[key])) refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
   }
-  if ((given.url ?? '') !== '' || (given.name ?? '') !== '') return;
+  if (isGiven(given.url, given.name)) return;
   refuse(context, [], 'has neither url nor name', "add url: 'https://…'");
 });
 

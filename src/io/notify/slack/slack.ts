@@ -15,10 +15,12 @@ import type { Delivery } from '../../ports/notifier.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { secretsOfInteraction } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
-import { goJson, unlessEmpty } from '../go-json.ts';
+import { unlessEmpty } from '../go-json.ts';
 import {
-  httpIntegration,
+  bearerHeader,
   classifyByStatus,
+  httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpAnswer,
   type HttpMessage,
@@ -34,7 +36,7 @@ import type { NotificationTexts } from '../notification-texts.ts';
 import { optionalText, type OptionalText } from '../optional-text.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { cutMessage } from '../text-limits.ts';
-import { readableFrom } from '../readable-message.ts';
+import { readableAttachments } from '../readable-message.ts';
 import { buttonAttachments } from './buttons.ts';
 import { obstacleOfError } from './obstacles.ts';
 import { DEFAULT_TEXT, slackSchema, type SlackSettings } from './schema.ts';
@@ -105,14 +107,7 @@ interface Thread {
 const sending = httpIntegration({
   schema: slackSchema,
   repeatability: 'marked',
-  extractReadable: readableFrom(
-    'attachments.0.title',
-    'text',
-    'attachments.*.pretext',
-    'attachments.*.text',
-    'attachments.*.fields.*.*',
-    'attachments.*.footer',
-  ),
+  extractReadable: readableAttachments,
   url: urlOf,
   message: async (delivery, settings, texts) => {
     const edits = delivery.interaction?.edits;
@@ -125,11 +120,7 @@ const sending = httpIntegration({
       ? await readSecret('app_token', settings.app_token, settings.app_token_file)
       : '';
     const messageOf = (body: object): HttpMessage => ({
-      headers: {
-        'content-type': 'application/json',
-        ...(token === '' ? {} : { authorization: `Bearer ${token}` }),
-      },
-      body: Buffer.from(goJson(body)),
+      ...jsonMessage(body, bearerHeader(token)),
       secrets: [token, ...secretsOfInteraction(delivery.interaction)],
     });
     const plain = { ...delivery, interaction: undefined };

@@ -1,9 +1,7 @@
 /** The settings of `sns_configs`, as Alertmanager 0.34 has them. */
 
 import { fields, flag, maybe, record, refuse, secret, templated } from '../../schema/fields.ts';
-import { integrationSchema, plainText } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const sigv4 = fields({
   region: plainText,
@@ -15,12 +13,12 @@ const sigv4 = fields({
   use_fips_sts_endpoint: maybe(flag),
   service_name: plainText,
 }).superRefine((given, context) => {
-  if (((given.access_key ?? '') === '') !== ((given.secret_key ?? '') === '')) {
+  if (isGiven(given.access_key) !== isGiven(given.secret_key)) {
     const message =
       'must provide a AWS SigV4 Access key and Secret Key if credentials are specified in the SigV4 config';
     refuse(context, [], message, 'add the other one, or remove both');
   }
-  if ((given.external_id ?? '') !== '' && (given.role_arn ?? '') === '') {
+  if (isGiven(given.external_id) && !isGiven(given.role_arn)) {
     const message = 'external_id can only be used with role_arn';
     refuse(context, ['external_id'], message, 'add role_arn, or remove it');
   }
@@ -47,7 +45,7 @@ export const snsSchema = integrationSchema({
   },
   check: (given, context) => {
     const targets = [given.topic_arn, given.phone_number, given.target_arn];
-    const used = targets.filter((target) => (target ?? '') !== '').length;
+    const used = targets.filter((target) => isGiven(target)).length;
     // All three are allowed because Alertmanager loads such a file, although AWS then rejects the request.
     if (used === 1 || used === 3) return;
     const message = 'must provide either a Target ARN, Topic ARN, or Phone Number for SNS config';

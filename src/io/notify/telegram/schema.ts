@@ -1,24 +1,15 @@
 /** The settings of `telegram_configs`, as Alertmanager 0.35 has them, and the key for buttons. */
 
-import {
-  exclusive,
-  flag,
-  integer,
-  leaf,
-  maybe,
-  refuse,
-  secret,
-  templated,
-  url,
-} from '../../schema/fields.ts';
+import { exclusive, flag, integer, leaf, maybe, refuse, secret, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
   answerKeys,
   buttonHints,
   checkAnswerKeys,
   integrationSchema,
-  plainText,
   isGiven,
+  plainText,
+  template,
 } from '../integration-schema.ts';
 
 const PARSE_MODES = ['', 'Markdown', 'MarkdownV2', 'HTML'];
@@ -40,7 +31,7 @@ export const telegramSchema = integrationSchema({
     chat_id: maybe(integer),
     chat_id_file: plainText,
     message_thread_id: maybe(integer),
-    message: maybe(templated),
+    message: template,
     disable_notifications: maybe(flag),
     parse_mode: maybe(parseMode),
     ...answerKeys,
@@ -55,7 +46,7 @@ export const telegramSchema = integrationSchema({
     exclusive(context, given, ['bot_token', 'bot_token_file']);
     // As in Go, a `chat_id` of 0 counts as absent.
     const hasId = (given.chat_id ?? 0) !== 0;
-    const hasFile = (given.chat_id_file ?? '') !== '';
+    const hasFile = isGiven(given.chat_id_file);
     if (hasId && hasFile) {
       const message = 'at most one of chat_id & chat_id_file must be configured';
       refuse(context, ['chat_id_file'], message, 'keep one of them');

@@ -11,9 +11,10 @@ import type { Button } from '../../ports/answers.ts';
 import type { Delivery } from '../../ports/notifier.ts';
 import { retryAfterInBody, secretsOfInteraction, statusLine } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
-import { goJson, goMap } from '../go-json.ts';
+import { goMap } from '../go-json.ts';
 import {
   httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpAnswer,
   type HttpMessage,
@@ -82,8 +83,7 @@ const sending = httpIntegration({
     const isSilent = settings.disable_notifications || texts.isSilent;
     const messageOf = (draft: Draft, revisions: number): HttpMessage => ({
       url,
-      headers: { 'content-type': 'application/json' },
-      body: Buffer.from(goJson(goMap(bodyOf(draft, isSilent, interaction?.buttons ?? [])))),
+      ...jsonMessage(goMap(bodyOf(draft, isSilent, interaction?.buttons ?? []))),
       secrets: [...secrets, ...secretsOfInteraction(interaction)],
       instead: (answer) => {
         const next = revisions < REVISIONS_MAX ? correctDraft(draft, answer, plain, texts) : null;

@@ -1,6 +1,6 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
-import { exclusive, leaf, maybe, refuse, secret, templated, url } from '../../schema/fields.ts';
+import { exclusive, leaf, maybe, refuse, secret, url } from '../../schema/fields.ts';
 import { isSmsSender, providerHint, twilioSid } from '../../schema/providers.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
@@ -9,6 +9,7 @@ import {
   integrationSchema,
   isGiven,
   plainText,
+  template,
 } from '../integration-schema.ts';
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 
@@ -72,8 +73,8 @@ export const twilioSchema = integrationSchema({
     type: matching(/^(?:sms|call)$/, 'must be sms or call', 'the default is sms'),
     from: plainText,
     messaging_service_sid: twilioSid('MG'),
-    to: maybe(templated),
-    message: maybe(templated),
+    to: template,
+    message: template,
     voice: matching(/^[\w.-]{1,100}$/, 'is not the name of a voice', 'such as Polly.Amy'),
     language: matching(/^[A-Za-z-]{2,20}$/, 'is not a language', 'such as en-GB'),
     ...answerKeys,

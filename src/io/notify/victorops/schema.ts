@@ -2,9 +2,7 @@
 
 import { exclusive, maybe, record, refuse, secret, templated, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const RESERVED = [
   'routing_key',
@@ -38,7 +36,7 @@ export const victoropsSchema = integrationSchema({
   },
   check: (given, context) => {
     exclusive(context, given, ['api_key', 'api_key_file']);
-    if ((given.routing_key ?? '') === '') {
+    if (!isGiven(given.routing_key)) {
       refuse(context, [], 'missing routing key', 'add routing_key: KEY');
     }
     for (const key of Object.keys(given.custom_fields ?? {})) {

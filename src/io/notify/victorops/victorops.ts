@@ -6,10 +6,11 @@
 import { jsonObject } from '../../lib/text/json-values.ts';
 import { inRunes, inUnits } from '../../lib/text/truncate.ts';
 import { cutTitle } from '../fitted-fields.ts';
-import { goJson, goMap } from '../go-json.ts';
+import { goMap } from '../go-json.ts';
 import {
-  httpIntegration,
   classifyByStatus,
+  httpIntegration,
+  jsonMessage,
   readUrl,
   type HttpAnswer,
   type ResultKind,
@@ -56,12 +57,7 @@ export const victorops = httpIntegration({
       ),
       monitoring_tool: cutText(texts, 'monitoring_tool', text(settings.monitoring_tool, ''), FIELD),
     };
-    return {
-      url,
-      headers: { 'content-type': 'application/json' },
-      body: Buffer.from(goJson(goMap(body))),
-      secrets: [key],
-    };
+    return { url, ...jsonMessage(goMap(body)), secrets: [key] };
   },
   classify: classifyVictorops,
 });

@@ -1,16 +1,16 @@
 /** The settings of `webex_configs`, as Alertmanager 0.34 has them. */
 
-import { maybe, refuse, templated, url } from '../../schema/fields.ts';
+import { maybe, refuse, url } from '../../schema/fields.ts';
 import { good } from '../../lib/parsed.ts';
-import { integrationSchema } from '../integration-schema.ts';
+import { integrationSchema, isGiven, template } from '../integration-schema.ts';
 
 export const webexSchema = integrationSchema({
   type: 'webex',
   sendResolved: true,
-  keys: { api_url: maybe(url), room_id: maybe(templated), message: maybe(templated) },
+  keys: { api_url: maybe(url), room_id: template, message: template },
   defaults: { message: '{{ template "webex.default.message" . }}' },
   check: (given, context) => {
-    if ((given.room_id ?? '') === '') {
+    if (!isGiven(given.room_id)) {
       refuse(context, [], 'missing room_id on webex_config', 'add room_id: ROOM');
     }
     if (given.http_config?.authorization === undefined) {

@@ -1,7 +1,7 @@
 /** Sends notifications to a Webex room. Webex does not deduplicate messages, so a possible duplicate is marked. */
 
-import { goJson, unlessEmpty } from '../go-json.ts';
-import { httpIntegration, classifyByStatus, readUrl } from '../http-integration.ts';
+import { unlessEmpty } from '../go-json.ts';
+import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { unlessBlank } from '../fitted-fields.ts';
@@ -38,10 +38,7 @@ export const webex = httpIntegration({
       (max) => {
         const cut = max === MESSAGE_BYTES_MAX ? cutAsAlertmanager : cutMessage;
         const markdown = cut(texts, 'message', whole, inBytes(max));
-        return {
-          headers: { 'content-type': 'application/json' },
-          body: Buffer.from(goJson({ markdown, roomId })),
-        };
+        return jsonMessage({ markdown, roomId });
       },
       ({ status, body }) => status === 400 && /length limited/i.test(body),
     );

@@ -1,10 +1,8 @@
 /** The settings of `wechat_configs`, as Alertmanager 0.34 has them. */
 
-import { exclusive, leaf, maybe, secret, templated, url } from '../../schema/fields.ts';
+import { exclusive, leaf, maybe, secret, url } from '../../schema/fields.ts';
 import { bad, good } from '../../lib/parsed.ts';
-import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
-
-const template = maybe(templated);
+import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const messageType = leaf((value) =>
   ['', 'text', 'markdown'].includes(value)
@@ -46,7 +44,7 @@ export const wechatSchema = integrationSchema({
       );
     }
     const corp_id = global.wechat_api_corp_id;
-    if ((given.corp_id ?? '') === '' && (corp_id ?? '') === '') {
+    if (!isGiven(given.corp_id) && !isGiven(corp_id)) {
       return bad(
         'no global Wechat CorpID set',
         'add corp_id here, or wechat_api_corp_id to global',

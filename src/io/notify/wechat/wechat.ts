@@ -10,6 +10,7 @@ import { classifyCutOff } from '../cut-off-answer.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
   httpDialogue,
+  jsonMessage,
   readUrl,
   type Ask,
   type HttpAnswer,
@@ -69,8 +70,7 @@ export const wechat = httpDialogue({
     }
     const answer = await ask({
       url: await wechatUrl(settings, 'message/send', { access_token: token }),
-      headers: { 'content-type': 'application/json' },
-      body: Buffer.from(goJson(messageBody(delivery, settings, texts))),
+      ...jsonMessage(messageBody(delivery, settings, texts)),
       secrets: [secret, token],
     });
     if (answer.isTaken === true) return { result: 'delivered' };
