@@ -84,9 +84,7 @@ export async function askHistory(
   history: History,
   query: HistoryQuery,
 ): Promise<Response> {
-  const gone = new AbortController();
-  c.get('exchange').onEnd(() => gone.abort());
-  const answer = await history.ask(query, gone.signal);
+  const answer = await history.ask(query, c.get('exchange').endSignal());
   c.header('Cache-Control', 'no-store');
   if (answer.ok) {
     for (const [name, value] of Object.entries(answer.headers)) c.header(name, value);

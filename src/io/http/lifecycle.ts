@@ -3,7 +3,7 @@
  */
 
 import { Hono } from 'hono';
-import { onlyMethods } from './body/answers.ts';
+import { noStore, onlyMethods } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { sameSiteChanges } from './auth/origins.ts';
@@ -12,10 +12,7 @@ import type { ReadLimit } from './server/read-limit.ts';
 export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<HttpEnv> {
   const { node, metrics } = modules;
   const app = new Hono<HttpEnv>();
-  app.use(async (c, next) => {
-    c.header('Cache-Control', 'no-store');
-    await next();
-  });
+  app.use(noStore);
   app.get('/-/healthy', (c) => c.text('OK\n'));
   app.get('/-/ready', (c) => {
     const problem = node.unreadiness();

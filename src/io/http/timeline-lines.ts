@@ -16,10 +16,8 @@ export async function askTimeline(
   history: History,
   query: URLSearchParams,
 ): Promise<Timeline> {
-  const gone = new AbortController();
-  c.get('exchange').onEnd(() => gone.abort());
   const url = `${HISTORY_PATHS.timeline}?${query.toString()}`;
-  const answer = await history.ask({ url }, gone.signal);
+  const answer = await history.ask({ url }, c.get('exchange').endSignal());
   if (!answer.ok) return answer;
   const [lines, utf8] = [[] as string[], new TextDecoder()];
   let rest = '';

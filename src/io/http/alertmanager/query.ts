@@ -19,6 +19,7 @@ import {
 } from '../../../projections/match/regexps.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
+import { bad, good } from '../../lib/parsed.ts';
 import { cutMatcher } from '../../lib/text/cut-labels.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -73,21 +74,18 @@ export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<Ale
     inhibition: inhibited,
     interval: muted,
   };
-  return {
-    ok: true,
-    value: {
-      wantsLabels: (labels) => matchesAll(matchers.value, labels),
-      hasRegexMatchers: matchers.value.some(({ op }) => op.endsWith('~')),
-      wantsReceivers: (receivers) =>
-        (receiver.value === null || receivers.some(receiver.value)) &&
-        (wantsReceiverLabels === null || receivers.some(wantsReceiverLabels)),
-      wantsReceiverLabels: wantsReceiverLabels ?? (() => true),
-      wantsStatus: (status) =>
-        status.causes.every(({ kind }) => wanted[kind]) &&
-        (active || stateOf(status) !== 'active') &&
-        (unprocessed || stateOf(status) !== 'unprocessed'),
-    },
-  };
+  return good({
+    wantsLabels: (labels) => matchesAll(matchers.value, labels),
+    hasRegexMatchers: matchers.value.some(({ op }) => op.endsWith('~')),
+    wantsReceivers: (receivers) =>
+      (receiver.value === null || receivers.some(receiver.value)) &&
+      (wantsReceiverLabels === null || receivers.some(wantsReceiverLabels)),
+    wantsReceiverLabels: wantsReceiverLabels ?? (() => true),
+    wantsStatus: (status) =>
+      status.causes.every(({ kind }) => wanted[kind]) &&
+      (active || stateOf(status) !== 'active') &&
+      (unprocessed || stateOf(status) !== 'unprocessed'),
+  });
 }
 
 export function stateOf(status: AlertStatus): 'active' | 'suppressed' | 'unprocessed' {
@@ -107,15 +105,13 @@ export function receiverFilter(
   modules: HttpModules,
 ): Query<((name: string) => boolean) | null> {
   const matchers = filtersOf(query, modules, 'receiver_matchers');
-  if (!matchers.ok)
-    return { ok: false, message: `failed to parse receiver_matchers param: ${matchers.message}` };
+  if (!matchers.ok) return bad(`failed to parse receiver_matchers param: ${matchers.message}`);
   const config = modules.node.view().state.config?.command.config;
-  if (matchers.value.length === 0 || config === undefined) return { ok: true, value: null };
+  if (matchers.value.length === 0 || config === undefined) return good(null);
   const { receivers } = routingOf(config);
-  return {
-    ok: true,
-    value: (name) => matchesAll(matchers.value, labelsOfReceiver(receivers.get(name) ?? { name })),
-  };
+  return good((name) =>
+    matchesAll(matchers.value, labelsOfReceiver(receivers.get(name) ?? { name })),
+  );
 }
 
 /** Returns the matchers of all parameters of one name. Each is one matcher, or a list of matchers in braces. */
@@ -131,15 +127,15 @@ export function filtersOf(
     matchers.push(...read.value.map(cutMatcher));
   }
   const fault = listFault(matchers);
-  if (fault !== null) return { ok: false, message: `bad matcher format: all filters: ${fault}` };
-  return { ok: true, value: matchers };
+  if (fault !== null) return bad(`bad matcher format: all filters: ${fault}`);
+  return good(matchers);
 }
 
 type Matchers = Query<readonly Matcher[]>;
 
 function oneOf(text: string, { parseMatcher }: Pick<HttpModules, 'parseMatcher'>): Matchers {
   const matcher = readable(text, parseMatcher);
-  return matcher.ok ? { ok: true, value: [matcher.value] } : matcher;
+  return matcher.ok ? good([matcher.value]) : matcher;
 }
 
 /**
@@ -149,7 +145,7 @@ function oneOf(text: string, { parseMatcher }: Pick<HttpModules, 'parseMatcher'>
 function listOf(text: string, modules: Pick<HttpModules, 'parseMatchers'>): Matchers {
   const matchers = matchersOf(text, modules);
   if (!matchers.ok || matchers.value.length > 0) return matchers;
-  return { ok: false, message: 'bad matcher format: there is no matcher in the braces' };
+  return bad('bad matcher format: there is no matcher in the braces');
 }
 
 /** Parses a list of matchers such as `{a="b", c=~"d|e"}`. */
@@ -164,19 +160,19 @@ function readable<T>(text: string, parse: (text: string) => Query<T>): Query<T> 
   const parsed = parse(text);
   if (parsed.ok) return parsed;
   const shown = text.length > 200 ? `${text.slice(0, 200)}…` : text;
-  return { ok: false, message: `bad matcher format: ${shown}: ${parsed.message}` };
+  return bad(`bad matcher format: ${shown}: ${parsed.message}`);
 }
 
 function receiverPattern(pattern: string): Query<((name: string) => boolean) | null> {
-  if (pattern === '') return { ok: true, value: null };
+  if (pattern === '') return good(null);
   const fault = regexpFault(pattern);
   if (fault !== null) {
     // Use Alertmanager's wording for an invalid regular expression, because scripts match on it.
     const why = isOverLimit(fault) ? fault : `error parsing regexp: ${fault}`;
-    return { ok: false, message: `failed to parse receiver param: ${why}` };
+    return bad(`failed to parse receiver param: ${why}`);
   }
   const expression = compileRegexp(pattern);
-  return { ok: true, value: (name) => expression.testExact(name) };
+  return good((name) => expression.testExact(name));
 }
 
 const TRUE = new Set('true 1 yes ok y on selected checked t enabled'.split(' '));

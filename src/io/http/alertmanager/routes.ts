@@ -16,7 +16,7 @@ import { hasRule } from '../../../projections/rules.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '../../../projections/suppressors/silences.ts';
 import { get } from '../../../projections/store/table.ts';
 import { labelsObject } from '../../../projections/views.ts';
-import { jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
+import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../api/alertmanager.ts';
 import { refusedInput } from '../catch-up.ts';
 import { requireReady, requireState } from '../require-ready.ts';
@@ -57,10 +57,7 @@ export function alertmanagerRoutes(
   app.use(cors(options));
   app.use(sameSiteChanges);
   app.use(reads.limit);
-  app.use(async (c, next) => {
-    c.header('Cache-Control', 'no-store');
-    await next();
-  });
+  app.use(noStore);
   for (const path of ['/alerts/*', '/silences', '/silence/*']) app.use(path, requireReady(modules));
   for (const path of ['/receivers', '/silences', '/silence/*'])
     app.use(path, requireState(modules));

@@ -7,9 +7,10 @@
  */
 
 import { ReadableStream } from 'node:stream/web';
-import type { Context, Hono } from 'hono';
+import type { Context, Hono, MiddlewareHandler } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import type { Refusal } from '../../actions/action.ts';
+import type { Parsed } from '../../lib/parsed.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpEnv } from '../env.ts';
@@ -23,6 +24,20 @@ export function problem(
   return c.json(message, status);
 }
 
+/** Responds with 400 to input that could not be parsed, and says how to fix it. */
+export function badRequest(
+  c: Context<HttpEnv>,
+  { hint, message }: Extract<Parsed<never>, { ok: false }>,
+): Response {
+  return problem(c, 400, `${message}; ${hint}`);
+}
+
+/** The middleware that forbids caches to store a response. */
+export const noStore: MiddlewareHandler<HttpEnv> = (c, next) => {
+  c.header('Cache-Control', 'no-store');
+  return next();
+};
+
 /**
  * Responds with 405, naming the allowed methods, to any other method on these paths. Register it after the routes of
  * the paths.
@@ -34,6 +49,17 @@ export function onlyMethods(app: Hono<HttpEnv>, methods: Readonly<Record<string,
       return problem(c, 405, `method ${c.req.method} is not allowed; use ${allowed}`);
     });
   }
+}
+
+/** Returns the allowed methods of each path in a list of routes, for {@link onlyMethods}. */
+export function methodsByPath(
+  routes: readonly (readonly [method: string, path: string, ...unknown[]])[],
+): Readonly<Record<string, string>> {
+  const allowed: Record<string, string> = {};
+  for (const [method, path] of routes) {
+    allowed[path] = path in allowed ? `${allowed[path]}, ${method}` : method;
+  }
+  return allowed;
 }
 
 /**
@@ -137,12 +163,22 @@ export async function jsonText(c: Context<HttpEnv>, parts: TextParts): Promise<R
 }
 
 export function jsonStream(c: Context<HttpEnv>, chunks: AsyncIterable<Uint8Array>): Response {
-  c.header('Content-Type', 'application/json');
+  return stream(c, 'application/json', chunks);
+}
+
+/** Responds with a text of the media type `type`, which is streamed in slices. */
+export function textStream(c: Context<HttpEnv>, type: string, parts: TextParts): Response {
+  return stream(c, type, chunksOf(c.get('work'), parts));
+}
+
+function stream(c: Context<HttpEnv>, type: string, chunks: AsyncIterable<Uint8Array>): Response {
+  c.header('Content-Type', type);
   // Hono is typed for the browser's stream. Node's stream is the same class at run time.
   return c.body(ReadableStream.from(chunks) as globalThis.ReadableStream);
 }
 
-function* listText(rows: Iterable<object | null | void>): Generator<string | void> {
+/** Yields the pieces of the list that {@link jsonList} sends. */
+export function* listText(rows: Iterable<object | null | void>): Generator<string | void> {
   let before = '[';
   for (const row of rows) {
     if (row === null || row === undefined) {

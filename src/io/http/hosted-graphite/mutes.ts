@@ -8,6 +8,7 @@ import { actorText } from '../../../commands/actor.ts';
 import type { Command } from '../../../commands/command.ts';
 import { definitionKey, DEFINITIONS_MAX } from '../../../commands/config/definitions.ts';
 import { LIMITS } from '../../../commands/limits.ts';
+import { addToList } from '../../../projections/store/collections.ts';
 import { clientTimeOf } from '../../../projections/time/client-time.ts';
 import type { Silence, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -192,9 +193,7 @@ function* silencesByName(state: State, at: number): Steps<Silences> {
     const [only, second] = entry[1].matchers;
     if (only?.name !== 'alertname' || only.op !== '=' || second !== undefined) continue;
     if (silenceStatus(entry[1], at) !== 'active') continue;
-    const same = byName.get(only.value) ?? [];
-    same.push(entry);
-    byName.set(only.value, same);
+    addToList(byName, only.value, entry);
   }
   return byName;
 }

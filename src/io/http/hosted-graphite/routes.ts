@@ -8,7 +8,7 @@
 
 import { Hono } from 'hono';
 import { sameSiteChanges } from '../auth/origins.ts';
-import { onlyMethods, problem } from '../body/answers.ts';
+import { methodsByPath, onlyMethods, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
@@ -48,10 +48,6 @@ export function hostedGraphiteRoutes(
   alertRoutes(app, modules);
   scheduleRoutes(app, modules);
   channelRoutes(app, modules);
-  const allowed: Record<string, string> = {};
-  for (const [method, path] of HOSTED_GRAPHITE_ROUTES) {
-    allowed[path] = path in allowed ? `${allowed[path]}, ${method}` : method;
-  }
-  onlyMethods(app, allowed);
+  onlyMethods(app, methodsByPath(HOSTED_GRAPHITE_ROUTES));
   return app;
 }

@@ -111,6 +111,13 @@ export class Exchange {
     else this.#onEnd.push(task);
   }
 
+  /** Returns a signal that is aborted when this exchange ends, as when the client disconnects. */
+  endSignal(): AbortSignal {
+    const ended = new AbortController();
+    this.onEnd(() => ended.abort());
+    return ended.signal;
+  }
+
   end(): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -22,7 +22,7 @@ import { html, type Markup } from '../../template/markup.ts';
 import { page, POLICY } from '../ack-link/page.ts';
 import { sameSiteChanges } from '../auth/origins.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
-import { onlyMethods, problem, refusalResponse } from '../body/answers.ts';
+import { noStore, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { WARN_INTERVAL_MS } from '../limits.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
@@ -69,10 +69,7 @@ export function signInRoutes(
       return problem(c, 404, 'signing in is not set up: add oidc to the file of --web-config');
     };
   for (const path of Object.keys(METHODS)) {
-    app.use(path, pageHeaders(POLICY), sameSiteChanges, (c, next) => {
-      c.header('Cache-Control', 'no-store');
-      return next();
-    });
+    app.use(path, pageHeaders(POLICY), sameSiteChanges, noStore);
   }
   app.get(
     '/login',

@@ -23,6 +23,7 @@ import {
 } from '../../api/acks.ts';
 import { API } from '../../api/operations.ts';
 import { bad } from '../../lib/parsed.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import { parseDuration, SECOND_MS } from '../../lib/time/durations.ts';
 import type { Principal } from '../../ports/principal.ts';
 import {
@@ -150,9 +151,7 @@ async function deleteAck(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
 const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
 
 function readBody(schema: ZodType<AckRequest>, body: unknown, modules: HttpModules): Query<Asked> {
-  if (typeof body !== 'object' || body === null || Array.isArray(body)) {
-    return bad(`the body is not an object: ${SHAPE}`);
-  }
+  if (!isObject(body)) return bad(`the body is not an object: ${SHAPE}`);
   // Drop null values, which clients in Go and Python write for an absent field.
   const given = Object.fromEntries(Object.entries(body).filter(([, value]) => value !== null));
   const parsed = schema.safeParse(given);

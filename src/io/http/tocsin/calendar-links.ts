@@ -5,7 +5,6 @@
  */
 
 import { Hono, type Context } from 'hono';
-import { LIMITS } from '../../../commands/limits.ts';
 import {
   CALENDAR_LINK_COMMENT_MAX,
   CALENDAR_LINKS_MAX,
@@ -27,14 +26,14 @@ import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { unknownName } from '../../queries/on-call/schedules.ts';
-import { jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
+import { badRequest, jsonList, onlyMethods, problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { requireReady } from '../require-ready.ts';
 import type { Serve } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { forbidden } from './identity.ts';
-import { bodyProblem } from './posted-override.ts';
+import { bodyProblem, readAuthor, readText } from './posted-override.ts';
 import { feedAnswer, noSchedule, peopleOf, rostersOf } from './schedules.ts';
 
 const FORM = 'write {"schedule": NAME, "person"?: NAME, "author": TEXT, "comment"?: TEXT}';
@@ -115,7 +114,7 @@ function* listLinks(
 async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node, random } = modules;
   const posted = readPostedLink(c.get('body'));
-  if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
+  if (!posted.ok) return badRequest(c, posted);
   const { person, schedule } = posted.value;
   const denied = forbidden(c, modules, 'createCalendarLink', { schedule });
   if (denied !== null) return denied;
@@ -145,16 +144,12 @@ function readPostedLink(
   // Reject unknown keys. With a misspelt `person`, the link would show the shifts of all people.
   const parsed = postedCalendarLinkSchema.strict().safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
-  const { author, person = null, schedule } = parsed.data;
-  const comment = parsed.data.comment ?? '';
-  if (author.trim() === '') return bad('author is empty', 'say who creates the link');
-  if (author.length > LIMITS.name) {
-    return bad('author is too long', `use at most ${LIMITS.name} characters`);
-  }
-  if (comment.length > CALENDAR_LINK_COMMENT_MAX) {
-    return bad('comment is too long', `use at most ${CALENDAR_LINK_COMMENT_MAX} characters`);
-  }
-  return good({ schedule, person, author: author.toWellFormed(), comment: comment.toWellFormed() });
+  const { person = null, schedule } = parsed.data;
+  const author = readAuthor(parsed.data.author, 'say who creates the link');
+  if (!author.ok) return author;
+  const comment = readText('comment', parsed.data.comment ?? '', CALENDAR_LINK_COMMENT_MAX);
+  if (!comment.ok) return comment;
+  return good({ schedule, person, author: author.value, comment: comment.value });
 }
 
 async function deleteLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

@@ -3,7 +3,6 @@
  * a definition, its dependents, and the export of all definitions that the API owns.
  */
 
-import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';
 import {
   DEFINITION_KINDS,
@@ -25,12 +24,13 @@ import {
   type Dependents,
 } from '../../api/definitions.ts';
 import { API } from '../../api/operations.ts';
+import { isObject } from '../../lib/text/json-values.ts';
 import type { DefinitionsChanged, ValidatedDraft, WantedChange } from '../../ports/definitions.ts';
 import { withNeededTags } from '../../lib/text/needed-tags.ts';
 import { dependentsOf, inUseText, lossesWithoutSubscription } from '../../queries/dependents.ts';
 import { definitionWarnings } from '../../queries/shards/shard-writes.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { chunksOf, jsonText, problem, refusalResponse } from '../body/answers.ts';
+import { jsonText, problem, refusalResponse, textStream } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -53,8 +53,7 @@ export function definitionChangeRoutes(serve: Serve, modules: HttpModules): void
   }
   serve(API.definitions.export, (c) => {
     const text = exportText(modules.node.view().state, modules, c.req.query('tagged') === 'true');
-    c.header('Content-Type', 'application/yaml; charset=utf-8');
-    return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
+    return textStream(c, 'application/yaml; charset=utf-8', text);
   });
 }
 
@@ -88,7 +87,7 @@ async function put(
 ): Promise<Response> {
   const name = c.req.param('name') ?? '';
   const value = c.get('body');
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isObject(value)) {
     return problem(c, 400, `the body must be a JSON object: one item of ${kind}`);
   }
   if (lengthOf(value) > DEFINITION_TEXT_MAX) return tooLong(c, kind);

@@ -18,6 +18,7 @@ import { checkKey } from '../../../projections/match/checks.ts';
 import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import { isCall } from '../../../projections/on-call/urgency.ts';
 import type { State } from '../../../projections/state.ts';
+import { groupBy } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { DefinitionRow } from '../../../projections/tables/definitions.ts';
@@ -130,7 +131,10 @@ export function notFoundText(kind: DefinitionKind, name: string): string {
   return `${singular(kind)} not found: ${name}`;
 }
 
-const indexes = new WeakMap<readonly WrittenDefinition[], Map<string, WrittenDefinition[]>>();
+const indexes = new WeakMap<
+  readonly WrittenDefinition[],
+  ReadonlyMap<string, WrittenDefinition[]>
+>();
 
 /** Returns the definitions with this name. There can be several only for checks from the file. */
 export async function itemsNamed(
@@ -144,11 +148,8 @@ export async function itemsNamed(
   const row = get(state.definitions, definitionKey(kind, name));
   if (row !== undefined) return [definedItem(row, modules, tagKey)];
   const all = (await definitionsOf(state))[kind];
-  let index = indexes.get(all);
-  if (index === undefined) {
-    indexes.set(all, (index = new Map<string, WrittenDefinition[]>()));
-    for (const each of all) index.set(each.name, [...(index.get(each.name) ?? []), each]);
-  }
+  const index = indexes.get(all) ?? groupBy(all, (each) => each.name);
+  indexes.set(all, index);
   return (index.get(name) ?? []).map((written) => fileItem(state, written));
 }
 

@@ -19,11 +19,11 @@ import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { forgettable, forgottenBetween, idsMatching } from '../../queries/checks/forgetting.ts';
 import { nearestSeries } from '../../queries/checks/series-search.ts';
 import { alertName } from '../../queries/wording/names.ts';
-import { problem, refusalResponse } from '../body/answers.ts';
+import { badRequest, problem, refusalResponse } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { forbidden, withSignedInAuthor } from './identity.ts';
-import { bodyProblem } from './posted-override.ts';
+import { bodyProblem, readAuthor } from './posted-override.ts';
 import { globOf } from './watched.ts';
 
 const FORM = 'write {"match": PATTERN, "author": TEXT} or {"alert": FINGERPRINT, "author": TEXT}';
@@ -37,7 +37,7 @@ interface Selection {
 export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node } = modules;
   const request = readRequest(withSignedInAuthor(c, modules, c.get('body')));
-  if (!request.ok) return problem(c, 400, `${request.message}; ${request.hint}`);
+  if (!request.ok) return badRequest(c, request);
   const { alert, author } = request.value;
   const denied = forbidden(
     c,
@@ -88,14 +88,12 @@ export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Pro
 function readRequest(body: unknown): Parsed<ForgetRequest> {
   const parsed = forgetRequestSchema.safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
-  const { alert, author, match } = parsed.data;
+  const { alert, match } = parsed.data;
   if ((alert === undefined) === (match === undefined))
     return bad('give either match or alert', FORM);
   if (match === '') return bad('match is empty', 'give a pattern such as servers.web-1.*');
-  if (author.trim() === '') return bad('author is empty', 'say who forgets the series');
-  if (author.length > LIMITS.name)
-    return bad('author is too long', `use at most ${LIMITS.name} characters`);
-  return good({ ...parsed.data, author: author.toWellFormed() });
+  const author = readAuthor(parsed.data.author, 'say who forgets the series');
+  return author.ok ? good({ ...parsed.data, author: author.value }) : author;
 }
 
 async function selectMatching(

@@ -12,7 +12,7 @@ import { shiftJson, shiftsBetween } from '../../queries/on-call/schedules.ts';
 import { setupSigns } from '../../queries/setup-signs.ts';
 import { setupOf } from '../../queries/setup.ts';
 import type { policyKeys } from '../../replay/file-keys.ts';
-import { jsonList, problem } from '../body/answers.ts';
+import { badRequest, jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -83,9 +83,9 @@ async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): P
     return problem(c, 400, 'the body must be {"schedule": {…}}, optionally with "from" and "to"');
   }
   const from = readInstant('from', asked.data.from ?? timeText(clientTime(node)));
-  if (!from.ok) return problem(c, 400, `${from.message}; ${from.hint}`);
+  if (!from.ok) return badRequest(c, from);
   const to = asked.data.to === undefined ? undefined : readInstant('to', asked.data.to);
-  if (to?.ok === false) return problem(c, 400, `${to.message}; ${to.hint}`);
+  if (to?.ok === false) return badRequest(c, to);
   // Validate the draft under an unused name. Its own name may be missing, or may belong to a schedule of the file.
   const { name, ...value } = asked.data.schedule;
   const draft = await validatedDraft(c, modules, { kind: 'schedules', name: random.uuid(), value });
@@ -96,6 +96,6 @@ async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): P
   const overrides = typeof name === 'string' ? overridesOf(state, name) : [];
   const roster = { config, schedule, overrides, localTimeIn };
   const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
-  if (!shifts.ok) return problem(c, 400, `${shifts.message}; ${shifts.hint}`);
+  if (!shifts.ok) return badRequest(c, shifts);
   return jsonList(c, shifts.value.map(shiftJson));
 }

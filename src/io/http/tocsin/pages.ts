@@ -5,7 +5,6 @@
 
 import type { Context } from 'hono';
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call/pages.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import { isFiring } from '../../../projections/views.ts';
@@ -29,13 +28,13 @@ import {
   targetProblem,
 } from '../../queries/on-call/pages.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { problem, refusalResponse, refusedAction } from '../body/answers.ts';
+import { badRequest, problem, refusalResponse, refusedAction } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { readAlertRequest, selectNow } from './acks.ts';
 import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
-import { bodyProblem } from './posted-override.ts';
+import { bodyProblem, readAuthor, readText } from './posted-override.ts';
 
 const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
 
@@ -55,7 +54,7 @@ export function pageByHandRoutes(serve: Serve, modules: HttpModules): void {
 async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node, random } = modules;
   const posted = readPostedPage(withSignedInAuthor(c, modules, c.get('body')));
-  if (!posted.ok) return problem(c, 400, `${posted.message}; ${posted.hint}`);
+  if (!posted.ok) return badRequest(c, posted);
   const denied = forbidden(c, modules, 'page');
   if (denied !== null) return denied;
   const { state } = node.view();
@@ -86,14 +85,13 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
 function readPostedPage(body: unknown): Parsed<PageRequest> {
   const parsed = pageRequestSchema.safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
-  const { author, summary, to } = parsed.data;
-  if (summary.trim() === '') return bad('summary is empty', 'say what the paged person must know');
-  if (summary.length > PAGE_SUMMARY_MAX)
-    return bad('summary is too long', `use at most ${PAGE_SUMMARY_MAX} characters`);
-  if (author.trim() === '') return bad('author is empty', 'say who pages');
-  if (author.length > LIMITS.name)
-    return bad('author is too long', `use at most ${LIMITS.name} characters`);
-  return good({ to, summary: summary.toWellFormed(), author: author.toWellFormed() });
+  if (parsed.data.summary.trim() === '')
+    return bad('summary is empty', 'say what the paged person must know');
+  const summary = readText('summary', parsed.data.summary, PAGE_SUMMARY_MAX);
+  if (!summary.ok) return summary;
+  const author = readAuthor(parsed.data.author, 'say who pages');
+  if (!author.ok) return author;
+  return good({ to: parsed.data.to, summary: summary.value, author: author.value });
 }
 
 async function deletePage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

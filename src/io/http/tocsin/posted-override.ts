@@ -33,14 +33,10 @@ export function readPostedOverride(body: unknown, now: number): Parsed<Content> 
   }
   const people = readPeople(parsed.data);
   if (!people.ok) return people;
-  const { author } = parsed.data;
-  const comment = parsed.data.comment ?? '';
-  if (author.trim() === '') return bad('author is empty', 'say who makes the override');
-  if (author.length > LIMITS.name)
-    return bad('author is too long', `use at most ${LIMITS.name} characters`);
-  if (comment.length > OVERRIDE_COMMENT_MAX) {
-    return bad('comment is too long', `use at most ${OVERRIDE_COMMENT_MAX} characters`);
-  }
+  const author = readAuthor(parsed.data.author, 'say who makes the override');
+  if (!author.ok) return author;
+  const comment = readText('comment', parsed.data.comment ?? '', OVERRIDE_COMMENT_MAX);
+  if (!comment.ok) return comment;
   const start = readInstant('startsAt', parsed.data.startsAt ?? timeText(now));
   if (!start.ok) return start;
   const end = readInstant('endsAt', parsed.data.endsAt);
@@ -59,8 +55,8 @@ export function readPostedOverride(body: unknown, now: number): Parsed<Content> 
     ...overridePeopleFields(people.value),
     startsAt,
     endsAt,
-    author: author.toWellFormed(),
-    comment: comment.toWellFormed(),
+    author: author.value,
+    comment: comment.value,
   });
 }
 
@@ -73,6 +69,19 @@ function readPeople({ people, person }: PostedOverride): Parsed<readonly string[
   const repeated = people.find((each, i) => people.indexOf(each) < i);
   if (repeated === undefined) return good(people);
   return bad(`people has ${JSON.stringify(repeated.slice(0, 64))} twice`, 'name each person once');
+}
+
+/** Validates the `author` of a request. `hint` says whom to name if the author is empty. */
+export function readAuthor(author: string, hint: string): Parsed<string> {
+  return author.trim() === ''
+    ? bad('author is empty', hint)
+    : readText('author', author, LIMITS.name);
+}
+
+/** Validates the length of a text in a request, and makes it well-formed so that the log can store it. */
+export function readText(key: string, text: string, lengthMax: number): Parsed<string> {
+  if (text.length <= lengthMax) return good(text.toWellFormed());
+  return bad(`${key} is too long`, `use at most ${lengthMax} characters`);
 }
 
 /** Describes the first validation error of a body that should be an object with string values. */

@@ -26,8 +26,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 };
 
 export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const gone = new AbortController();
-  c.get('exchange').onEnd(() => gone.abort());
+  const gone = c.get('exchange').endSignal();
   const body = await jsonBody(c, VALUES_MAX);
   if (!body.ok) return refusedBody(c, body);
   const parsed = previewRequestSchema.safeParse(body.value);
@@ -47,7 +46,7 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
   const range = { from: String(from), to: to?.toString() };
   const query = await c.get('work').steps(previewQueryOf(state, { ...read, ...range, plot }));
   if (typeof query === 'string') return problem(c, 400, query);
-  if (gone.signal.aborted) return problem(c, 503, 'the client has left');
+  if (gone.aborted) return problem(c, 503, 'the client has left');
   const preview = { ...query, index, now };
   return askHistory(c, modules.history, { url: TOCSIN_API + PREVIEW_PATH, preview });
 }

@@ -4,7 +4,16 @@
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
-import { jsonList, jsonText, onlyMethods, problem, type RefusedProposal } from '../body/answers.ts';
+import { bad, good } from '../../lib/parsed.ts';
+import {
+  jsonList,
+  jsonText,
+  methodsByPath,
+  noStore,
+  onlyMethods,
+  problem,
+  type RefusedProposal,
+} from '../body/answers.ts';
 import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
 import type { State } from '../../../projections/state.ts';
 import { refusedInput } from '../catch-up.ts';
@@ -17,7 +26,7 @@ import type { HttpEnv } from '../env.ts';
 import { localTimeOf, logTimeNow, type HttpModules, type HttpOptions } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
 import { alertList, urgentList } from '../alertmanager/alert-rows.ts';
-import { alertQuery, matchersOf } from '../alertmanager/query.ts';
+import { alertQuery, matchersOf, type Query } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { ownPages, sameSiteChanges } from '../auth/origins.ts';
@@ -80,10 +89,7 @@ export function tocsinRoutes(
 ): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.use(sameSiteChanges);
-  app.use(async (c, next) => {
-    c.header('Cache-Control', 'no-store');
-    await next();
-  });
+  app.use(noStore);
   app.use(API.administration.backup.path, ownPages, withBackupTimeout);
   const serve = serveOn(app, modules, reads);
   const dropsForeign = foreignDropper(modules);
@@ -149,19 +155,8 @@ export function tocsinRoutes(
   serve(API.administration.openApi, (c) =>
     c.json((document ??= openApiDocument(options.version, options.prefix))),
   );
-  onlyMethods(app, allowedMethods());
+  onlyMethods(app, methodsByPath(OPERATIONS.map(({ method, path }) => [method, routerPath(path)])));
   return app;
-}
-
-/** Returns the allowed methods of each path, from the list of operations. */
-function allowedMethods(): Readonly<Record<string, string>> {
-  const allowed: Record<string, string> = {};
-  for (const { method, path } of OPERATIONS) {
-    const route = routerPath(path);
-    const others = allowed[route];
-    allowed[route] = others === undefined ? method : `${others}, ${method}`;
-  }
-  return allowed;
 }
 
 /** Gives a backup a longer stall timeout than other responses, because its client may be writing to a slow disk. */
@@ -351,16 +346,9 @@ function* explanationText({ alerts, ...rest }: ExplanationAnswer): Generator<str
   yield ']}';
 }
 
-function readSelector(
-  text: string,
-  modules: HttpModules,
-):
-  | { readonly ok: true; readonly value: AlertSelector }
-  | { readonly ok: false; readonly message: string } {
-  if (FINGERPRINT.test(text)) return { ok: true, value: { fingerprint: text } };
-  if (text === '') {
-    return { ok: false, message: 'alert=… is required: give a fingerprint or matchers' };
-  }
+function readSelector(text: string, modules: HttpModules): Query<AlertSelector> {
+  if (FINGERPRINT.test(text)) return good({ fingerprint: text });
+  if (text === '') return bad('alert=… is required: give a fingerprint or matchers');
   const matchers = matchersOf(text, modules);
-  return matchers.ok ? { ok: true, value: { matchers: matchers.value } } : matchers;
+  return matchers.ok ? good({ matchers: matchers.value }) : matchers;
 }

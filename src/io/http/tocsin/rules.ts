@@ -1,11 +1,10 @@
 /** Serves `GET /rules`, with the same filters as `/api/v1/rules` of Prometheus, and `GET /rules/metrics`. */
 
-import { ReadableStream } from 'node:stream/web';
 import type { Context } from 'hono';
 import { ruleMetricsText } from '../../queries/sources/rule-metrics.ts';
 import { rulesText } from '../../queries/sources/rules.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
-import { chunksOf, jsonText, problem } from '../body/answers.ts';
+import { jsonText, problem, textStream } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 
@@ -30,7 +29,6 @@ export async function getRules(c: Context<HttpEnv>, { node }: HttpModules): Prom
 }
 
 export function getRuleMetrics(c: Context<HttpEnv>, { node }: HttpModules): Response {
-  const chunks = chunksOf(c.get('work'), ruleMetricsText(node.view().state, node.time().offsetMs));
-  c.header('Content-Type', 'text/plain; version=0.0.4; charset=utf-8');
-  return c.body(ReadableStream.from(chunks) as globalThis.ReadableStream);
+  const text = ruleMetricsText(node.view().state, node.time().offsetMs);
+  return textStream(c, 'text/plain; version=0.0.4; charset=utf-8', text);
 }

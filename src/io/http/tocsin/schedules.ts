@@ -19,7 +19,6 @@ import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { API } from '../../api/operations.ts';
-import type { Parsed } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
 import { unusedScheduleWarnings } from '../../queries/on-call/lost-policies.ts';
@@ -33,11 +32,13 @@ import {
   unknownName,
 } from '../../queries/on-call/schedules.ts';
 import {
-  chunksOf,
+  badRequest,
   jsonList,
   jsonText,
+  listText,
   problem,
   refusalResponse,
+  textStream,
   type TextParts,
 } from '../body/answers.ts';
 import type { Unreachable } from '../../api/unreachable.ts';
@@ -52,8 +53,8 @@ import { readInstant, readPostedOverride } from './posted-override.ts';
 export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.schedules.list, (c) => {
     const now = clientTime(modules.node);
-    const rows = listText(modules, rostersOf(modules), (roster) => onCallNow(roster, now));
-    return jsonText(c, rows);
+    const rows = scheduleRows(modules, rostersOf(modules), (roster) => onCallNow(roster, now));
+    return jsonList(c, rows);
   });
   serve(API.schedules.onCall, getOnCall);
   serve(API.schedules.shifts, (c) =>
@@ -92,24 +93,19 @@ export function unreachableOf(modules: HttpModules): Steps<readonly Unreachable[
   return unreachableOnCall(modules.node.view().state, rostersOf(modules), clientTime(modules.node));
 }
 
-function* listText(
+function* scheduleRows(
   modules: HttpModules,
   rosters: readonly Roster[],
   rowOf: (roster: Roster) => Steps<object>,
-): Generator<string | void> {
+): Generator<object | void> {
   const all = yield* unreachableOf(modules);
-  yield '[';
-  for (const [i, roster] of rosters.entries()) {
+  for (const roster of rosters) {
     const row = yield* rowOf(roster);
     const unreachable = all.filter(({ schedules }) =>
       schedules.some(({ name }) => name === roster.schedule.name),
     );
-    yield (
-      (i === 0 ? '' : ',') +
-      JSON.stringify({ ...row, ...(unreachable.length > 0 && { unreachable }) })
-    );
+    yield { ...row, ...(unreachable.length > 0 && { unreachable }) };
   }
-  yield ']';
 }
 
 async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
@@ -130,7 +126,7 @@ async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
   });
   function* text(): Generator<string | void> {
     yield `${head.slice(0, -1)},"schedules":`;
-    yield* listText(modules, rosters, (roster) => scheduleDetails(roster, now));
+    yield* listText(scheduleRows(modules, rosters, (roster) => scheduleDetails(roster, now)));
     yield '}';
   }
   return jsonText(c, text());
@@ -187,8 +183,7 @@ export function feedAnswer(
 }
 
 function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
-  c.header('Content-Type', 'text/calendar; charset=utf-8');
-  return c.body(ReadableStream.from(chunksOf(c.get('work'), text)) as globalThis.ReadableStream);
+  return textStream(c, 'text/calendar; charset=utf-8', text);
 }
 
 async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
@@ -256,11 +251,4 @@ export function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: stri
 function tooMany(c: Context<HttpEnv>): Response {
   const counted = `${OVERRIDES_PER_SCHEDULE_MAX} overrides, including those that ended within 30 days`;
   return problem(c, 429, `not accepted: the schedule has ${counted}; cancel some`);
-}
-
-function badRequest(
-  c: Context<HttpEnv>,
-  { hint, message }: Extract<Parsed<never>, { ok: false }>,
-): Response {
-  return problem(c, 400, `${message}; ${hint}`);
 }

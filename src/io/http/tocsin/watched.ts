@@ -151,10 +151,8 @@ async function recentReadings(
     return { name, id, generation: id < 0 ? 0 : (rowAt(state.generations, id) ?? 0) };
   });
   const query = JSON.stringify({ series } satisfies RecentQuery);
-  const gone = new AbortController();
-  c.get('exchange').onEnd(() => gone.abort());
   const url = `${RECENT_READINGS_PATH}?${new URLSearchParams({ query }).toString()}`;
-  const answer = await history.ask({ url }, gone.signal);
+  const answer = await history.ask({ url }, c.get('exchange').endSignal());
   if (!answer.ok) return { readings: [], problem: answer.message };
   try {
     const json: unknown = await new Response(answer.body).json();
