@@ -20,7 +20,7 @@ import { isNight, zoneOfPerson } from './messages/nights.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
 import { receiverOf } from '../queries/wording/names.ts';
-import type { TimelineEvent } from './timeline/timeline-event.ts';
+import type { EventOf, TimelineEvent } from './timeline/timeline-event.ts';
 import { offsetAt } from '../lib/time/zone.ts';
 
 /** What the rows are grouped by: `check`, `receiver`, `person`, `hour`, or the name of any label. */
@@ -76,8 +76,6 @@ const ROWS_MAX = 10_000;
  */
 const PAGED_MAX = 100_000;
 const FLAP_DURATION_FACTOR = 3;
-
-type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 
 interface Episode {
   readonly firedAt: number;

@@ -59,13 +59,9 @@ function* finishedByIntegration(state: State): Steps<ReadonlyMap<string, Finishe
     yield;
     // A bundle counts as one notification.
     if (row.bundle !== undefined) continue;
-    const finished = all.get(row.integration);
-    if (finished !== undefined) finished.add(row);
-    else {
-      const first = new FinishedCounts();
-      first.add(row);
-      all.set(row.integration, first);
-    }
+    const finished = all.get(row.integration) ?? new FinishedCounts();
+    finished.add(row);
+    all.set(row.integration, finished);
   }
   return all;
 }

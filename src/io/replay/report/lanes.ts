@@ -225,7 +225,7 @@ function clusterLanes(
 
 /** Returns one lane for each integration that was notified, or for which a notification was attempted or withheld. */
 function receiverLanes({ notifications, withheld }: ReportData, scale: Scale): Lane[] {
-  const held = groupByReceiver(withheld.all);
+  const held = groupBy(withheld.all, ({ receiver }) => receiver);
   const names = new Set([
     ...notifications.all.map(({ receiver }) => receiver),
     ...notifications.byReceiver.keys(),
@@ -257,12 +257,6 @@ function receiverLanes({ notifications, withheld }: ReportData, scale: Scale): L
       };
     })
     .sort((a, b) => compareStrings(a.name, b.name));
-}
-
-function groupByReceiver<Row extends { readonly receiver: string }>(
-  rows: readonly Row[],
-): ReadonlyMap<string, readonly Row[]> {
-  return groupBy(rows, ({ receiver }) => receiver);
 }
 
 /**

@@ -13,12 +13,11 @@ import { isRepeat, type Message } from '../messages/message.ts';
 import { integrationName } from '../../queries/wording/names.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import { entries } from '../../../projections/store/table.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { GIVEN_UP } from '../timeline/events/notifications.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Unrecovered } from '../../api/stories.ts';
 import { unrecoveredIn } from '../../queries/wording/endings.ts';
 import { ReceiverAttempts } from './attempts.ts';
-
-type EventOf<What extends TimelineEvent['what']> = Extract<TimelineEvent, { readonly what: What }>;
 
 /** A message in the report. These fields appear unchanged in the JSON document. */
 export interface ReportedNotification extends Delivery {
@@ -169,7 +168,7 @@ export class Notifications {
     const newer = replacedBy === null ? undefined : this.#deliveries.waiting(replacedBy);
     this.#deliveries.onGivenUp(notification, at);
     if (replacedBy === null || newer === undefined) {
-      message.detail = GIVEN_UP[cause];
+      message.detail = GIVEN_UP_DETAILS[cause];
       return;
     }
     // The new notification continues the same message, with new content.
@@ -224,16 +223,9 @@ export class Notifications {
   }
 }
 
-const GIVEN_UP: Readonly<Record<EventOf<'replaced'>['cause'], string>> = {
+/** Says why a message was given up. Two causes have other words than in the timeline. */
+const GIVEN_UP_DETAILS: typeof GIVEN_UP = {
+  ...GIVEN_UP,
   'newer decision': 'its alerts had resolved, or needed no message any more',
-  reload: 'the new configuration has no such group for its receiver',
   'group gone': 'its group was gone',
-  'alerts dropped': 'all its alerts ended over a day ago',
-  'escalation ended': 'its escalation has ended',
-  'escalation paused': 'its escalation has paused',
-  'notice outdated': 'the notice is outdated',
-  'off call': 'its person is no longer on call',
-  'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
-  'bundle failed': 'the notifications of this bundle wait for a new bundle',
-  'integration gone': 'its receiver no longer has this channel',
 };

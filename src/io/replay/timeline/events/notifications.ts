@@ -403,7 +403,8 @@ function outcomeFields(
   return { try: tries, result, status, detail, tookMs, nextTryAt };
 }
 
-const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
+/** Says why a notification was given up. */
+export const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
   'newer decision': 'a newer decision about its group replaces it',
   'integration gone': 'its receiver no longer has this channel',
   reload: 'the new configuration has no such group for its receiver',
