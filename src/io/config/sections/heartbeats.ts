@@ -25,6 +25,7 @@ import type { Reader } from '../reader.ts';
 import { warnOfCron } from '../warnings/cron-lines.ts';
 import { Keys, readKey } from './keys.ts';
 import { zoneField } from './location.ts';
+import { uniqueNames } from './names.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
 import { checkAnnotations } from './templates.ts';
@@ -99,19 +100,15 @@ export function readHeartbeats(
         ),
       ),
   );
-  const pathByName = new Map<string, Path>();
+  const registerName = uniqueNames(reader, 'a heartbeat');
   const heartbeats = all.map(({ given, path }) => {
     const heartbeat = readHeartbeat(reader, given, path, keys);
     checkAnnotations(reader, heartbeat, path);
-    const [at, other] = [[...path, 'name'], pathByName.get(given.name)];
-    if (other !== undefined) {
-      const message = `a heartbeat "${given.name}" is already on line ${reader.positionOf(other).line}`;
-      reader.problem(at, message, 'names are unique: rename one');
-    } else if (checks.size > 0 && checks.has(fingerprint(heartbeat.labels))) {
+    const isUnique = registerName(given.name, path);
+    if (isUnique && checks.size > 0 && checks.has(fingerprint(heartbeat.labels))) {
       const message = 'has the same labels as a check: their alerts would be one';
-      reader.problem(at, message, 'give one another name, severity or label');
+      reader.problem([...path, 'name'], message, 'give one another name, severity or label');
     }
-    pathByName.set(given.name, at);
     sources.push({
       labels: heartbeat.labels,
       captures: [],

@@ -20,6 +20,7 @@ import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { spanFrom } from './heartbeats.ts';
 import { KEY_HINT, Keys, readKey } from './keys.ts';
+import { uniqueNames } from './names.ts';
 import type { IntakeRoutes } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
 import { checkBodyTemplate } from './templates.ts';
@@ -76,14 +77,9 @@ export function readIntakes(reader: Reader, routes: IntakeRoutes[]): Pick<Config
     'intakes',
     all.map(({ given }) => ({ name: given.name, keyHash: '' })),
   );
-  const pathByName = new Map<string, Path>();
+  const registerName = uniqueNames(reader, 'an intake');
   const intakes = all.map(({ given, path }) => {
-    const [at, other] = [[...path, 'name'], pathByName.get(given.name)];
-    if (other !== undefined) {
-      const message = `an intake "${given.name}" is already on line ${reader.positionOf(other).line}`;
-      reader.problem(at, message, 'names are unique: rename one');
-    }
-    pathByName.set(given.name, at);
+    registerName(given.name, path);
     routes.push({ intake: given.name, routes: given.routes, path });
     return readIntake(reader, given, path, keys);
   });

@@ -11,9 +11,9 @@ import type { IntervalPart, TimeInterval } from '../../../commands/config/config
 import { WEEKDAYS } from '../../lib/time/weekdays.ts';
 import { fields, leaf, list, maybe, name, refuse } from '../../schema/fields.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import type { Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 import { zoneField } from './location.ts';
+import { uniqueNames } from './names.ts';
 
 type IntervalRange = IntervalPart['times'][number];
 
@@ -138,17 +138,12 @@ export function intervalFields(localZone?: string) {
 
 export function readIntervals(reader: Reader, localZone?: string): readonly TimeInterval[] {
   const schema = intervalFields(localZone);
-  const placeByName = new Map<string, Path>();
+  const registerName = uniqueNames(reader, 'a time interval');
   return ['mute_time_intervals', 'time_intervals'].flatMap((section) =>
     reader.presentItems(reader.sections[section], [section]).flatMap(([value, path]) => {
       const given = reader.read(schema, value, path);
       if (given === undefined) return [];
-      const other = placeByName.get(given.name);
-      if (other !== undefined) {
-        const message = `a time interval "${given.name}" is already on line ${reader.positionOf(other).line}`;
-        reader.problem([...path, 'name'], message, 'names are unique: rename one');
-      }
-      placeByName.set(given.name, [...path, 'name']);
+      registerName(given.name, path);
       return [{ name: given.name, parts: given.time_intervals ?? [] }];
     }),
   );

@@ -17,6 +17,7 @@ import { isFields, Scalar, type Path } from '../../schema/tree.ts';
 import { jsonOf } from '../files/json.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfTargets } from '../warnings/graphite-monitors.ts';
+import { uniqueNames } from './names.ts';
 
 /**
  * The shortest polling interval. With a shorter interval, the results would reflect the poller more than the target.
@@ -48,7 +49,7 @@ export const monitorFields = fields({
 type Given = z.infer<typeof monitorFields>;
 
 export function readMonitors(reader: Reader): readonly Monitor[] {
-  const pathByName = new Map<string, Path>();
+  const registerName = uniqueNames(reader, 'a monitor');
   const all: Given[] = [];
   const monitors = reader
     .items(reader.sections['monitors'], ['monitors'])
@@ -56,12 +57,7 @@ export function readMonitors(reader: Reader): readonly Monitor[] {
       const given = reader.read(monitorFields, value, path);
       if (given === undefined) return [];
       all.push(given);
-      const other = pathByName.get(given.name);
-      if (other !== undefined) {
-        const message = `a monitor "${given.name}" is already on line ${reader.positionOf(other).line}`;
-        reader.problem([...path, 'name'], message, 'names are unique: rename one');
-      }
-      pathByName.set(given.name, [...path, 'name']);
+      registerName(given.name, path);
       const types = TYPES.filter((type) => given[type] !== undefined);
       if (types.length !== 1) {
         const message = types.length === 0 ? 'has no type' : `is ${types.join(' and ')} at once`;

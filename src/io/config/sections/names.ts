@@ -91,3 +91,19 @@ export class Names {
     });
   }
 }
+
+/**
+ * Returns a function that registers the name of the item at `path`. If an earlier item has that name, the function
+ * records a problem and returns false. `noun` includes its article, such as `an intake`.
+ */
+export function uniqueNames(reader: Reader, noun: string): (name: string, path: Path) => boolean {
+  const pathByName = new Map<string, Path>();
+  return (name, path) => {
+    const [at, other] = [[...path, 'name'], pathByName.get(name)];
+    pathByName.set(name, at);
+    if (other === undefined) return true;
+    const message = `${noun} "${name}" is already on line ${reader.positionOf(other).line}`;
+    reader.problem(at, message, 'names are unique: rename one');
+    return false;
+  };
+}
