@@ -44,7 +44,8 @@ export function likenessOf(
   };
 }
 
-function environmentOf(labels: Labels): Labels {
+/** Returns the labels that say in which environment an alert fires. */
+export function environmentOf(labels: Labels): Labels {
   return labelsFrom([...labelPairs(labels)].filter(([name]) => ENVIRONMENT_LABELS.includes(name)));
 }
 

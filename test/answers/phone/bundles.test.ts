@@ -67,6 +67,18 @@ describe('the text of a bundle', () => {
     for (const name of names) expect(text).toContain(name);
   });
 
+  test('names the environment of the alerts of an intake', async () => {
+    const { text } = await bundled(
+      [
+        ['zabbix', 'prod'],
+        ['zabbix', 'prod'],
+        ['nagios', 'staging'],
+      ].map(([intake, env], i) => ({ alertname: intake, intake, intake_id: `web-${i}`, env })),
+    );
+    expect(text).toContain('1 alert in staging: no answer');
+    expect(text).toContain('2 alerts in prod such as no answer');
+  });
+
   test('of a call says what a key leaves out', async () => {
     const { phone } = await bundled(SEVEN_SETS, 'type: call');
     const { twiml } = phone.twilio.calls.at(-1);
@@ -107,6 +119,12 @@ describe('an answer to a bundle', () => {
       'All alerts are acknowledged',
     );
     expect(await acknowledged()).toHaveLength(10);
+  });
+
+  test('moves the acknowledged sets to the end of its page', async () => {
+    const { path, phone } = await bundled(SEVEN_SETS);
+    const { text } = await post(phone, path);
+    expect(text).toMatch(/>Slow[^]*>4 alerts: HostDown[^]*For example: HostDown on \w: no answer/);
   });
 
   test('cannot choose an alert that the bundle did not have', async () => {

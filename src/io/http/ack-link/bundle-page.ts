@@ -21,11 +21,12 @@ const LISTED_MAX = { alerts: 2_000, sets: 500 };
 const COMPARED_MAX = 20;
 
 export function* bundlePage({ alerts, author, now, outcome, state }: PageData): Steps<string> {
-  const items: Markup[] = [];
+  // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
+  const [openItems, doneItems]: [Markup[], Markup[]] = [[], []];
   let [open, listed, unlisted] = [0, 0, 0];
   for (const [part, members] of yield* setsAmong(state, alerts)) {
     const compared = members.slice(0, COMPARED_MAX).map((each) => existing(state.alerts, each));
-    const isListed = items.length < LISTED_MAX.sets;
+    const isListed = openItems.length + doneItems.length < LISTED_MAX.sets;
     const lines: Markup[] = [];
     let openInSet = 0;
     for (const fingerprint of members) {
@@ -42,11 +43,16 @@ export function* bundlePage({ alerts, author, now, outcome, state }: PageData): 
       lines.push(html`<li><a href="?part=${fingerprint}">${text}</a>${status}</li>`);
     }
     open += openInSet;
+    const items = openInSet > 0 ? openItems : doneItems;
     if (!isListed) unlisted += members.length;
     else if (members.length === 1) items.push(...lines);
     else {
-      const name = setName(compared[0]?.labels ?? []);
-      items.push(setItem(part, name, { all: members.length, open: openInSet }, lines));
+      const first = existing(state.alerts, members[0] ?? '');
+      const texts = {
+        name: setName(first.labels),
+        example: summaryOf(state, first, compared, now),
+      };
+      items.push(setItem(part, texts, { all: members.length, open: openInSet }, lines));
     }
   }
   const heading =
@@ -62,7 +68,7 @@ export function* bundlePage({ alerts, author, now, outcome, state }: PageData): 
         ${open === 0 ? '' : all}
         <p><a href="?part=${ALL_ALERTS}">Escalate all, or add a comment or a duration</a></p>
         <ul>
-          ${items}
+          ${openItems} ${doneItems}
         </ul>
         ${unlisted === 0 ? '' : html`<p>and ${unlisted} more</p>`}
       </form>`,
@@ -79,13 +85,14 @@ function setName(labels: Labels): string {
 
 function setItem(
   part: string,
-  name: string,
+  { example, name }: Readonly<Record<'example' | 'name', string>>,
   { all, open }: Readonly<Record<'all' | 'open', number>>,
   lines: readonly Markup[],
 ): Markup {
   return html`<li>
     <a href="?part=${part}">${all} alerts: ${name}</a>
-    ${open === 0 ? html`<p class="good">Acknowledged</p>` : button(part, `Acknowledge ${open}`)}
+    <p>For example: ${example}</p>
+    ${open === 0 ? html`<p class="good">Acknowledged</p>` : button(part, `Acknowledge ${counted(open, 'alert')}`)}
     <details>
       <summary>Show each alert</summary>
       <ul>

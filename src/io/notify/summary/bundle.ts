@@ -3,6 +3,8 @@
  * channel wants its texts. The other alerts are only counted.
  */
 
+import { labelPairs } from '../../../commands/labels.ts';
+import { environmentOf } from '../../../projections/on-call/held-alerts.ts';
 import { isSilent } from '../../../projections/on-call/urgency.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import {
@@ -29,6 +31,8 @@ const EXTENTS: readonly Extent[] = [
 const SPEECH: Extent = { alerts: 1, characters: 80 };
 /** With five sets of this length, a bundle still fits into a message of Pushover. */
 const SET_TEXT_MAX = 150;
+/** The most characters of the environment of a set, so that the problem still fits into the set's text. */
+const ENVIRONMENT_MAX = 50;
 /** Pushover cuts a message at 1,024 characters. This leaves space for the step and the link. */
 const BODY_MAX = 850;
 
@@ -120,9 +124,16 @@ function setText(
 ): string {
   const [kind] = examples.kinds;
   if (kind === undefined) return counted(count, 'alert');
+  const { labels } = kind.first[0];
+  if (isNamedBySummary(labels)) {
+    const headline = phrases.line({ kinds: [kind], count: 1 }, extent);
+    // The headline leaves out the environment, which may be the only difference between two sets.
+    const environment = [...labelPairs(environmentOf(labels))].map(([, value]) => value).join(', ');
+    const where = environment && ` in ${oneLine(environment, ENVIRONMENT_MAX)}`;
+    if (count === 1) return where === '' ? headline : `1 alert${where}: ${headline}`;
+    // Each alert of an intake can be about another problem, so the first alert is only an example.
+    return `${count} alerts${where} such as ${headline}`;
+  }
   if (count === 1) return phrases.line(examples, extent);
-  // Each alert of an intake can be about another problem, so the first alert is only an example.
-  if (isNamedBySummary(kind.first[0].labels))
-    return `${count} alerts such as ${phrases.line({ kinds: [kind], count: 1 }, extent)}`;
   return `${count} alerts: ${phrases.line({ kinds: [{ ...kind, count }], count }, extent)}`;
 }
