@@ -10,6 +10,7 @@ import {
   textsOfEvent,
   type TimelineEvent,
 } from '../../src/io/replay/timeline/timeline-event.ts';
+import { alertName } from '../../src/io/ui/web/components/notifications/alert-names.ts';
 import { titleOf } from '../../src/io/ui/web/components/notifications/alert-title.ts';
 import { encodeBatch } from '../../src/log/codec.ts';
 import { Projection } from '../../src/projections/projection.ts';
@@ -171,4 +172,9 @@ test.each(CASES)('$title: $sentence', async (each) => {
   expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain(
     `**${title}, ${ending} 2024-`,
   );
+});
+
+test("the list of alerts and History leave out a sender's status tag, as messages do", () => {
+  const labels = { alertname: 'grafana', intake: 'grafana' };
+  expect(alertName(labels, { summary: '[FIRING:1] Disk is full' })).toBe('Disk is full');
 });

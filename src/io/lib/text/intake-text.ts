@@ -11,6 +11,7 @@ import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake, placeLabels, placeText } from './alert-places.ts';
 import { groupInWords } from './alertmanager-group.ts';
 import { oneLine } from './message-words.ts';
+import { withoutStatusTag } from './status-tag.ts';
 
 /** A headline has at most this many characters of the summary, so that an SMS also holds the place and the link. */
 const SUMMARY_MAX = 160;
@@ -134,9 +135,4 @@ function placeOf(labels: Labels, annotations: KeyValues, summary: string): strin
   const place = candidates.map((each) => oneLine(each)).find(isPlace) ?? '';
   const words = summary.split(/[\s,;:()'"]+|\.(?!\S)/);
   return words.includes(place) ? '' : place;
-}
-
-/** Removes a tag such as `[FIRING:2]`, with which Alertmanager and Grafana begin a title. A later message would contradict the tag. */
-export function withoutStatusTag(summary: string): string {
-  return summary.replace(/^\[FIRING(?::\d+)?(?:, RESOLVED:\d+)?\] +(?=\S)/, '');
 }

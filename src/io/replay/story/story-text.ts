@@ -9,7 +9,7 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { printable } from '../../lib/text/characters.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
-import { withoutStatusTag } from '../../lib/text/intake-text.ts';
+import { withoutStatusTag } from '../../lib/text/status-tag.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';

@@ -1,5 +1,7 @@
 /** Names an alert for a person. All alerts of one intake may share an `alertname`, which then says nothing. */
 
+import { withoutStatusTag } from '../../../../lib/text/status-tag.ts';
+
 type Texts = Readonly<Record<string, string>>;
 
 /** Returns whether the `alertname` is only the name of an intake, so that it does not name the problem. */
@@ -9,5 +11,8 @@ export function isNamedAfterIntake({ alertname, intake }: Texts): boolean {
 
 /** Returns the `alertname`, or the summary if the `alertname` is only the name of an intake. */
 export function alertName(labels: Texts, annotations: Texts = {}): string | undefined {
-  return (isNamedAfterIntake(labels) && annotations['summary']) || labels['alertname'];
+  return (
+    (isNamedAfterIntake(labels) && withoutStatusTag(annotations['summary'] ?? '')) ||
+    labels['alertname']
+  );
 }

@@ -7,6 +7,7 @@ import { InstanceMark } from '../../../components/checks/instance-state.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark, SEVERITY_ICONS, type Tone } from '../../../components/mark.tsx';
+import { withoutStatusTag } from '../../../../../lib/text/status-tag.ts';
 import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
@@ -207,7 +208,8 @@ function summaryOf(
   details?: AlertDetails,
 ): string | undefined {
   // The summary of an intake's alert is the name of the row already.
-  if (name === annotations['summary']) return annotations['description'] || annotations['source'];
+  if (name === withoutStatusTag(annotations['summary'] ?? ''))
+    return annotations['description'] || annotations['source'];
   return (
     annotations['summary'] ||
     annotations['message'] ||
