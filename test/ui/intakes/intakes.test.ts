@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { CRITICAL } from '../../../src/io/ui/web/views/setup/own.ts';
+import { URGENT } from '../../../src/io/ui/web/views/setup/matchers.ts';
 import { scratch } from '../../blackbox/program.ts';
 import { longIt } from '../../support/long.ts';
 import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from '../browser.ts';
@@ -39,7 +39,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     await put('people/ana', { webhook_configs: [{ url: `${channel.url}/ana` }] });
     await put('escalations/can-wait', { urgency: 'low', steps });
     await put('escalations/urgent', { steps });
-    await put('subscriptions/urgent', { matchers: CRITICAL, escalation: 'urgent' });
+    await put('subscriptions/urgent', { matchers: URGENT, escalation: 'urgent' });
     const { complaints, page } = await openPage(browser, `${node.url}/#/${hash}`);
     onTestFinished(async () => {
       await page.context().close();

@@ -8,6 +8,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { URGENT, WARNINGS } from '../../../src/io/ui/web/views/setup/matchers.ts';
+import { TwilioMock } from '../../answers/phone/twilio-mock.ts';
 import { listenOnNewPort } from '../../support/listen.ts';
 import { longIt } from '../../support/long.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, visit } from '../browser.ts';
@@ -419,8 +420,15 @@ receivers:
   });
 
   longIt('asks only for a number once the file has the providers', async () => {
+    const twilio = new TwilioMock(Date.now);
+    await twilio.start();
+    onTestFinished(() => twilio.stop());
+    const keys = twilio
+      .keys('')
+      .replace(/, to: .*/, '')
+      .replaceAll(/(\w+): /g, 'twilio_$1: ');
     const global = (url: string): string =>
-      `global: {twilio_api_url: '${url}', twilio_account_sid: AC${'0'.repeat(32)}, twilio_auth_token: t, twilio_from: '+15005550006', ntfy_api_url: '${url}', ntfy_token: tk}`;
+      `global: {${keys}, ntfy_api_url: '${url}', ntfy_token: tk}`;
     const { defined, open } = await start(
       'starter.yml',
       (url) => `${global(url)}\nroute: {receiver: default}\nreceivers: [{name: default}]`,
