@@ -6,7 +6,7 @@
  * roots as the cluster, so `tocsin verify` accepts both as copies of one log.
  */
 
-import type { LogEntry, LogPoint } from '../../../log/entry.ts';
+import type { LogEntry } from '../../../log/entry.ts';
 import { GENESIS } from '../../../log/entry.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { State } from '../../../projections/state.ts';
@@ -17,6 +17,7 @@ import { leaderAt } from '../recording/leader-at.ts';
 import type { Point, Range } from '../recording/point.ts';
 import { entryUpTo } from '../recording/range.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
+import { firstEntryIn } from '../recording/first-entry.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { NotExported } from './not-exported.ts';
 import type { Redaction } from './redact/redaction.ts';
@@ -223,7 +224,7 @@ async function beginningOf(recording: Recording, first: number): Promise<Beginni
     const previous = { index, term, chain: Buffer.from(chain, 'hex') };
     if (typeof state !== 'string') return { previous, state, at };
   }
-  const previous = await pointAt(recording, first - 1);
+  const previous = await firstEntryIn(recording, { from: first - 1, to: first - 1 });
   const found =
     previous === null ? null : await stateAt(recording, { kind: 'index', index: first - 1 });
   if (previous !== null && found !== null) return { previous, ...timed(found) };
@@ -234,11 +235,4 @@ async function beginningOf(recording: Recording, first: number): Promise<Beginni
 
 function timed({ at, state }: { readonly at: number; readonly state: State }) {
   return { at, state };
-}
-
-async function pointAt(recording: Recording, index: number): Promise<LogPoint | null> {
-  for await (const item of recording.read({ from: index, to: index })) {
-    if (item.kind === 'entry') return { index, term: item.entry.term, chain: item.chain.slice() };
-  }
-  return null;
 }

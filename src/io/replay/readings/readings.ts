@@ -5,9 +5,8 @@
  * reused, so a reading counts only if its id belonged to this series at the time.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
+import { firstTimeIn } from '../recording/first-entry.ts';
 import { MINUTE_MS, MinuteColumns, type Minutes } from './columns.ts';
 import type { Rollup } from './rollup.ts';
 import { readingsIn, type SegmentRange } from './segment-readings.ts';
@@ -163,24 +162,11 @@ async function firstSegment(
   while (low < high) {
     onProgress();
     const middle = Math.ceil((low + high) / 2);
-    const segment = segments[middle] as SegmentRange;
-    const begin = begins.get(segment.firstIndex) ?? (await beginOf(recording, segment));
-    if (begin !== null) begins.set(segment.firstIndex, begin);
+    const { firstIndex: from, lastIndex: to } = segments[middle] as SegmentRange;
+    const begin = begins.get(from) ?? (await firstTimeIn(recording, { from, to }));
+    if (begin !== null) begins.set(from, begin);
     if (begin !== null && begin <= at) low = middle;
     else high = middle - 1;
   }
   return low;
-}
-
-/** Returns the time of a segment's first entry with commands, or null if it has no such entry. */
-async function beginOf(
-  recording: Recording,
-  { firstIndex: from, lastIndex: to }: SegmentRange,
-): Promise<number | null> {
-  for await (const item of recording.read({ from, to })) {
-    if (item.kind === 'entry' && item.entry.type === COMMANDS) {
-      return decodeBatch(item.entry.data).at;
-    }
-  }
-  return null;
 }

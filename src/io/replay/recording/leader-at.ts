@@ -8,6 +8,7 @@
 import { decodeBatch } from '../../../log/codec.ts';
 import { COMMANDS } from './fold.ts';
 import type { Recording } from './recording.ts';
+import { firstEntryIn } from './first-entry.ts';
 
 /** The most segments that are searched, starting with the segment in which the term begins. */
 const SEGMENTS_MAX = 4;
@@ -42,8 +43,5 @@ export async function leaderAt(recording: Recording, index: number): Promise<str
 }
 
 async function termFrom(recording: Recording, from: number): Promise<number | null> {
-  for await (const item of recording.read({ from })) {
-    if (item.kind === 'entry') return item.entry.term;
-  }
-  return null;
+  return (await firstEntryIn(recording, { from }))?.term ?? null;
 }

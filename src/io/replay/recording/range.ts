@@ -10,6 +10,7 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { COMMANDS } from './fold.ts';
 import type { Point, Range } from './point.ts';
 import type { Recording } from './recording.ts';
+import { firstTimeIn } from './first-entry.ts';
 
 /**
  * Returns the range, with an open end if `to` is an index beyond the log. Returns an error if `from` is beyond the log,
@@ -138,12 +139,7 @@ export async function endOf(recording: Recording): Promise<End & { readonly isDa
 /** Returns the time of the first entry with commands at or after `index`, or null if the log does not show it. */
 async function timeFrom(recording: Recording, index: number): Promise<number | null> {
   if (index < (recording.segments[0] ?? 1)) return null;
-  for await (const item of recording.read({ from: index })) {
-    if (item.kind === 'entry' && item.entry.type === COMMANDS) {
-      return decodeBatch(item.entry.data).at;
-    }
-  }
-  return null;
+  return firstTimeIn(recording, { from: index });
 }
 
 /**

@@ -7,6 +7,7 @@
  */
 
 import type { ManifestHead, Recording } from '../recording/recording.ts';
+import { firstEntryIn } from '../recording/first-entry.ts';
 import { verifyJournal, type JournalReport } from './journal.ts';
 import { hexOf, surveyOf, type Survey } from './survey.ts';
 
@@ -142,10 +143,8 @@ async function firstDifference(
 }
 
 async function chainAt(recording: Recording, index: number): Promise<string | null> {
-  for await (const item of recording.read({ from: index, to: index })) {
-    if (item.kind === 'entry') return hexOf(item.chain);
-  }
-  return null;
+  const entry = await firstEntryIn(recording, { from: index, to: index });
+  return entry === null ? null : hexOf(entry.chain);
 }
 
 function snapshotsOf(stores: readonly Surveyed[]): readonly SnapshotReport[] {
