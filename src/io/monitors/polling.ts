@@ -94,6 +94,14 @@ export function polling(
   });
 }
 
+/** Returns an `onFailure` for {@link polling}. The result has `readings`, unless the error brings its own readings. */
+export function failureWith(readings: readonly Reading[]): (error: unknown) => PollResult {
+  return (error) => ({
+    readings: error instanceof FailedPoll ? error.readings : readings,
+    problem: error instanceof Error ? error.message : 'failed',
+  });
+}
+
 /** Wraps one request as an observable. Unsubscribing aborts the request. */
 export function abortable<T>(request: (signal: AbortSignal) => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

@@ -22,7 +22,7 @@ import type { State } from '../../../projections/state.ts';
 import { secretsOfUrl } from '../../http-client/url-secrets.ts';
 import { sendPoll, type HttpAnswer, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
-import { abortable, polling, type PollResult } from '../polling.ts';
+import { abortable, failureWith, polling, type PollResult } from '../polling.ts';
 import { reasonIn } from './error-reason.ts';
 import { NewestPoints } from './newest-points.ts';
 import { readRendered, type Rendered } from './rendered-json.ts';
@@ -85,10 +85,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
         return isEmpty && isUp ? { ...result, warning: NO_POINTS } : result;
       }),
     );
-  return polling(monitor, context, attempt, (error) => ({
-    readings: [[up, 0]],
-    problem: error instanceof Error ? error.message : 'failed',
-  }));
+  return polling(monitor, context, attempt, failureWith([[up, 0]]));
 }
 
 function withSeriesPrefix(rendered: Rendered, prefix: string | undefined): Rendered {

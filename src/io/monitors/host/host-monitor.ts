@@ -12,7 +12,7 @@ import os from 'node:os';
 import { from, type Observable } from 'rxjs';
 import type { Monitor } from '../../../commands/config/config.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
-import { polling, type PollResult, type Reading } from '../polling.ts';
+import { failureWith, polling, type PollResult, type Reading } from '../polling.ts';
 import { hostSchema, storedSettings } from './schema.ts';
 
 export const hostMonitor: MonitorType = { schema: hostSchema, run, usesCarbon: true };
@@ -24,12 +24,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     const wave: Reading[] = demo ? [['demo.wave', demoWave(context.clock.now())]] : [];
     return { readings: [...machine(), ...cpu.read(), ...(await disk()), ...wave], problem: null };
   };
-  return polling(
-    monitor,
-    context,
-    () => from(sample()),
-    (error) => ({ readings: [], problem: error instanceof Error ? error.message : 'failed' }),
-  );
+  return polling(monitor, context, () => from(sample()), failureWith([]));
 }
 
 /** The value of the demo wave: 0 at the start of each 40 seconds, 100 in the middle. */

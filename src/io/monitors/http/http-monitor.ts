@@ -14,7 +14,14 @@ import type { ServerCertificates } from '../../http-client/connection.ts';
 import { certDaysReadings } from '../cert-days.ts';
 import { sendPoll, type HttpAnswer } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
-import { abortable, FailedPoll, polling, type PollResult, type Reading } from '../polling.ts';
+import {
+  abortable,
+  FailedPoll,
+  failureWith,
+  polling,
+  type PollResult,
+  type Reading,
+} from '../polling.ts';
 import { httpSchema, storedSettings } from './schema.ts';
 
 export const httpMonitor: MonitorType = { schema: httpSchema, run };
@@ -50,15 +57,8 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     if (problem !== null) throw new FailedPoll(problem, readings);
     return { readings, problem };
   };
-  return polling(
-    monitor,
-    context,
-    () => abortable(request),
-    (error) => ({
-      readings: error instanceof FailedPoll ? error.readings : readingsOf(monitor.name, 0, null),
-      problem: error instanceof Error ? error.message : 'failed',
-    }),
-  );
+  const onFailure = failureWith(readingsOf(monitor.name, 0, null));
+  return polling(monitor, context, () => abortable(request), onFailure);
 }
 
 interface Answer {

@@ -20,7 +20,14 @@ import { unlessAborted } from '../../lib/time/within.ts';
 import type { Clock } from '../../ports/system.ts';
 import { certDaysReadings } from '../cert-days.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
-import { abortable, FailedPoll, polling, type PollResult, type Reading } from '../polling.ts';
+import {
+  abortable,
+  FailedPoll,
+  failureWith,
+  polling,
+  type PollResult,
+  type Reading,
+} from '../polling.ts';
 import { endpointOf, storedSettings, tcpSchema } from './schema.ts';
 
 export const tcpMonitor: MonitorType = { schema: tcpSchema, run };
@@ -54,10 +61,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
       if (problem !== null) throw new FailedPoll(problem, readings);
       return { readings, problem };
     });
-  return polling(monitor, context, attempt, (error) => ({
-    readings: error instanceof FailedPoll ? error.readings : [[`${name}.up`, 0]],
-    problem: error instanceof Error ? error.message : 'failed',
-  }));
+  return polling(monitor, context, attempt, failureWith([[`${name}.up`, 0]]));
 }
 
 /** Connects to the target once. Rejects only if a file that `tls_config` names cannot be used. */
