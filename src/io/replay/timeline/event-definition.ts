@@ -12,6 +12,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
+import { alertName } from '../../queries/wording/names.ts';
 import type { LineContent } from '../story/story-lines.ts';
 import { timeField } from './event-fields.ts';
 
@@ -153,3 +154,10 @@ export function defineEvent<const What extends string, Shape extends z.ZodRawSha
 export function anySelected(_: unknown, alerts: SelectedAlerts): boolean {
   return alerts.size > 0;
 }
+
+/** The `subject` and `concerns` of an event that is about one alert, and has the labels of that alert. */
+export const ABOUT_LABELS = {
+  subject: ({ labels }: { readonly labels: Labels }) => alertName(labels),
+  concerns: ({ labels }: { readonly labels: Labels }, alerts: SelectedAlerts) =>
+    alerts.select(labels),
+} as const;

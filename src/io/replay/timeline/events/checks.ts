@@ -2,16 +2,15 @@
 
 import { z } from 'zod';
 import type { Check } from '../../../../commands/config/config.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
+import { labelValue } from '../../../../commands/labels.ts';
 import type { PendingChanged } from '../../../../projections/transitions.ts';
 import { alertLabels } from '../../../../projections/match/checks.ts';
 import { waitsForSchema } from '../../../api/stories.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { breachWords, readingText } from '../../checks/breach-words.ts';
 import { checkOfAlert } from '../../../../projections/conditions/check-of-alert.ts';
-import { alertName } from '../../../queries/wording/names.ts';
 import { deferredText } from '../../../queries/wording/waiting.ts';
-import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
 const BREACH_FIELDS = {
@@ -24,12 +23,7 @@ const BREACH_FIELDS = {
   fingerprint: storedAs<never>(z.string()),
 };
 
-const ABOUT_BREACH = {
-  stage: 'alert',
-  subject: ({ labels }: { readonly labels: Labels }) => alertName(labels),
-  concerns: ({ labels }: { readonly labels: Labels }, alerts: SelectedAlerts) =>
-    alerts.select(labels),
-} as const;
+const ABOUT_BREACH = { ...ABOUT_LABELS, stage: 'alert' } as const;
 
 function breachFields({ check, series }: { readonly check: Check; readonly series: string }) {
   return { check: check.name, series, labels: alertLabels(check, series) };

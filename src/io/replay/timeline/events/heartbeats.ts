@@ -2,11 +2,9 @@
 
 import { z } from 'zod';
 import { lastCharacters, PING_SIGNALS } from '../../../../commands/input/heartbeats.ts';
-import type { Labels } from '../../../../commands/labels.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { alertName } from '../../../queries/wording/names.ts';
-import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 
 /** How many characters from the end of a job's output the text of an event shows. The JSON has all stored output. */
@@ -18,12 +16,6 @@ const HEARTBEAT_FIELDS = {
   labels: labelsField,
   fingerprint: storedAs<never>(z.string()),
 };
-
-const ABOUT_HEARTBEAT = {
-  subject: ({ labels }: { readonly labels: Labels }) => alertName(labels),
-  concerns: ({ labels }: { readonly labels: Labels }, alerts: SelectedAlerts) =>
-    alerts.select(labels),
-} as const;
 
 export const ping = defineEvent(
   'ping',
@@ -40,7 +32,7 @@ export const ping = defineEvent(
     durationMs: z.number().nullable(),
   },
   {
-    ...ABOUT_HEARTBEAT,
+    ...ABOUT_LABELS,
     stage: 'input',
     text({ durationMs, exitStatus, output, outputEnd = output, runId, signal }) {
       const status = exitStatus === null ? '' : `, exit status ${exitStatus}`;
@@ -78,7 +70,7 @@ export const overdue = defineEvent(
     lastPingAt: timeField,
   },
   {
-    ...ABOUT_HEARTBEAT,
+    ...ABOUT_LABELS,
     stage: 'alert',
     text({ dueAt, graceMs, lastPingAt, reason }) {
       const since = reason === 'late' ? 'a ping was due' : 'the job started';

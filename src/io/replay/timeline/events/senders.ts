@@ -4,8 +4,7 @@ import { z } from 'zod';
 import { sameLabels } from '../../../../commands/labels.ts';
 import { shardDownLabels } from '../../../../projections/senders/senders.ts';
 import { SENDER_CHANGES, type SenderChange } from '../../../../projections/transitions.ts';
-import { alertName } from '../../../queries/wording/names.ts';
-import { defineEvent } from '../event-definition.ts';
+import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 
 const CHANGE_TEXTS: Readonly<Record<SenderChange, string>> = {
@@ -52,9 +51,8 @@ export const held = defineEvent(
     isMoving: z.literal(true).optional(),
   },
   {
+    ...ABOUT_LABELS,
     stage: 'alert',
-    subject: ({ labels }) => alertName(labels),
-    concerns: ({ labels }, alerts) => alerts.select(labels),
     text: heldText,
     storyLine: (event, { labels }) =>
       sameLabels(labels, event.labels) ? { what: 'held', text: heldText(event) } : null,
