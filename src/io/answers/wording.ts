@@ -1,5 +1,6 @@
 /** Words that the replies to answers and the status lines of messages share. */
 
+import { listText } from '../lib/text/message-words.ts';
 import type { Coverage } from './coverage.ts';
 
 const NAMES_SHOWN = 3;
@@ -10,9 +11,7 @@ const NAME_MAX = 40;
 export function namesText(names: Iterable<string>): string {
   const all = [...new Set(names)];
   const shown = all.slice(0, NAMES_SHOWN).map((name) => name.slice(0, NAME_MAX).toWellFormed());
-  return (
-    shown.join(', ') + (all.length > NAMES_SHOWN ? ` and ${all.length - NAMES_SHOWN} more` : '')
-  );
+  return listText(shown, all.length);
 }
 
 /** Formats a time such as "2026-01-05 13:00 UTC". A relative time would need an edit of the message every minute. */

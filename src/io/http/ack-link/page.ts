@@ -22,6 +22,7 @@ import { labelsObject, textsOf } from '../../../projections/views.ts';
 import { isOfIntake, nameWithPlace, placeLabels, placeText } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { severityBeforeRise } from '../../lib/text/intake-text.ts';
+import { listText } from '../../lib/text/message-words.ts';
 import { shortened } from '../../lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
@@ -239,8 +240,7 @@ function escalateLabel(next: NextSteps, reader: string): string {
 }
 
 function namesText(names: readonly string[]): string {
-  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
-  return names.slice(0, NAMES_SHOWN).join(', ') + more;
+  return listText(names.slice(0, NAMES_SHOWN), names.length);
 }
 
 function newerWarning({

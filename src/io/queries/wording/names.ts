@@ -9,6 +9,7 @@ import { get } from '../../../projections/store/table.ts';
 import { noticeText } from '../../../projections/on-call/schedules/notice-text.ts';
 import type { OnCallContext } from '../../../projections/tables/notifications.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { listText } from '../../lib/text/message-words.ts';
 import { durationText } from '../../lib/time/durations.ts';
 
 /** Returns an alert as PromQL writes it, with the name in front: `HighCpu{series="servers.a.cpu"}`. */
@@ -28,8 +29,7 @@ export function alertsText(fingerprints: readonly string[], state: AlertingState
     const labels = state === null ? undefined : get(state.alerts, key)?.labels;
     return labels === undefined ? `[${key}]` : `${alertName(labels)} [${key}]`;
   });
-  const more = fingerprints.length - names.length;
-  return names.join(', ') + (more > 0 ? ` and ${more} more` : '');
+  return listText(names, fingerprints.length);
 }
 
 /**
