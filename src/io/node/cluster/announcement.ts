@@ -16,18 +16,9 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';
-import type { NodeConfiguration } from '../options.ts';
+import type { NodeOptions } from '../options.ts';
 
-export interface AnnouncementOptions {
-  readonly name: string;
-  /** The version of the program, for display. */
-  readonly version: string;
-  /**
-   * Returns the addresses of this node. This is a function because a port given as 0 is known only once it is bound.
-   */
-  readonly addresses: () => { readonly http: string; readonly peer: string };
-  readonly configuration: NodeConfiguration;
-}
+type AnnouncementOptions = Pick<NodeOptions, 'addresses' | 'configuration' | 'name' | 'version'>;
 
 export interface AnnouncementModules {
   readonly nodeId: NodeId;

@@ -3,6 +3,7 @@
 import { INITIAL_STATE } from '../../../projections/initial.ts';
 import type { State } from '../../../projections/state.ts';
 import type { TableName } from '../../../projections/tables.ts';
+import type { View } from '../../ports/node.ts';
 import { PageHashes } from '../../snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { isBefore, type Point } from './point.ts';
@@ -11,13 +12,9 @@ import { recordedState, type ManifestHead, type Recording } from './recording.ts
 import { Replay } from './run.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 
-export interface StateAt {
-  readonly state: State;
+export interface StateAt extends View {
   /** The SHA-256 root hash of the state, in hex. */
   readonly root: string;
-  readonly index: number;
-  readonly term: number;
-  readonly at: number;
   /** The replay that computed the state. It says where it began and what was damaged. */
   readonly replay: Replay;
 }
