@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
-import { labels, optionalTime, time } from './common-schemas.ts';
+import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
 
 /** The maximum number of alerts that one request may acknowledge. */
 export const ACKS_PER_REQUEST = 100_000;
@@ -14,26 +14,18 @@ export const ackSchema = z.object({
   comment: z.string(),
   at: time,
   expiresAt: optionalTime.describe('Null if the acknowledgement lasts until the alert resolves.'),
-  held: z
-    .literal(true)
-    .optional()
-    .describe(
-      'Present if `ack_hold` has acknowledged the alert in the name of `author`. `expiresAt` is then the end of the hold.',
-    ),
-  suspended: z
-    .literal(true)
-    .optional()
-    .describe(
-      'Present if the alert has resolved, and the acknowledgement applies again if the alert soon returns.',
-    ),
+  held: trueOrAbsent.describe(
+    'Present if `ack_hold` has acknowledged the alert in the name of `author`. `expiresAt` is then the end of the hold.',
+  ),
+  suspended: trueOrAbsent.describe(
+    'Present if the alert has resolved, and the acknowledgement applies again if the alert soon returns.',
+  ),
 });
 
 export type AckAnswer = z.infer<typeof ackSchema>;
 
 export const ackRequestSchema = z.object({
-  alerts: z
-    .array(z.string())
-    .readonly()
+  alerts: stringList
     .optional()
     .describe('The fingerprints of the alerts to acknowledge. Give either this or `filter`.'),
   filter: z
@@ -62,9 +54,7 @@ export const ackRequestSchema = z.object({
 export type AckRequest = z.infer<typeof ackRequestSchema>;
 
 export const escalateRequestSchema = z.object({
-  alerts: z
-    .array(z.string())
-    .readonly()
+  alerts: stringList
     .optional()
     .describe('The fingerprints of the alerts to escalate. Give either this or `filter`.'),
   filter: z
@@ -90,20 +80,13 @@ export const escalationSchema = z.object({
       'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
     ),
   nextAt: time.describe('When the next step is due.'),
-  notified: z
-    .array(z.string())
-    .readonly()
-    .describe('The people and receivers that a confirmed delivery has reached.'),
-  tried: z
-    .array(z.string())
-    .readonly()
+  notified: stringList.describe('The people and receivers that a confirmed delivery has reached.'),
+  tried: stringList
     .optional()
     .describe(
       'The people and receivers whose notifications have failed or are not confirmed yet. Absent if there are none.',
     ),
-  alerts: z
-    .array(z.string())
-    .readonly()
+  alerts: stringList
     .optional()
     .describe(
       'The fingerprints of the alerts that are being escalated. Present only if the request has `group`.',

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { ALERTS_ASKED_MAX } from './alertmanager.ts';
-import { time } from './common-schemas.ts';
+import { stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
 
 export const failingIntegrationSchema = z.object({
@@ -35,16 +35,12 @@ export const alertDetailsSchema = z.object({
     .describe(
       'Since when the series of the alert have had no reading. Present once that has lasted for `stale_after` of its check.',
     ),
-  keepsReturning: z
-    .literal(true)
-    .optional()
-    .describe(
-      'Present if the alert has resolved and fired again at least twice since it was acknowledged.',
-    ),
-  isStale: z
-    .literal(true)
-    .optional()
-    .describe('Present if the Prometheus rule of the alert has had no result for four intervals.'),
+  keepsReturning: trueOrAbsent.describe(
+    'Present if the alert has resolved and fired again at least twice since it was acknowledged.',
+  ),
+  isStale: trueOrAbsent.describe(
+    'Present if the Prometheus rule of the alert has had no result for four intervals.',
+  ),
   job: z
     .string()
     .optional()
@@ -55,12 +51,9 @@ export const alertDetailsSchema = z.object({
     .string()
     .optional()
     .describe('The name of the intake through which the alert came. Absent for any other alert.'),
-  canClose: z
-    .literal(true)
-    .optional()
-    .describe(
-      'Present if a person can close the alert: it came through an intake, or is a page by hand.',
-    ),
+  canClose: trueOrAbsent.describe(
+    'Present if a person can close the alert: it came through an intake, or is a page by hand.',
+  ),
   failing: z
     .array(failingIntegrationSchema)
     .readonly()
@@ -75,40 +68,31 @@ export const alertDetailsSchema = z.object({
           'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
         ),
       nextAt: time.describe('When the next step is due.'),
-      paging: z
-        .array(z.string())
-        .readonly()
+      paging: stringList
         .optional()
         .describe(
           'The people and receivers that any escalation of high urgency has named so far, and that are still on call. It does not say that a message has arrived. Absent from earlier releases.',
         ),
-      notifying: z
-        .array(z.string())
-        .readonly()
+      notifying: stringList
         .optional()
         .describe(
           'Like `paging`, for the escalations of low urgency, which send only quiet messages. Absent if there are none.',
         ),
       urgency: z.literal('low').optional().describe('Present if the policy has low urgency.'),
-      next: z
-        .array(z.string())
-        .readonly()
-        .describe('The people and receivers that the next step will notify, if there are any.'),
+      next: stringList.describe(
+        'The people and receivers that the next step will notify, if there are any.',
+      ),
     })
     .nullable()
     .describe('The running escalation of the alert. Of several, the escalation that steps next.'),
-  policies: z
-    .array(z.string())
-    .readonly()
+  policies: stringList
     .optional()
     .describe('The policies of the alert, also if no escalation runs. Absent if it has none.'),
   unstaffed: z
     .string()
     .nullable()
     .describe('The policy that cannot escalate the alert, because nobody is on call in any step.'),
-  receiversWithoutChannel: z
-    .array(z.string())
-    .readonly()
+  receiversWithoutChannel: stringList
     .optional()
     .describe('The receivers of the alert that have no channel. Absent if there are none.'),
   reachesNobody: z
@@ -127,16 +111,12 @@ export const alertDetailsSchema = z.object({
         .describe(
           'Present if nobody is on call in any step of the policy. It names the first schedule that the policy pages.',
         ),
-      matchesNoRoute: z
-        .literal(true)
-        .optional()
-        .describe(
-          'Present if the alert is dropped on purpose, and no route below the root matches it.',
-        ),
-      matchesNoSubscription: z
-        .literal(true)
-        .optional()
-        .describe('Present if there are subscriptions, but none of them matches the alert.'),
+      matchesNoRoute: trueOrAbsent.describe(
+        'Present if the alert is dropped on purpose, and no route below the root matches it.',
+      ),
+      matchesNoSubscription: trueOrAbsent.describe(
+        'Present if there are subscriptions, but none of them matches the alert.',
+      ),
     })
     .optional()
     .describe(

@@ -5,10 +5,9 @@
 
 import { z } from 'zod';
 import { inQuery, json, type Operations } from './operation.ts';
-import { labels, time } from './common-schemas.ts';
+import { labels, stringList, time } from './common-schemas.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
-const subjects = z.array(z.string()).readonly();
 
 /** An item of `GET /api/v2/alerts`. */
 export const alertSchema = z.object({
@@ -18,9 +17,9 @@ export const alertSchema = z.object({
   receivers: names,
   startsAt: time,
   status: z.object({
-    inhibitedBy: subjects,
-    mutedBy: subjects,
-    silencedBy: subjects,
+    inhibitedBy: stringList,
+    mutedBy: stringList,
+    silencedBy: stringList,
     state: z.enum(['active', 'suppressed', 'unprocessed']),
   }),
   updatedAt: time,
@@ -74,9 +73,7 @@ export type SilenceAnswer = z.infer<typeof silenceSchema>;
 /** The answer of `POST /api/v2/silences`. */
 export const silenceIdSchema = z.object({
   silenceID: z.string(),
-  warnings: z
-    .array(z.string())
-    .readonly()
+  warnings: stringList
     .optional()
     .describe(
       'Present only if this cluster forwards alerts, because a silence does not stop forwarding.',

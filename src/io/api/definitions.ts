@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '../../commands/config/definitions.ts';
 import { unknownSchema } from './evaluations.ts';
+import { intakeAction, intakeFormat } from './intakes.ts';
 import {
   AT_ANY_TIME,
   inHeader,
@@ -15,7 +16,7 @@ import {
   type Operation,
   type Operations,
 } from './operation.ts';
-import { optionalTime } from './common-schemas.ts';
+import { optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
@@ -33,16 +34,12 @@ const unmatchedSchema = z.object({
     .string()
     .describe('The name of the input. It is `series` if the check has a single pattern.'),
   pattern: z.string(),
-  nearest: z
-    .array(z.string())
-    .readonly()
-    .describe(
-      'Up to 3 similar series names. In a list of checks, only the first 20 unmatched patterns get them.',
-    ),
-  isExcluded: z
-    .literal(true)
-    .optional()
-    .describe('Present if the pattern matches series, but `exclude` removes all of them.'),
+  nearest: stringList.describe(
+    'Up to 3 similar series names. In a list of checks, only the first 20 unmatched patterns get them.',
+  ),
+  isExcluded: trueOrAbsent.describe(
+    'Present if the pattern matches series, but `exclude` removes all of them.',
+  ),
 });
 
 export type UnmatchedInput = z.infer<typeof unmatchedSchema>;
@@ -134,8 +131,8 @@ export const intakeStatusSchema = z.object({
   lastEvent: z
     .object({
       at: z.string(),
-      format: z.enum(['pagerduty', 'opsgenie', 'alertmanager', 'sns', 'oncall', 'mapping']),
-      action: z.enum(['trigger', 'close', 'acknowledge', 'unacknowledge', 'update']),
+      format: intakeFormat,
+      action: intakeAction,
       id: z.string(),
       effect: z
         .enum(['opened', 'updated', 'raised', 'closed', 'answered', 'not open', 'outdated'])
@@ -159,10 +156,7 @@ export const intakeStatusSchema = z.object({
 export type IntakeStatus = z.infer<typeof intakeStatusSchema>;
 
 export const monitorStatusSchema = z.looseObject({
-  members: z
-    .array(z.string())
-    .readonly()
-    .describe('The names of the members that run this monitor.'),
+  members: stringList.describe('The names of the members that run this monitor.'),
   problem: z.string().nullable().describe('Why the last poll failed, or null if it succeeded.'),
   lastPollAt: optionalTime.optional(),
   failingSince: optionalTime.optional(),
@@ -233,20 +227,18 @@ const dependentsSchema = z.object({
     )
     .readonly()
     .describe('The first 50 users. Of the file, only schedules and policies are listed.'),
-  consequences: z
-    .array(z.string())
-    .readonly()
-    .describe('What a deletion would do to firing alerts, acknowledgements and overrides.'),
+  consequences: stringList.describe(
+    'What a deletion would do to firing alerts, acknowledgements and overrides.',
+  ),
 });
 
 export type Dependents = z.infer<typeof dependentsSchema>;
 
 const directorySchema = z.object({
-  people: z.array(z.string()).readonly().describe('The names of all people.'),
-  calls: z
-    .array(z.string())
-    .readonly()
-    .describe('The keys of the channels that make a phone call, such as ana/twilio[1].'),
+  people: stringList.describe('The names of all people.'),
+  calls: stringList.describe(
+    'The keys of the channels that make a phone call, such as ana/twilio[1].',
+  ),
 });
 
 export type DirectoryAnswer = z.infer<typeof directorySchema>;

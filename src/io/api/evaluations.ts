@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { labels, optionalTime } from './common-schemas.ts';
+import { labels, optionalTime, stringList } from './common-schemas.ts';
 
 const value = z.number().nullable();
 
@@ -119,10 +119,7 @@ export const evaluationSchema = z.object({
         .describe(
           'Present if all series are silent: until then, the next step waits for a stalled relay.',
         ),
-      waitsFor: z
-        .array(z.string())
-        .readonly()
-        .describe('The inputs for which the next step waits.'),
+      waitsFor: stringList.describe('The inputs for which the next step waits.'),
     })
     .optional()
     .describe(

@@ -1,12 +1,11 @@
 /** The API schemas for the event stream, `GET /tocsin/v1/events`. */
 
 import { z } from 'zod';
+import { stringList, trueOrAbsent } from './common-schemas.ts';
 import { AT_ANY_TIME, inHeader, inQuery, type Operations } from './operation.ts';
 
 const changedKeys = (what: string) =>
-  z
-    .array(z.string())
-    .readonly()
+  stringList
     .nullable()
     .describe(
       `${what} that changed. Null if there are too many; the client must then fetch the list again.`,
@@ -20,10 +19,9 @@ export const changedSchema = z.object({
   acks: z.boolean().describe('Whether acknowledgements began, ended or changed.'),
   escalations: z.boolean().describe('Whether escalations began, ended or took a step.'),
   overrides: z.boolean().describe('Whether overrides of schedules were added or removed.'),
-  intakes: z
-    .literal(true)
-    .optional()
-    .describe('Present if the status of an intake changed, as with each of its events.'),
+  intakes: trueOrAbsent.describe(
+    'Present if the status of an intake changed, as with each of its events.',
+  ),
   members: z
     .boolean()
     .describe('Whether members, their roles, their health or the leader changed.'),
@@ -50,7 +48,7 @@ export const appliedEventSchema = z
       .string()
       .nullable()
       .describe('The name of the leader. Null while no leader is known.'),
-    down: z.array(z.string()).readonly().describe('Names of the members that are down.'),
+    down: stringList.describe('Names of the members that are down.'),
     alerts: z
       .number()
       .describe(

@@ -1,7 +1,7 @@
 /** The API schemas for forgetting series by hand. */
 
 import { z } from 'zod';
-import { labels } from './common-schemas.ts';
+import { labels, stringList } from './common-schemas.ts';
 import { json, type Operations } from './operation.ts';
 
 /** The most ended alerts that an answer lists. Further alerts are only counted. */
@@ -37,10 +37,7 @@ export const forgottenSchema = z.object({
     .array(z.object({ fingerprint: z.string(), labels }))
     .readonly()
     .describe(`At most ${ENDED_LISTED_MAX} of the alerts that have ended.`),
-  warnings: z
-    .array(z.string())
-    .readonly()
-    .describe('Sentences about series that were kept, or that still report.'),
+  warnings: stringList.describe('Sentences about series that were kept, or that still report.'),
 });
 
 export type ForgottenAnswer = z.infer<typeof forgottenSchema>;

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '../ports/forms.ts';
-import { time } from './common-schemas.ts';
+import { stringList, time } from './common-schemas.ts';
 import { AT_ANY_TIME, inPath, json, type Operations } from './operation.ts';
 import { shiftSchema } from './schedules.ts';
 
@@ -142,7 +142,7 @@ export type Reach = z.infer<typeof reachSchema>;
 const startCommandSchema = z.object({
   by: z.enum(['shell', 'systemd', 'container']),
   directory: z.string().describe('The working directory.'),
-  words: z.array(z.string()).readonly().describe('The program and its arguments.'),
+  words: stringList.describe('The program and its arguments.'),
   variables: z.array(z.string()).describe('The names of the `TOCSIN_` variables that are set.'),
 });
 

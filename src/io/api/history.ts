@@ -1,7 +1,7 @@
 /** The API schemas for history queries: the timeline, the pages of people, and the readings of a series. */
 
 import { z } from 'zod';
-import { labels, time } from './common-schemas.ts';
+import { labels, stringList, time } from './common-schemas.ts';
 import {
   AT_ANY_TIME,
   inQuery,
@@ -44,7 +44,7 @@ const recordedPageSchema = z.object({
 const recordedPagesSchema = z.object({
   pages: z.array(recordedPageSchema).describe('One item for each page and channel, newest first.'),
   more: z.boolean().describe('Whether older pages were left out because of `limit`.'),
-  unknown: z.array(z.string()).readonly().describe('Parts of the range that are not known.'),
+  unknown: stringList.describe('Parts of the range that are not known.'),
 });
 
 export type RecordedPages = z.infer<typeof recordedPagesSchema>;

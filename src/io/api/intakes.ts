@@ -4,6 +4,16 @@ import { z } from 'zod';
 import { labels, time } from './common-schemas.ts';
 import { inPath, json, type Operations } from './operation.ts';
 
+export const intakeFormat = z.enum([
+  'pagerduty',
+  'opsgenie',
+  'alertmanager',
+  'sns',
+  'oncall',
+  'mapping',
+]);
+export const intakeAction = z.enum(['trigger', 'close', 'acknowledge', 'unacknowledge', 'update']);
+
 const route = z
   .enum(['webhook', 'pagerduty', 'opsgenie'])
   .describe("The kind of URL that takes the body. OnCall's URLs are `webhook`.");
@@ -40,9 +50,7 @@ export const intakePreviewRequestSchema = z.strictObject({
 export type IntakePreviewRequest = z.infer<typeof intakePreviewRequestSchema>;
 
 export const intakePreviewSchema = z.object({
-  format: z
-    .enum(['pagerduty', 'opsgenie', 'alertmanager', 'sns', 'oncall', 'mapping'])
-    .describe('The format in which the body was read.'),
+  format: intakeFormat.describe('The format in which the body was read.'),
   refusal: z
     .string()
     .nullable()
@@ -50,7 +58,7 @@ export const intakePreviewSchema = z.object({
   events: z
     .array(
       z.object({
-        action: z.enum(['trigger', 'close', 'acknowledge', 'unacknowledge', 'update']),
+        action: intakeAction,
         id: z.string(),
         hasNewId: z
           .boolean()

@@ -4,9 +4,7 @@ import { z } from 'zod';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema, limitsSchema } from './evaluations.ts';
 import { inPath, inQuery, json, limitParameter, required, type Operations } from './operation.ts';
-import { labels, optionalTime } from './common-schemas.ts';
-
-const fingerprints = z.array(z.string()).readonly();
+import { labels, optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 
 export const NOTIFICATION_STATUSES = [
   'owed',
@@ -29,8 +27,8 @@ export const notificationSchema = z.object({
   integration: z.string(),
   group: z.string(),
   groupLabels: labels,
-  firing: fingerprints,
-  resolved: fingerprints,
+  firing: stringList,
+  resolved: stringList,
   endings: z
     .object({ resolved: z.number(), closed: z.number(), expired: z.number(), ended: z.number() })
     .partial()
@@ -92,7 +90,7 @@ export const notificationSchema = z.object({
     .number()
     .optional()
     .describe('For a bundle, the number of notifications that it carries.'),
-  unnamed: fingerprints
+  unnamed: stringList
     .optional()
     .describe(
       'For a bundle, the alerts that it only counts. `firing` has the alerts that it names.',
@@ -174,21 +172,15 @@ const groupSchema = z.object({
   route: z.number(),
   routeMatchers: z.string().describe('The matchers of all routes from the root to this route.'),
   labels,
-  integrations: z
-    .array(z.string())
-    .readonly()
-    .describe('The keys of the channels of the receiver.'),
-  mutedBy: z
-    .array(z.string())
-    .readonly()
-    .describe('The time intervals that currently mute the route.'),
+  integrations: stringList.describe('The keys of the channels of the receiver.'),
+  mutedBy: stringList.describe('The time intervals that currently mute the route.'),
   since: optionalTime.describe('When the group was created; a reload may create it anew.'),
   nextFlush: optionalTime,
   last: z
     .object({
       index: z.number(),
       at: optionalTime,
-      mutedBy: z.array(z.string()).readonly().describe('Causes that muted this alert.'),
+      mutedBy: stringList.describe('Causes that muted this alert.'),
       verdicts: z
         .array(z.object({ integration: z.string(), notify: z.boolean(), reason: z.string() }))
         .readonly(),
@@ -230,18 +222,15 @@ const groupSchema = z.object({
         .string()
         .optional()
         .describe('The text without ids, as the web interface shows it.'),
-      notified: z
-        .array(z.string())
-        .readonly()
-        .describe('The keys of the channels of the receiver that have been notified of the alert.'),
+      notified: stringList.describe(
+        'The keys of the channels of the receiver that have been notified of the alert.',
+      ),
     })
     .optional()
     .describe(
       'Why the receiver has not been notified of the alert; absent once the alert is resolved.',
     ),
-  further: z
-    .array(z.string())
-    .readonly()
+  further: stringList
     .optional()
     .describe(
       'Keys of the channels of other people and receivers that steps or fallbacks have reached.',
@@ -253,14 +242,10 @@ const groupSchema = z.object({
       round: z.number(),
       step: z.number().describe('The last step that was taken.'),
       nextAt: optionalTime,
-      notified: z
-        .array(z.string())
-        .readonly()
+      notified: stringList
         .optional()
         .describe('The people and receivers that a confirmed delivery has reached.'),
-      tried: z
-        .array(z.string())
-        .readonly()
+      tried: stringList
         .optional()
         .describe(
           'The people and receivers whose notifications have failed or are not confirmed yet.',
@@ -316,15 +301,14 @@ export const explainedAlertSchema = z.object({
   labels,
   annotations: labels,
   state: z.enum(['firing', 'resolved']),
-  replacedBy: fingerprints
+  replacedBy: stringList
     .optional()
     .describe(
       'The alerts with which an edit or a rise of the severity has replaced this alert. Present while its problem continues in them.',
     ),
-  hasRisen: z
-    .literal(true)
-    .optional()
-    .describe('Present if the sender of an intake has replaced the alert by raising its severity.'),
+  hasRisen: trueOrAbsent.describe(
+    'Present if the sender of an intake has replaced the alert by raising its severity.',
+  ),
   startsAt: optionalTime,
   endsAt: optionalTime,
   updatedAt: optionalTime,
@@ -365,20 +349,20 @@ export const explainedAlertSchema = z.object({
     .describe(
       'The check that raised the alert, and its newest reading in breach. Null for a pushed alert.',
     ),
-  silencedBy: z.array(z.string()).readonly(),
-  inhibitedBy: fingerprints,
+  silencedBy: stringList,
+  inhibitedBy: stringList,
   inhibitors: z
     .array(z.object({ fingerprint: z.string(), labels }))
     .readonly()
     .describe('The alerts of `inhibitedBy`.'),
-  mutedBy: z.array(z.string()).readonly(),
+  mutedBy: stringList,
   ack: z
     .object({
       author: z.string(),
       comment: z.string(),
       at: optionalTime,
       expiresAt: optionalTime,
-      held: z.literal(true).optional(),
+      held: trueOrAbsent,
     })
     .optional()
     .describe('The acknowledgement of the alert. Absent if there is none.'),

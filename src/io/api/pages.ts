@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { ackRequestSchema } from './acks.ts';
-import { labels, time } from './common-schemas.ts';
+import { labels, stringList, time } from './common-schemas.ts';
 import { inPath, json, type Operations } from './operation.ts';
 
 /**
@@ -21,9 +21,7 @@ export type PageRequest = z.infer<typeof pageRequestSchema>;
 
 export const openedPageSchema = z.object({
   fingerprint: z.string().describe('The fingerprint of the alert that the page is.'),
-  warnings: z
-    .array(z.string())
-    .readonly()
+  warnings: stringList
     .optional()
     .describe('Present if the page notifies nobody now, because nobody is on call or it is muted.'),
 });
@@ -53,9 +51,7 @@ const pageListSchema = z.object({
 export type PageList = z.infer<typeof pageListSchema>;
 
 export const closeRequestSchema = z.object({
-  alerts: z
-    .array(z.string())
-    .readonly()
+  alerts: stringList
     .optional()
     .describe('The fingerprints of the alerts to close. Give either this or `filter`.'),
   filter: ackRequestSchema.shape.filter,
@@ -68,7 +64,7 @@ export type CloseRequest = z.infer<typeof closeRequestSchema>;
 export const NOT_CLOSED_LISTED_MAX = 100;
 
 export const closeAnswerSchema = z.object({
-  closed: z.array(z.string()).readonly().describe('The fingerprints of the closed alerts.'),
+  closed: stringList.describe('The fingerprints of the closed alerts.'),
   notClosed: z
     .array(
       z.object({

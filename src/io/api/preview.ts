@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { REFERRED_KINDS, type ReferredKind } from '../../commands/config/definitions.ts';
 import { readingsSchema } from './history.ts';
 import { json, type Operations } from './operation.ts';
-import { labels, optionalTime, time } from './common-schemas.ts';
+import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 
 /** The path of the preview, relative to the root of the API. */
 export const PREVIEW_PATH = '/preview';
@@ -62,13 +62,11 @@ export const previewSchema = z.object({
     ),
 });
 
-const names = z.array(z.string()).readonly();
-
 const plotSchema = z
   .object({
     instances: z.number().describe('How many instances the check had in the range.'),
-    fired: names.describe('The names of the plotted instances that fired.'),
-    series: names.describe('The first 6 series that the plotted instances read.'),
+    fired: stringList.describe('The names of the plotted instances that fired.'),
+    series: stringList.describe('The first 6 series that the plotted instances read.'),
     values: z
       .array(readingsSchema)
       .readonly()

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { unrecoveredSchema } from './stories.ts';
 import { noiseRow } from './noise.ts';
-import { labels, optionalTime, time } from './common-schemas.ts';
+import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 
 /** A change of a definition, as listed in reports and in the history of configurations. */
 export const definitionChangeSchema = z.object({
@@ -13,15 +13,13 @@ export const definitionChangeSchema = z.object({
   kind: z.string(),
   name: z.string(),
   change: z.string().describe('As in the event `definition` of the timeline.'),
-  changes: z.array(z.string()).readonly(),
+  changes: stringList,
 });
 
 const span = z.object({
   from: optionalTime,
   to: optionalTime.describe('Null if it lasted beyond the end of the range.'),
 });
-
-const fingerprints = z.array(z.string()).readonly();
 
 export const reportSchema = z.object({
   schema: z.literal('tocsin.report/1'),
@@ -58,11 +56,10 @@ export const reportSchema = z.object({
       at: time,
       by: z.string(),
       origin: z.string(),
-      changes: z.array(z.string()).readonly(),
-      diff: z
-        .array(z.string())
-        .readonly()
-        .describe('The difference between the old and the new file, without secrets.'),
+      changes: stringList,
+      diff: stringList.describe(
+        'The difference between the old and the new file, without secrets.',
+      ),
     }),
   ),
   definitions: z
@@ -76,7 +73,7 @@ export const reportSchema = z.object({
   silences: z.array(
     span.extend({
       id: z.string(),
-      matchers: z.array(z.string()).readonly(),
+      matchers: stringList,
       createdBy: z.string(),
       comment: z.string(),
       ending: z
@@ -92,12 +89,12 @@ export const reportSchema = z.object({
       pending: z.array(span),
       firing: z.array(
         span.extend({
-          replaces: fingerprints
+          replaces: stringList
             .optional()
             .describe(
               'The alerts that this alert replaced after an edit or a rise of the severity.',
             ),
-          replacedBy: fingerprints
+          replacedBy: stringList
             .optional()
             .describe(
               'The successors of the alert, if an edit or a rise of the severity ended it.',
@@ -115,8 +112,8 @@ export const reportSchema = z.object({
         integration: z.string(),
         receiver: z.string(),
         reason: z.string(),
-        firing: fingerprints,
-        resolved: fingerprints,
+        firing: stringList,
+        resolved: stringList,
         index: z.number(),
         decidedAt: optionalTime,
         attempts: z.array(z.object({ at: time, result: z.string(), detail: z.string() })),
@@ -158,18 +155,15 @@ export const reportSchema = z.object({
           'page',
           'close',
         ]),
-        people: z
-          .array(z.string())
-          .readonly()
-          .describe('The author, or the people and receivers that a step has tried.'),
-        reached: z
-          .array(z.string())
-          .readonly()
+        people: stringList.describe(
+          'The author, or the people and receivers that a step has tried.',
+        ),
+        reached: stringList
           .optional()
           .describe(
             'The people and receivers that a step has reached with a confirmed delivery. Absent if there are none.',
           ),
-        alerts: fingerprints.describe('At most 100.'),
+        alerts: stringList.describe('At most 100.'),
         moreAlerts: z
           .number()
           .optional()
@@ -185,7 +179,7 @@ export const reportSchema = z.object({
       receiver: z.string(),
       cause: z.string(),
       why: z.string(),
-      alerts: fingerprints,
+      alerts: stringList,
       index: z.number(),
       from: time,
       until: time,
@@ -240,9 +234,7 @@ export const reportSchema = z.object({
     .nullable()
     .describe('Notifications with and without each change; null without `--what-if`.'),
   noise: z.array(noiseRow).describe('The noise statistics, by `alertname`.'),
-  omissions: z
-    .array(z.string())
-    .readonly()
+  omissions: stringList
     .optional()
     .describe('One sentence for each list that has reached its limit. Absent if none has.'),
   proof: z

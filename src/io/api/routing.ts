@@ -2,13 +2,12 @@
 
 import { z } from 'zod';
 import { failingIntegrationSchema } from './alert-details.ts';
-import { labels, time } from './common-schemas.ts';
+import { labels, stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
 
 /** The most routes that `GET /routing` lists, because a page shows all of them. `count` tells if there are more. */
 export const ROUTES_LISTED_MAX = 2_000;
 
-const names = z.array(z.string()).readonly();
 const owner = z.enum(['file', 'api']);
 
 const matcherSchema = z.object({
@@ -26,7 +25,7 @@ const routeSchema = z.object({
     .describe(
       'The check, heartbeat or intake whose `routes` have this route. Null in the routing tree.',
     ),
-  isOfIntake: z.literal(true).optional().describe('Present if `ownRouteOf` names an intake.'),
+  isOfIntake: trueOrAbsent.describe('Present if `ownRouteOf` names an intake.'),
   subscription: z
     .string()
     .optional()
@@ -35,12 +34,12 @@ const routeSchema = z.object({
   continue: z.boolean(),
   receiver: z.string(),
   escalation: z.string().nullable().describe('The policy, even if it is inherited.'),
-  groupBy: names.describe('The names of labels, or `...` for all labels.'),
+  groupBy: stringList.describe('The names of labels, or `...` for all labels.'),
   groupWaitMs: z.number(),
   groupIntervalMs: z.number(),
   repeatIntervalMs: z.number(),
-  muteTimeIntervals: names,
-  activeTimeIntervals: names,
+  muteTimeIntervals: stringList,
+  activeTimeIntervals: stringList,
 });
 
 export type ListedRoute = z.infer<typeof routeSchema>;
@@ -49,7 +48,7 @@ const recipientSchema = z.object({
   name: z.string(),
   owner,
   isPerson: z.boolean(),
-  integrations: names.describe('The type of each channel.'),
+  integrations: stringList.describe('The type of each channel.'),
   failing: z.array(failingIntegrationSchema).readonly(),
 });
 
@@ -61,8 +60,8 @@ const policySchema = z.object({
   steps: z
     .array(
       z.object({
-        notify: names.describe('The schedules, people and receivers that the step names.'),
-        recipients: names.describe('The people and receivers that the step would notify now.'),
+        notify: stringList.describe('The schedules, people and receivers that the step names.'),
+        recipients: stringList.describe('The people and receivers that the step would notify now.'),
         waitMs: z.number().nullable().describe('Null means the `repeat_interval` of the route.'),
       }),
     )
@@ -127,21 +126,23 @@ const subscriptionPreviewSchema = z.object({
         firedAt: time.describe('When the alert last began to fire.'),
         isFiring: z.boolean(),
         isMuted: z.boolean().describe('Whether a time interval of the subscription muted it then.'),
-        paged: names.describe('Whom the policy would have paged first.'),
+        paged: stringList.describe('Whom the policy would have paged first.'),
       }),
     )
     .describe('The newest of the matching alerts.'),
   paged: z
     .array(z.object({ name: z.string(), alerts: z.number() }))
     .describe('Who would have been paged first, and for how many alerts.'),
-  pagedNow: names.describe('Whom the policy would page first now.'),
+  pagedNow: stringList.describe('Whom the policy would page first now.'),
   losses: z
     .array(z.string())
     .describe(
       'For an edit of a saved subscription: sentences that say which firing alerts would lose their policy or receiver.',
     ),
-  alwaysFiring: names.describe('The names of matching alerts that always fire, such as Watchdog.'),
-  ownRouted: names.describe(
+  alwaysFiring: stringList.describe(
+    'The names of matching alerts that always fire, such as Watchdog.',
+  ),
+  ownRouted: stringList.describe(
     'The checks, heartbeats and intakes whose alerts match, but have own routes that replace the routing tree.',
   ),
   labels: z
@@ -171,8 +172,8 @@ const subscriptionPreviewSchema = z.object({
       }),
     )
     .describe('The other policies that matching alerts can page.'),
-  warnings: names.describe('The warnings that saving would give.'),
-  unknown: names.describe('The parts of the last 24 hours that could not be read.'),
+  warnings: stringList.describe('The warnings that saving would give.'),
+  unknown: stringList.describe('The parts of the last 24 hours that could not be read.'),
 });
 
 export type SubscriptionPreview = z.infer<typeof subscriptionPreviewSchema>;

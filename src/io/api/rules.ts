@@ -2,18 +2,15 @@
 
 import { z } from 'zod';
 import { inQuery, json, type Operations } from './operation.ts';
-import { labels, time } from './common-schemas.ts';
+import { labels, time, trueOrAbsent } from './common-schemas.ts';
 
 const seconds = z.number().describe('In seconds.');
 const lastEvaluation = time.describe(
   'The time of the last evaluation. Until the first evaluation, it is a time in the year 1.',
 );
-const stale = z
-  .literal(true)
-  .optional()
-  .describe(
-    'Present if the rule has had no result for four intervals, so that nothing confirms its alerts.',
-  );
+const stale = trueOrAbsent.describe(
+  'Present if the rule has had no result for four intervals, so that nothing confirms its alerts.',
+);
 
 const ruleAlertSchema = z.object({
   labels: labels.describe('The labels of the alert, including the external labels.'),

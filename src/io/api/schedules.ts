@@ -2,16 +2,13 @@
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
-import { optionalTime, time } from './common-schemas.ts';
+import { optionalTime, stringList, time } from './common-schemas.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
 const person = z.string().nullable().describe('The first person on call, or null if nobody is.');
-const people = z
-  .array(z.string())
-  .readonly()
-  .describe(
-    'Everybody on call. The list has several people if they share a turn or an override, or if their rotations are on call together.',
-  );
+const people = stringList.describe(
+  'Everybody on call. The list has several people if they share a turn or an override, or if their rotations are on call together.',
+);
 
 export const onCallNowSchema = z.object({
   name: z.string(),
@@ -40,9 +37,7 @@ export const postedOverrideSchema = z.object({
     .string()
     .optional()
     .describe('The person to put on call. Give either `person` or `people`.'),
-  people: z
-    .array(z.string())
-    .readonly()
+  people: stringList
     .optional()
     .describe('Up to 256 people to put on call together. An empty list puts nobody on call.'),
   startsAt: time.nullish().describe('Default: now.'),
@@ -56,9 +51,7 @@ export type PostedOverride = z.infer<typeof postedOverrideSchema>;
 export const overrideIdSchema = z.object({ id: z.string() });
 
 export const addedOverrideSchema = overrideIdSchema.extend({
-  warnings: z
-    .array(z.string())
-    .readonly()
+  warnings: stringList
     .optional()
     .describe(
       'Present if the override leaves fewer people on call, puts a person on call in two steps of one policy, or changes a schedule that no policy in use names.',
@@ -70,13 +63,8 @@ export type AddedOverride = z.infer<typeof addedOverrideSchema>;
 const overrideSchema = z.object({
   id: z.string(),
   person: z.string().describe('The first of `people`, or an empty string.'),
-  people: z
-    .array(z.string())
-    .readonly()
-    .describe('The people of the override. Empty if it puts nobody on call.'),
-  missingPeople: z
-    .array(z.string())
-    .readonly()
+  people: stringList.describe('The people of the override. Empty if it puts nobody on call.'),
+  missingPeople: stringList
     .optional()
     .describe(
       'The people of the override who are no longer in the configuration. Absent if there are none.',
@@ -102,7 +90,7 @@ const scheduleSchema = onCallNowSchema.extend({
     .object({ person: z.string(), people, startsAt: time, endsAt: optionalTime })
     .nullable()
     .describe('The first people on call from `until` on; null if none within 400 days.'),
-  people: z.array(z.string()).readonly().describe('The people in the rotations of the schedule.'),
+  people: stringList.describe('The people in the rotations of the schedule.'),
   peopleOnCall: people,
   overrides: z
     .array(overrideSchema)
@@ -114,11 +102,9 @@ export type ScheduleDetails = z.infer<typeof scheduleSchema>;
 
 export const onCallSchema = z.object({
   now: time,
-  people: z.array(z.string()).readonly().describe('All people whom an override can name.'),
+  people: stringList.describe('All people whom an override can name.'),
   schedules: z.array(scheduleSchema).readonly(),
-  pagedFirst: z
-    .array(z.string())
-    .readonly()
+  pagedFirst: stringList
     .optional()
     .describe('The schedules that the first step of a policy notifies. Absent if there are none.'),
 });

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 import { matcherSchema, silenceSchema } from './alertmanager.ts';
-import { labels, optionalTime, time } from './common-schemas.ts';
+import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 
 const withheldSchema = z.object({
   alerts: z.number().describe('The number of alerts that the silence has muted so far.'),
@@ -39,8 +39,8 @@ const matchedAlertSchema = z.object({
   fingerprint: z.string(),
   labels,
   startsAt: time,
-  receivers: z.array(z.string()).readonly(),
-  silencedBy: z.array(z.string()).readonly().describe('The silences that already mute this alert.'),
+  receivers: stringList,
+  silencedBy: stringList.describe('The silences that already mute this alert.'),
 });
 
 export type MatchedAlert = z.infer<typeof matchedAlertSchema>;

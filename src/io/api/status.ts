@@ -5,7 +5,7 @@ import { DEFINITION_KINDS } from '../../commands/config/definitions.ts';
 import { failingIntegrationSchema } from './alert-details.ts';
 import { AT_ANY_TIME, json, type Operations } from './operation.ts';
 import { sendersSchema } from './senders.ts';
-import { optionalTime } from './common-schemas.ts';
+import { optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 const roleSchema = z.enum(['follower', 'candidate', 'leader', 'learner']);
@@ -20,10 +20,9 @@ const fitnessSchema = z.object({
     .number()
     .nullable()
     .describe('The number of file descriptors that the member may still open.'),
-  unreachable: z
-    .array(z.string())
-    .readonly()
-    .describe('The keys of the channels to which the member recently failed to connect.'),
+  unreachable: stringList.describe(
+    'The keys of the channels to which the member recently failed to connect.',
+  ),
   ageMs: z.number().describe('Milliseconds since the member reported this.'),
 });
 
@@ -90,7 +89,7 @@ const failingListSchema = z.object({
 
 const namesSchema = z.object({
   count: z.number(),
-  names: z.array(z.string()).readonly().describe('The first 10.'),
+  names: stringList.describe('The first 10.'),
 });
 
 const reachingNobodySchema = z.object({
@@ -108,12 +107,9 @@ const reachingNobodySchema = z.object({
     .describe(
       'Present if nobody is on call in any step of the policy. It names the first schedule that the policy pages.',
     ),
-  matchesNoSubscription: z
-    .literal(true)
-    .optional()
-    .describe(
-      'Present if there are subscriptions, but none of them matches the most urgent alert.',
-    ),
+  matchesNoSubscription: trueOrAbsent.describe(
+    'Present if there are subscriptions, but none of them matches the most urgent alert.',
+  ),
   source: z
     .object({ kind: z.enum(['checks', 'heartbeats', 'intakes']), name: z.string() })
     .nullable()
@@ -258,9 +254,7 @@ const failedReloadSchema = z.object({
   result: z
     .enum(['refused', 'unconfirmed'])
     .describe('`unconfirmed` means that the reload may still be applied.'),
-  problems: z
-    .array(z.string())
-    .readonly()
+  problems: stringList
     .nullable()
     .describe(
       'The first 20 problems. Null unless the client has the scope `admin`, because they may quote a secret.',
@@ -357,7 +351,7 @@ export const nodeStatusSchema = z.object({
   snapshotRoot: z.string().describe('Hex SHA-256 of the state at snapshotIndex.'),
   configIndex: z.number().nullable().describe('Log index of the configuration that is applied.'),
   shard: z
-    .object({ name: z.string(), of: z.array(z.string()).readonly() })
+    .object({ name: z.string(), of: stringList })
     .optional()
     .describe('`shard` of the configuration; absent without it.'),
   failedReload: failedReloadSchema.nullable().describe('The first item of `failedReloads`.'),

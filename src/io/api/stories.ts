@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { evaluationSchema } from './evaluations.ts';
 import { explanationSchema } from './notifications.ts';
-import { labels, optionalTime, time } from './common-schemas.ts';
+import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
 
 /** How an alert has ended without a recovery. It has `ended` after a change of the configuration, or with its forgotten series. */
 export const unrecoveredSchema = z.enum(['closed', 'expired', 'ended']);
@@ -109,9 +109,7 @@ const storySchema = z.object({
   ),
   lastFiredAt: optionalTime,
   resolvedAt: optionalTime.describe('When the alert last resolved. Null while it fires.'),
-  replacedBy: z
-    .array(z.string())
-    .readonly()
+  replacedBy: stringList
     .optional()
     .describe(
       'The fingerprints of the successors, if an edit or a rise of the severity ended the alert last.',
@@ -119,10 +117,9 @@ const storySchema = z.object({
   unrecovered: unrecoveredSchema
     .optional()
     .describe('Present if the alert last ended within the range, and without a recovery.'),
-  hasRisen: z
-    .literal(true)
-    .optional()
-    .describe('Present if the sender of an intake has replaced the alert by raising its severity.'),
+  hasRisen: trueOrAbsent.describe(
+    'Present if the sender of an intake has replaced the alert by raising its severity.',
+  ),
   intakeText: z
     .string()
     .optional()
@@ -162,10 +159,9 @@ const storySchema = z.object({
     .describe(
       'For an expression check, the values at the end of the range, if the alert did not fire within it or is pending again.',
     ),
-  receivers: z
-    .array(z.string())
-    .readonly()
-    .describe('The receivers to which the alert is routed at the end of the range.'),
+  receivers: stringList.describe(
+    'The receivers to which the alert is routed at the end of the range.',
+  ),
   lines: z.array(storyLineSchema).readonly(),
   whyNot: z
     .object({
@@ -210,11 +206,10 @@ export const storiesSchema = z.object({
     .describe('If no alert was found: the checks with that name at the end of the range.'),
   hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
   more: z.number().describe('The number of further matching alerts that are left out.'),
-  unknown: z.array(z.string()).readonly().describe('Parts of the range that are not known.'),
-  hasEarlier: z
-    .literal(true)
-    .optional()
-    .describe('Present if `days` has left out earlier days on which the alert occurs.'),
+  unknown: stringList.describe('Parts of the range that are not known.'),
+  hasEarlier: trueOrAbsent.describe(
+    'Present if `days` has left out earlier days on which the alert occurs.',
+  ),
 });
 
 export type Stories = z.infer<typeof storiesSchema>;

@@ -1,7 +1,7 @@
 /** The API schemas for people and receivers that have a channel through which no message can get. */
 
 import { z } from 'zod';
-import { optionalTime } from './common-schemas.ts';
+import { optionalTime, stringList } from './common-schemas.ts';
 
 export const unreachableSchema = z.object({
   name: z.string().describe('The name of the person or receiver.'),
@@ -22,10 +22,9 @@ export const unreachableSchema = z.object({
     )
     .readonly()
     .describe('One item for each obstacle of each channel.'),
-  otherChannels: z
-    .array(z.string())
-    .readonly()
-    .describe('The keys of the channels that take urgent pages, and have no known problem.'),
+  otherChannels: stringList.describe(
+    'The keys of the channels that take urgent pages, and have no known problem.',
+  ),
   schedules: z
     .array(
       z.object({

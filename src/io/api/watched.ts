@@ -6,7 +6,7 @@ import { evaluationSchema } from './evaluations.ts';
 import { pendingSchema } from './notifications.ts';
 import { inQuery, json, limitParameter, required, type Operations } from './operation.ts';
 import { attentionSchema } from './status.ts';
-import { optionalTime } from './common-schemas.ts';
+import { optionalTime, stringList } from './common-schemas.ts';
 
 const numbers = z.array(z.number()).readonly();
 
@@ -42,12 +42,12 @@ export type InstancesAnswer = z.infer<typeof instancesSchema>;
 
 export const seriesSearchSchema = z.object({
   count: z.number().describe('The total number of series that match.'),
-  series: z.array(z.string()).readonly().describe('The first matching series, sorted by name.'),
+  series: stringList.describe('The first matching series, sorted by name.'),
   watchedBy: z
-    .array(z.array(z.string()).readonly())
+    .array(stringList)
     .readonly()
     .describe('For each item of `series`, the names of up to 10 checks that match it.'),
-  nearest: z.array(z.string()).readonly().describe('Similar names, if none matches.'),
+  nearest: stringList.describe('Similar names, if none matches.'),
 });
 
 export type SeriesSearchAnswer = z.infer<typeof seriesSearchSchema>;
