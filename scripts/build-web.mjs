@@ -37,7 +37,7 @@ const SHARED_CHUNK = {
  */
 const HELPERS_CHUNK = {
   name: 'helpers',
-  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/].*|views[\\/]definitions[\\/]\w+)\.ts$/,
+  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/].*|views[\\/]definitions[\\/]\w+)\.ts$|[\\/]components[\\/](?:name-link|options)\.tsx$/,
   minShareCount: 2,
 };
 

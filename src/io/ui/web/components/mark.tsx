@@ -13,7 +13,7 @@ export const SEVERITY_ICONS: Readonly<Record<Tone, IconName>> = {
   calm: 'dot',
 };
 
-interface MarkProps {
+export interface MarkProps {
   readonly tone: Tone;
   readonly icon: IconName;
   readonly children: string;

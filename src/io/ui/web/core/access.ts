@@ -9,23 +9,21 @@ import { read } from './request.ts';
 
 type Scope = AccessAnswer['scopes'][number];
 
-const known = signal<AccessAnswer | null>(null);
-
 /** The user's identity and scopes, according to the server. Null until the first answer. */
-export const access = known;
+export const access = signal<AccessAnswer | null>(null);
 
 /**
  * Returns the author of a signed-in user's acknowledgements: the user's person, or else the user's name. Returns null
  * unless the user has signed in with the provider or through a proxy.
  */
 export function signedInName(): string | null {
-  const { value } = known;
+  const { value } = access;
   return value?.signedIn === undefined ? null : (value.signedIn.person ?? value.actor.name);
 }
 
 /** Fetches the user's permissions. If the request fails, the previous value is kept. */
 export async function loadAccess(): Promise<void> {
-  known.value = await read<AccessAnswer>('tocsin/v1/access').catch(() => known.peek());
+  access.value = await read<AccessAnswer>('tocsin/v1/access').catch(() => access.peek());
 }
 
 /**
@@ -33,7 +31,7 @@ export async function loadAccess(): Promise<void> {
  * yet.
  */
 export function missingScopeMessage(scope: Scope | undefined): string | null {
-  const { value } = known;
+  const { value } = access;
   if (scope === undefined || value === null || value.scopes.includes(scope)) return null;
   const { kind, name } = value.actor;
   return `This needs the scope ${scope}, which ${kind} ${name} does not have.`;

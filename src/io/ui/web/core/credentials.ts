@@ -27,21 +27,17 @@ let token: string | null = stores().reduce<string | null>(
   null,
 );
 
-const state = signal<'good' | 'missing' | 'refused' | 'ended'>(
-  token === null && wasRefused() ? 'missing' : 'good',
-);
-
 /**
  * The state of the credentials. `missing` means that the server requires credentials and there is no token. `refused`
  * means that the server rejected the token. `ended` means that a proxy in front of the server wants the user to sign in
  * again.
  */
-export const credentials = state;
-
-const reason = signal<string | null>(null);
+export const credentials = signal<'good' | 'missing' | 'refused' | 'ended'>(
+  token === null && wasRefused() ? 'missing' : 'good',
+);
 
 /** The server's message if it knew the user but denied access. Null if it did not recognize the credentials. */
-export const refusal = reason;
+export const refusal = signal<string | null>(null);
 
 /**
  * Returns whether the page itself was served with status 401. The server does that when it requires credentials, so
@@ -70,7 +66,7 @@ export function signIn(next: string, isKept: boolean): void {
   } catch {
     // Storage is unavailable, so the token lasts only while the page is open.
   }
-  state.value = 'good';
+  credentials.value = 'good';
 }
 
 /**
@@ -81,16 +77,16 @@ export function signIn(next: string, isKept: boolean): void {
  * credentials; it may concern a token that was already forgotten or replaced.
  */
 export function refuse(sent: AuthHeaders, why: string | null = null): void {
-  if (state.peek() !== 'good' || sent.Authorization !== authorization().Authorization) return;
+  if (credentials.peek() !== 'good' || sent.Authorization !== authorization().Authorization) return;
   const next = token === null ? 'missing' : 'refused';
   forget();
-  reason.value = why;
-  state.value = next;
+  refusal.value = why;
+  credentials.value = next;
 }
 
 /** Records that the user's session at a proxy has ended. The token is kept, because the server has not rejected it. */
 export function noteEndedSession(): void {
-  state.value = 'ended';
+  credentials.value = 'ended';
 }
 
 /** Forgets the token, and reloads the page to remove the user's data from it. */

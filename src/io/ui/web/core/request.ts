@@ -14,10 +14,8 @@ const TIMEOUT_MS = 15_000;
 /** The timeout for requests about the past. They take longer, because the server computes the answer from the log. */
 const PAST_TIMEOUT_MS = 120_000;
 
-const answers = signal(false);
-
 /** Whether the page has data to show: the server has answered it, and the user's access has not ended since. */
-export const hasAnswered = answers;
+export const hasAnswered = signal(false);
 
 export const EVENTS_PATH = 'tocsin/v1/events';
 
@@ -118,7 +116,7 @@ export async function fetchResponse(
     throw new RequestError(0, 'The server does not answer.');
   });
   if (response.ok) {
-    answers.value = true;
+    hasAnswered.value = true;
     return response;
   }
   const since = Date.parse(response.headers.get('Tocsin-Earliest') ?? '');
@@ -131,10 +129,10 @@ export async function fetchResponse(
   const message = own ?? `The server answered with status ${response.status}.`;
   if (response.status === 401) refuse(authHeaders);
   // If the user may not even read, ask for another token. A page that shows only errors would be useless.
-  if (response.status === 403 && !answers.peek()) refuse(authHeaders, message);
+  if (response.status === 403 && !hasAnswered.peek()) refuse(authHeaders, message);
   // The event stream needs only the scope `read`. A user who has lost that scope is no longer shown any data.
   else if (response.status === 403 && path.startsWith(EVENTS_PATH)) {
-    answers.value = false;
+    hasAnswered.value = false;
     refuse(authHeaders, `Your access has ended. ${message}`);
   }
   throw new RequestError(response.status, message);

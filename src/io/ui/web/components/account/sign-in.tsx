@@ -12,6 +12,7 @@ import { hash } from '../../core/router.ts';
 import { Button, ButtonLink } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { Icon } from '../icon.tsx';
+import { submitWith } from '../submit.ts';
 
 const WORDS = {
   missing: 'This server asks who you are.',
@@ -107,10 +108,7 @@ function TokenForm({ isPrimary }: { readonly isPrimary: boolean }) {
   return (
     <form
       class="token-form"
-      onSubmit={(event) => {
-        event.preventDefault();
-        if (token.trim() !== '') signIn(token.trim(), isKept);
-      }}
+      onSubmit={submitWith(() => token.trim() !== '' && signIn(token.trim(), isKept))}
     >
       <label class="field">
         <span>{isPrimary ? 'Token' : 'Or use a token'}</span>

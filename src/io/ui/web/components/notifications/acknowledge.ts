@@ -1,12 +1,10 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
 import type { AckAnswer, AckRequest } from '../../../../api/acks.ts';
-import { missingScopeMessage } from '../../core/access.ts';
-import { messageOf } from '../../core/data.ts';
-import { pastPoint } from '../../core/past.ts';
 import { RequestError, send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
+import { showError } from '../show-error.ts';
 import { readTitle } from './read-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
@@ -23,28 +21,13 @@ type Terms = Omit<AckRequest, 'alerts' | 'filter' | 'take'>;
  */
 export type AckAction = 'add' | 'edit' | 'replace' | 'take';
 
-/**
- * Returns whether the user may change acknowledgements, and shows the reason if not. Keyboard shortcuts need this
- * check; buttons have their own.
- */
-export function mayAcknowledge(): boolean {
-  const why =
-    pastPoint === null ? missingScopeMessage('silence') : 'Nothing can be changed in the past.';
-  if (why !== null) showMessage(why, { isProblem: true });
-  return why === null;
-}
-
 /** Acknowledges alerts in the user's name. Without a duration in `terms`, the server's default applies. */
 export function acknowledge(
   alerts: readonly string[],
   action: AckAction = 'add',
   terms: Terms = {},
 ): void {
-  withAuthor((author) =>
-    postAcks(alerts, { ...terms, author }, action).catch((error) =>
-      showMessage(messageOf(error), { isProblem: true }),
-    ),
-  );
+  withAuthor((author) => postAcks(alerts, { ...terms, author }, action).catch(showError));
 }
 
 /** Acknowledges alerts and shows the result. Rejects with a `RequestError`. */
@@ -97,7 +80,7 @@ export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
     showMessage(`No longer acknowledged: ${await titleOfAcks(acks)}.`);
   } catch (error) {
     left.length = 0;
-    showMessage(messageOf(error), { isProblem: true });
+    showError(error);
   }
 }
 

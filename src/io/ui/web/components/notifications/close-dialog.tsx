@@ -3,12 +3,12 @@
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import type { CloseAnswer } from '../../../../api/pages.ts';
 import { counted } from '../../core/counted.ts';
-import { messageOf } from '../../core/data.ts';
 import { closing } from '../../core/dialogs.ts';
 import { send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
+import { showError } from '../show-error.ts';
 import { titleOf } from './alert-title.ts';
 
 /** The most alerts that the dialog names. More would push its buttons off a phone. */
@@ -71,6 +71,6 @@ async function close(all: readonly AlertAnswer[], author: string): Promise<void>
       isProblem: left > 0,
     });
   } catch (error) {
-    showMessage(messageOf(error), { isProblem: true });
+    showError(error);
   }
 }

@@ -3,7 +3,27 @@
 import type { NotificationAnswer } from '../../../../api/notifications.ts';
 import { counted } from '../../core/counted.ts';
 import { momentText } from '../../core/days.ts';
-import { Mark } from '../mark.tsx';
+import { Mark, type MarkProps } from '../mark.tsx';
+
+const MARKS: Readonly<Record<NotificationAnswer['status'], MarkProps>> = {
+  delivered: { tone: 'good', icon: 'check', children: 'delivered' },
+  owed: { tone: 'warn', icon: 'pending', children: 'waiting' },
+  trying: { tone: 'info', icon: 'notifications', children: 'being sent' },
+  unconfirmed: {
+    tone: 'warn',
+    icon: 'question',
+    children: 'unconfirmed',
+    title: 'The service has accepted it, and has not reported that it reached somebody',
+  },
+  rejected: { tone: 'bad', icon: 'warning', children: 'refused' },
+  replaced: {
+    tone: 'calm',
+    icon: 'refresh',
+    children: 'replaced',
+    title:
+      'It was not delivered, and is no longer due. Usually a newer notification has taken its place',
+  },
+};
 
 export function DeliveryStatus({
   status,
@@ -20,52 +40,7 @@ export function DeliveryStatus({
       </Mark>
     );
   }
-  switch (status) {
-    case 'delivered':
-      return (
-        <Mark tone="good" icon="check">
-          delivered
-        </Mark>
-      );
-    case 'owed':
-      return (
-        <Mark tone="warn" icon="pending">
-          waiting
-        </Mark>
-      );
-    case 'trying':
-      return (
-        <Mark tone="info" icon="notifications">
-          being sent
-        </Mark>
-      );
-    case 'unconfirmed':
-      return (
-        <Mark
-          tone="warn"
-          icon="question"
-          title="The service has accepted it, and has not reported that it reached somebody"
-        >
-          unconfirmed
-        </Mark>
-      );
-    case 'rejected':
-      return (
-        <Mark tone="bad" icon="warning">
-          refused
-        </Mark>
-      );
-    case 'replaced':
-      return (
-        <Mark
-          tone="calm"
-          icon="refresh"
-          title="It was not delivered, and is no longer due. Usually a newer notification has taken its place"
-        >
-          replaced
-        </Mark>
-      );
-  }
+  return <Mark {...MARKS[status]} />;
 }
 
 /** Returns the reason of a notification, such as `escalation step 2 of ops, low urgency`. */

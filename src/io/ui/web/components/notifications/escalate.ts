@@ -2,10 +2,10 @@
 
 import type { EscalationAnswer } from '../../../../api/acks.ts';
 import { counted } from '../../core/counted.ts';
-import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
+import { showError } from '../show-error.ts';
 import { readTitle } from './read-title.ts';
 
 /** The maximum number of fingerprints that the server accepts in one request. */
@@ -27,7 +27,7 @@ export function escalate(alerts: readonly string[]): void {
       const rows = await send<EscalationAnswer[]>('POST', 'tocsin/v1/escalations/next', body);
       showMessage(escalatedText(await readTitle(alerts), rows ?? []));
     } catch (error) {
-      showMessage(messageOf(error), { isProblem: true });
+      showError(error);
     } finally {
       setTimeout(() => (isEscalating = false), DOUBLE_CLICK_MS);
     }
@@ -49,6 +49,6 @@ function escalatedText(subject: string, rows: readonly EscalationAnswer[]): stri
 export function closePage(fingerprint: string, to: string): void {
   send('DELETE', `tocsin/v1/pages/${fingerprint}`).then(
     () => showMessage(`The page to ${to} is closed.`),
-    (error) => showMessage(messageOf(error), { isProblem: true }),
+    showError,
   );
 }

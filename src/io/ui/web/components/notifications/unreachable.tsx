@@ -12,6 +12,7 @@ import { downConnections, unreachable, watchedLink } from '../../core/attention.
 import { channelName } from '../../core/integrations.ts';
 import { Icon } from '../icon.tsx';
 import { Mark } from '../mark.tsx';
+import { NameLink } from '../name-link.tsx';
 import './unreachable.css';
 
 /** The most people in one list of the warning above the alerts. */
@@ -147,7 +148,7 @@ function Names({ entries, words }: NamesProps) {
       {entries.slice(0, NAMED_MAX).map((entry, i) => (
         <span key={entry.name}>
           {i > 0 && ', '}
-          <NameLink entry={entry} />
+          <RecipientLink entry={entry} />
           {isOnCall(entry) && ' (on call)'}
         </span>
       ))}
@@ -164,12 +165,8 @@ function Names({ entries, words }: NamesProps) {
   );
 }
 
-function NameLink({ entry: { isPerson, name } }: { readonly entry: Unreachable }) {
-  return (
-    <a href={watchedLink(isPerson ? 'people' : 'receivers', name)}>
-      <bdi>{name}</bdi>
-    </a>
-  );
+function RecipientLink({ entry: { isPerson, name } }: { readonly entry: Unreachable }) {
+  return <NameLink kind={isPerson ? 'people' : 'receivers'} name={name} />;
 }
 
 /** Whether the refused credentials of these people also keep a connection for answers down. */
@@ -195,7 +192,7 @@ function Note({
       <div>
         <p>
           <strong>
-            <NameLink entry={entry} /> {extentText(entry)}.
+            <RecipientLink entry={entry} /> {extentText(entry)}.
           </strong>{' '}
           {othersText(entry)}
           {hasFix && duties !== '' && <bdi> On call {duties}.</bdi>}

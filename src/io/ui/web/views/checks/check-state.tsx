@@ -62,13 +62,10 @@ export function CheckMark(props: CheckMarkProps) {
   const { pending, unknown } = status;
   if (pending > 0) return <InstanceMark state="pending" />;
   if (unknown === undefined) return <InstanceMark state="ok" />;
-  return hasNoValue(status) ? (
+  const cause = unknown.cause === 'no-value' ? 'no value' : 'not evaluated';
+  return (
     <Mark tone="warn" icon="question">
-      {unknown.cause === 'no-value' ? 'no value' : 'not evaluated'}
-    </Mark>
-  ) : (
-    <Mark tone="warn" icon="question">
-      partly unknown
+      {hasNoValue(status) ? cause : 'partly unknown'}
     </Mark>
   );
 }

@@ -4,7 +4,7 @@
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
-import { Mark } from '../../components/mark.tsx';
+import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
 import { now } from '../../core/time.ts';
@@ -73,29 +73,20 @@ export function Heartbeats({ query }: TabProps) {
   );
 }
 
+const MARKS: Readonly<Record<Heartbeat['status']['state'] | 'late', MarkProps>> = {
+  down: { tone: 'bad', icon: 'firing', children: 'down' },
+  late: { tone: 'warn', icon: 'pending', children: 'late' },
+  new: { tone: 'calm', icon: 'question', children: 'new' },
+  up: { tone: 'good', icon: 'check', children: 'up' },
+};
+
 function Line(heartbeat: Heartbeat) {
   const { dueAt, firesAt = null, lastPingAt, reason, startedAt = null, state } = heartbeat.status;
   const late = isLate(heartbeat, now.value);
   return (
     <>
       <span class="lead">
-        {state === 'down' ? (
-          <Mark tone="bad" icon="firing">
-            down
-          </Mark>
-        ) : late ? (
-          <Mark tone="warn" icon="pending">
-            late
-          </Mark>
-        ) : state === 'new' ? (
-          <Mark tone="calm" icon="question">
-            new
-          </Mark>
-        ) : (
-          <Mark tone="good" icon="check">
-            up
-          </Mark>
-        )}
+        <Mark {...MARKS[late ? 'late' : state]} />
       </span>
       <span class="subject">
         <span>

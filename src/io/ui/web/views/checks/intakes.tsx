@@ -4,8 +4,8 @@ import { useEffect } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
+import { NameLink } from '../../components/name-link.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
 import { nounOf } from '../../core/nouns.ts';
 import { linkTo } from '../../core/router.ts';
@@ -158,10 +158,7 @@ function Details(intake: Intake) {
           <Fact name="notifies">
             {notified.map((each) => (
               <p key={`${each.kind} ${each.name}`}>
-                the {nounOf(each.kind)}{' '}
-                <a href={watchedLink(each.kind, each.name)}>
-                  <bdi>{each.name}</bdi>
-                </a>
+                the {nounOf(each.kind)} <NameLink {...each} />
               </p>
             ))}
             {notified.length === 0 && (

@@ -4,10 +4,10 @@ import { useState } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
-import { Mark } from '../../components/mark.tsx';
+import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
+import { showError } from '../../components/show-error.ts';
 import { Table, type Column } from '../../components/table.tsx';
-import { messageOf } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { spanText } from '../../core/time.ts';
 
@@ -35,7 +35,7 @@ export function Members({ onChanged, status }: MembersProps) {
       else await send('DELETE', `tocsin/v1/members/${encodeURIComponent(nodeId)}`);
       showMessage(kind === 'lead' ? `${name} leads now.` : `${name} is removed.`);
     } catch (error) {
-      showMessage(messageOf(error), { isProblem: true });
+      showError(error);
     }
     onChanged();
   };
@@ -176,6 +176,13 @@ function remainderText(rest: readonly Member[]): string {
     : `${remain} If one ${which} fails, nobody is notified.`;
 }
 
+const ROLE_MARKS: Readonly<Record<Member['role'], MarkProps>> = {
+  leader: { tone: 'info', icon: 'cluster', children: 'leader' },
+  follower: { tone: 'good', icon: 'check', children: 'follower' },
+  candidate: { tone: 'warn', icon: 'question', children: 'asks for votes' },
+  learner: { tone: 'warn', icon: 'pending', children: 'catching up' },
+};
+
 function Role({ health, role, silentMs }: Member) {
   if (health === 'down') {
     return (
@@ -191,32 +198,7 @@ function Role({ health, role, silentMs }: Member) {
       </Mark>
     );
   }
-  switch (role) {
-    case 'leader':
-      return (
-        <Mark tone="info" icon="cluster">
-          leader
-        </Mark>
-      );
-    case 'follower':
-      return (
-        <Mark tone="good" icon="check">
-          follower
-        </Mark>
-      );
-    case 'candidate':
-      return (
-        <Mark tone="warn" icon="question">
-          asks for votes
-        </Mark>
-      );
-    case 'learner':
-      return (
-        <Mark tone="warn" icon="pending">
-          catching up
-        </Mark>
-      );
-  }
+  return <Mark {...ROLE_MARKS[role]} />;
 }
 
 function Behind({ lag }: { readonly lag: number | null }) {

@@ -5,6 +5,7 @@ import type { MessageAnswer, NotificationAnswer } from '../../../../api/notifica
 import { answerText } from '../../../../lib/text/failure-text.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
+import { equalTo } from '../../components/matchers/equal-to.ts';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { DeliveryStatus, reasonText } from '../../components/notifications/delivery-status.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -84,9 +85,7 @@ function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
   // If there is only one alert, link to its page. A resolved alert is no longer in the list of alerts, but its page
   // still has its history.
   const [only, ...others] = [...firing, ...resolved];
-  const filters = Object.entries(groupLabels).map(
-    ([name, value]) => ({ name, operator: '=', value }) as const,
-  );
+  const filters = equalTo(groupLabels);
   return (
     <div class="details">
       <section>

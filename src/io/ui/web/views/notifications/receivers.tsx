@@ -9,9 +9,9 @@ import {
   failingNames,
   useDeliveries,
 } from '../definitions/list/channels.tsx';
-import { DefinitionList } from '../definitions/list/definition-list.tsx';
+import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import { EditButton, Owner } from '../definitions/list/definition.tsx';
-import { Entry, Row, type TabProps } from '../definitions/list/listing.tsx';
+import { Entry, type TabProps } from '../definitions/list/listing.tsx';
 import { channelsText, periodsOf, promisesOf } from '../definitions/sentences.ts';
 
 export function Receivers({ query }: TabProps) {
@@ -66,21 +66,11 @@ export function TimeIntervals({ query }: TabProps) {
     'A time interval says when a route, a subscription or a rotation is muted or active.';
   return (
     <DefinitionList kind="time_intervals" query={query} purpose={purpose}>
-      {(item) => {
-        const periods = periodsOf(item.definition);
-        return (
-          <Row
-            key={item.name}
-            id={item.name}
-            tools={<EditButton kind="time_intervals" {...item} />}
-          >
-            <h2>
-              <bdi>{item.name}</bdi> <Owner {...item} />
-            </h2>
-            <p>{periods.join('; ') || 'Never'}</p>
-          </Row>
-        );
-      }}
+      {(item) => (
+        <Row key={item.name} kind="time_intervals" item={item}>
+          <p>{periodsOf(item.definition).join('; ') || 'Never'}</p>
+        </Row>
+      )}
     </DefinitionList>
   );
 }

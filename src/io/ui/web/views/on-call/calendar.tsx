@@ -3,16 +3,15 @@
 import { computed } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
+import { mayChange } from '../../components/account/may-change.ts';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { missingScopeMessage } from '../../core/access.ts';
+import { showError } from '../../components/show-error.ts';
 import { serverUrl, withQuery } from '../../core/address.ts';
 import { authorization } from '../../core/credentials.ts';
-import { messageOf, useData } from '../../core/data.ts';
+import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
-import { pastPoint } from '../../core/past.ts';
 import { fetchResponse } from '../../core/request.ts';
 import { route, setQuery } from '../../core/router.ts';
 import { now, zoneName } from '../../core/time.ts';
@@ -69,10 +68,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
     if (isAsked && top > innerHeight * 0.7) heading.current?.scrollIntoView();
   }, [isAsked, value === null]);
   const edit = (next: Draft): void => {
-    const why =
-      pastPoint === null ? missingScopeMessage('silence') : 'Nothing can be changed in the past.';
-    if (why === null) setDraft(next);
-    else showMessage(why, { isProblem: true });
+    if (mayChange()) setDraft(next);
   };
   const editFreely = (): void => edit({ span: [present, startOf(daysAfter(today, 1))] });
   // The palette asks for the dialog, or for help with a swap, through this parameter.
@@ -220,6 +216,6 @@ async function downloadWithToken(event: Event, path: string, download: string): 
     Object.assign(document.createElement('a'), { href, download }).click();
     setTimeout(() => URL.revokeObjectURL(href), MINUTE_MS);
   } catch (error) {
-    showMessage(messageOf(error), { isProblem: true });
+    showError(error);
   }
 }

@@ -1,6 +1,8 @@
 /** Lists the running escalations, ordered by when their next step is due. */
 
 import type { EscalationAnswer } from '../../../../api/acks.ts';
+import { equalTo } from '../../components/matchers/equal-to.ts';
+import { NameLink } from '../../components/name-link.tsx';
 import { acknowledge } from '../../components/notifications/acknowledge.ts';
 import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import { Button } from '../../components/button.tsx';
@@ -8,14 +10,15 @@ import { escalate } from '../../components/notifications/escalate.ts';
 import { Labels } from '../../components/labels.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { alertName } from '../../components/notifications/alert-names.ts';
+import { showError } from '../../components/show-error.ts';
 import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
-import { messageOf, useData } from '../../core/data.ts';
-import { filterText, filtersText, type Filter } from '../../core/filters.ts';
+import { useData } from '../../core/data.ts';
+import { filtersText, filterText } from '../../core/filters.ts';
 import { read } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
-import { NameLink, PeopleLinks } from './names.tsx';
+import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
 interface EscalationsProps {
@@ -50,11 +53,7 @@ function Running({
   row,
 }: Pick<EscalationsProps, 'people'> & { readonly row: EscalationAnswer }) {
   const { escalation, groupLabels, nextAt, notified, round, step, tried, urgency } = row;
-  const filters = Object.entries(groupLabels).map(([name, value]): Filter => ({
-    name,
-    operator: '=',
-    value,
-  }));
+  const filters = equalTo(groupLabels);
   const filter = filtersText(filters);
   // The labels of an intake's incident are only the intake and an id, so its first alert has to name the problem.
   const [alert] =
@@ -111,6 +110,6 @@ async function withAlertsOf(
     if (alerts.length > 0) action(alerts);
     else showMessage('It has ended: somebody else was first, or its alerts are resolved or muted.');
   } catch (error) {
-    showMessage(messageOf(error), { isProblem: true });
+    showError(error);
   }
 }

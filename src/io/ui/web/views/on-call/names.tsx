@@ -1,7 +1,7 @@
 /** Shows the names of people and other recipients. */
 
 import { Fragment } from 'preact';
-import { watchedLink } from '../../core/attention.ts';
+import { NameLink } from '../../components/name-link.tsx';
 
 interface NamesProps {
   readonly people: readonly string[];
@@ -12,15 +12,6 @@ interface NamesProps {
 /** Shows the people of a shift as plain text, for a place that cannot have links, such as a button. */
 export function Names({ people, nobody = 'nobody' }: NamesProps) {
   return <bdi>{people.length === 0 ? nobody : people.join(', ')}</bdi>;
-}
-
-/** Links to the page of a person, or to another definition in its list. */
-export function NameLink({ kind, name }: { readonly kind: string; readonly name: string }) {
-  return (
-    <a href={watchedLink(kind, name)}>
-      <bdi>{name}</bdi>
-    </a>
-  );
 }
 
 interface PeopleLinksProps extends NamesProps {

@@ -4,7 +4,7 @@ import type { AddedOverride, ListedOverride, ScheduleDetails } from '../../../..
 import { Button } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
-import { messageOf } from '../../core/data.ts';
+import { showError } from '../../components/show-error.ts';
 import { send } from '../../core/request.ts';
 import { momentText } from '../../core/days.ts';
 import { namesText } from '../definitions/sentences.ts';
@@ -15,10 +15,6 @@ type NewOverride = Pick<ListedOverride, 'author' | 'comment' | 'endsAt' | 'peopl
 
 export function pathOf({ name }: ScheduleDetails): string {
   return `tocsin/v1/schedules/${encodeURIComponent(name)}`;
-}
-
-function showError(error: unknown): void {
-  showMessage(messageOf(error), { isProblem: true });
 }
 
 /** Says who is on call, such as `mia and raj are on call`. */

@@ -9,6 +9,7 @@ import { Help } from '../../components/help.tsx';
 import { closePage } from '../../components/notifications/escalate.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
+import { OptionGroup } from '../../components/options.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
@@ -85,17 +86,7 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
             <option value="">Choose…</option>
             {KINDS.map(([kind, title]) => {
               const names = targets.filter((each) => each.kind === kind).map(({ name }) => name);
-              return (
-                names.length > 0 && (
-                  <optgroup key={kind} label={title}>
-                    {names.map((name) => (
-                      <option key={name} value={name}>
-                        {name}
-                      </option>
-                    ))}
-                  </optgroup>
-                )
-              );
+              return <OptionGroup key={kind} label={title} names={names} />;
             })}
           </select>
         </label>

@@ -5,6 +5,7 @@ import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { ListedRoute, RoutingAnswer } from '../../../../api/routing.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
+import { NameLink } from '../../components/name-link.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { useData } from '../../core/data.ts';
 import { filterText } from '../../core/filters.ts';
@@ -12,12 +13,11 @@ import { nounOf } from '../../core/nouns.ts';
 import { recipientsOf } from '../../core/recipients.ts';
 import { linkTo } from '../../core/router.ts';
 import { editLink } from '../definitions/kinds.ts';
-import { DefinitionList } from '../definitions/list/definition-list.tsx';
-import { EditButton, Owner } from '../definitions/list/definition.tsx';
-import { Row, type TabProps } from '../definitions/list/listing.tsx';
+import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
+import type { TabProps } from '../definitions/list/listing.tsx';
 import { lengthText, mapsOf, policyRemarks, textsOf } from '../definitions/sentences.ts';
 import { useOnCall } from './data.ts';
-import { NameLink, PeopleLinks } from './names.tsx';
+import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
 export function Policies({ query }: TabProps) {
@@ -79,23 +79,13 @@ export function Policies({ query }: TabProps) {
     const { definition, name } = item;
     const steps = mapsOf(definition['steps']);
     const sources = (entries.get(name) ?? []).map(source);
-    const tools = (
-      <>
-        <ButtonLink
-          icon="plus"
-          needs="define"
-          href={editLink('subscriptions', { escalation: name })}
-        >
-          Send alerts to this policy
-        </ButtonLink>
-        <EditButton kind="escalations" {...item} />
-      </>
+    const subscribe = (
+      <ButtonLink icon="plus" needs="define" href={editLink('subscriptions', { escalation: name })}>
+        Send alerts to this policy
+      </ButtonLink>
     );
     return (
-      <Row key={name} id={name} tools={tools}>
-        <h2>
-          <bdi>{name}</bdi> <Owner {...item} />
-        </h2>
+      <Row key={name} kind="escalations" item={item} tools={subscribe}>
         <ol class="policy-steps">
           {steps.map(({ notify }, i) => (
             <li key={i}>

@@ -7,9 +7,8 @@ import { UnreachableOnCall } from '../../components/notifications/unreachable.ts
 import { watchedLink } from '../../core/attention.ts';
 import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
-import { DefinitionList } from '../definitions/list/definition-list.tsx';
-import { EditButton, Owner } from '../definitions/list/definition.tsx';
-import { Row, type TabProps } from '../definitions/list/listing.tsx';
+import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
+import type { TabProps } from '../definitions/list/listing.tsx';
 import { mapsOf, textsOf, turnsText } from '../definitions/sentences.ts';
 import type { Definition } from '../definitions/words.ts';
 import { useOnCall } from './data.ts';
@@ -29,19 +28,19 @@ export function Schedules({ query }: TabProps) {
       {(item) => {
         const { definition, name } = item;
         const state = states.find((each) => each.name === name);
-        const tools = (
-          <>
-            <ButtonLink icon="on-call" href={linkTo(['on-call', name])}>
-              Calendar
-            </ButtonLink>
-            <EditButton kind="schedules" {...item} />
-          </>
+        const calendar = (
+          <ButtonLink icon="on-call" href={linkTo(['on-call', name])}>
+            Calendar
+          </ButtonLink>
         );
         return (
-          <Row key={name} id={name} isBad={state?.person === null} tools={tools}>
-            <h2>
-              <bdi>{name}</bdi> <Owner {...item} />
-            </h2>
+          <Row
+            key={name}
+            kind="schedules"
+            item={item}
+            isBad={state?.person === null}
+            tools={calendar}
+          >
             {state !== undefined && (
               <p>
                 {state.person === null ? (

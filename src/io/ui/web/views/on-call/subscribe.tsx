@@ -12,6 +12,7 @@ import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';
+import { Options } from '../../components/options.tsx';
 import { withQuery } from '../../core/address.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
@@ -70,11 +71,7 @@ export function SubscribeDialog({ schedule, people, onClose }: SubscribeProps) {
             onChange={(event) => setPerson(event.currentTarget.value)}
           >
             <option value="">All people</option>
-            {[...new Set([...schedule.people, ...people])].map((name) => (
-              <option key={name} value={name}>
-                {name}
-              </option>
-            ))}
+            <Options names={[...new Set([...schedule.people, ...people])]} />
           </select>
         </label>
         <label class="field">

@@ -1,14 +1,13 @@
 /** The tab Subscriptions. Each row is a sentence that says which alerts go to whom. */
 
 import { Fragment } from 'preact';
+import { NameLink } from '../../components/name-link.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { linkTo } from '../../core/router.ts';
-import { DefinitionList } from '../definitions/list/definition-list.tsx';
-import { EditButton, Owner } from '../definitions/list/definition.tsx';
-import { Row, type TabProps } from '../definitions/list/listing.tsx';
+import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
+import type { TabProps } from '../definitions/list/listing.tsx';
 import { textsOf, timingText } from '../definitions/sentences.ts';
 import { textOf, type Definition } from '../definitions/words.ts';
-import { NameLink } from './names.tsx';
 
 export function Subscriptions({ query }: TabProps) {
   const purpose = (
@@ -22,10 +21,7 @@ export function Subscriptions({ query }: TabProps) {
   return (
     <DefinitionList kind="subscriptions" query={query} purpose={purpose}>
       {(item) => (
-        <Row key={item.name} id={item.name} tools={<EditButton kind="subscriptions" {...item} />}>
-          <h2>
-            <bdi>{item.name}</bdi> <Owner {...item} />
-          </h2>
+        <Row key={item.name} kind="subscriptions" item={item}>
           <Sentence subscription={item.definition} />
         </Row>
       )}

@@ -5,9 +5,11 @@ import type { AlertAnswer, SilenceAnswer } from '../../../../api/alertmanager.ts
 import type { DefinitionItem, DefinitionKind } from '../../../../api/definitions.ts';
 import type { PageList } from '../../../../api/pages.ts';
 import { waitingForAuthor } from '../../components/account/author.tsx';
+import { mayChange } from '../../components/account/may-change.ts';
 import type { IconName } from '../../components/icon.tsx';
+import { equalTo } from '../../components/matchers/equal-to.ts';
 import { showMessage } from '../../components/messages.tsx';
-import { acknowledge, mayAcknowledge } from '../../components/notifications/acknowledge.ts';
+import { acknowledge } from '../../components/notifications/acknowledge.ts';
 import { alertName } from '../../components/notifications/alert-names.ts';
 import { missingScopeMessage } from '../../core/access.ts';
 import { watchedLink } from '../../core/attention.ts';
@@ -131,9 +133,7 @@ export function furtherSearches(q: string): readonly Entry[] {
 }
 
 function filterOf(labels: Readonly<Record<string, string>>): string {
-  return filtersText(
-    Object.entries(labels).map(([name, value]) => ({ name, operator: '=', value })),
-  );
+  return filtersText(equalTo(labels));
 }
 
 /** One alert, or all alerts that have the same name. */
@@ -203,7 +203,7 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   const acked = new Set(acks.map(({ fingerprint }) => fingerprint));
   const toAcknowledge = subjects.flatMap(({ alerts, detail, id, title }): Entry[] => {
     const open = alerts.map(({ fingerprint }) => fingerprint).filter((each) => !acked.has(each));
-    const does = () => mayAcknowledge() && acknowledge(open);
+    const does = () => mayChange() && acknowledge(open);
     return open.length === 0
       ? []
       : [{ id, title: `Acknowledge ${title}`, detail, icon: 'check', does }];

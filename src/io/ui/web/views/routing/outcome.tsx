@@ -9,10 +9,11 @@ import type {
 import { Fact } from '../../components/fact.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';
+import { NameLink } from '../../components/name-link.tsx';
 import { recipientsOf } from '../../core/recipients.ts';
 import { linkTo } from '../../core/router.ts';
 import { spanText } from '../../core/time.ts';
-import { hasReceiver, Matchers, Recipient, SubscriptionLink } from './parts.tsx';
+import { hasReceiver, Matchers, Recipient } from './parts.tsx';
 
 interface OutcomeProps {
   readonly taken: readonly TakenRoute[];
@@ -58,7 +59,7 @@ function Taken({ route, routing }: TakenProps) {
       )}
       {route.subscription !== undefined && (
         <Fact name="Subscription">
-          <SubscriptionLink name={route.subscription} />
+          <NameLink kind="subscriptions" name={route.subscription} />
         </Fact>
       )}
       {hasReceiver(route) && (

@@ -2,7 +2,6 @@
 
 import type { ListedRoute, RoutingAnswer } from '../../../../api/routing.ts';
 import { Mark } from '../../components/mark.tsx';
-import { watchedLink } from '../../core/attention.ts';
 import { receiverText } from '../../core/integrations.ts';
 import { failureText, recipientsOf } from '../../core/recipients.ts';
 import { filterText } from '../../core/filters.ts';
@@ -25,14 +24,6 @@ export function Matchers({ route: { matchers, parent } }: { readonly route: List
 /** Returns false for a subscription that has only a policy. Its receiver is a placeholder. */
 export function hasReceiver({ receiver }: ListedRoute): boolean {
   return receiverText(receiver) === receiver;
-}
-
-export function SubscriptionLink({ name }: { readonly name: string }) {
-  return (
-    <a href={watchedLink('subscriptions', name)}>
-      <bdi>{name}</bdi>
-    </a>
-  );
 }
 
 interface RecipientProps {

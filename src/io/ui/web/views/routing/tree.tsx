@@ -3,8 +3,9 @@
 import type { ListedRoute, RoutingAnswer, TakenRoute } from '../../../../api/routing.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
+import { NameLink } from '../../components/name-link.tsx';
 import { spanText } from '../../core/time.ts';
-import { hasReceiver, Matchers, Recipient, SubscriptionLink } from './parts.tsx';
+import { hasReceiver, Matchers, Recipient } from './parts.tsx';
 
 interface TreesProps {
   readonly routing: RoutingAnswer;
@@ -93,7 +94,9 @@ function Branches({ routes, tree }: BranchesProps) {
         return (
           <li key={route.id}>
             <div class={`branch ${state}`}>
-              {route.subscription !== undefined && <SubscriptionLink name={route.subscription} />}
+              {route.subscription !== undefined && (
+                <NameLink kind="subscriptions" name={route.subscription} />
+              )}
               <Matchers route={route} />
               <Icon name="right" />
               {hasReceiver(route) && <Recipient name={route.receiver} routing={tree.routing} />}

@@ -1,7 +1,7 @@
 /** Components that the list of silences and the page of one silence share. */
 
 import type { ListedSilence } from '../../../../api/silences.ts';
-import { Mark } from '../../components/mark.tsx';
+import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { counted } from '../../core/counted.ts';
 import type { Silence } from './actions.ts';
 import { filterOf } from './actions.ts';
@@ -32,31 +32,21 @@ export function Matchers({ matchers }: Pick<Silence, 'matchers'>) {
   );
 }
 
+const STATE_MARKS: Readonly<Record<ListedSilence['status']['state'] | 'idle', MarkProps>> = {
+  active: { tone: 'info', icon: 'silences', children: 'active' },
+  idle: {
+    tone: 'calm',
+    icon: 'pause',
+    children: 'active, idle',
+    title: 'No firing alert matches it now',
+  },
+  pending: { tone: 'warn', icon: 'pending', children: 'not begun' },
+  expired: { tone: 'calm', icon: 'check', children: 'expired' },
+};
+
 export function StateMark({ matching, status }: Pick<ListedSilence, 'matching' | 'status'>) {
-  switch (status.state) {
-    case 'active':
-      return matching === 0 ? (
-        <Mark tone="calm" icon="pause" title="No firing alert matches it now">
-          active, idle
-        </Mark>
-      ) : (
-        <Mark tone="info" icon="silences">
-          active
-        </Mark>
-      );
-    case 'pending':
-      return (
-        <Mark tone="warn" icon="pending">
-          not begun
-        </Mark>
-      );
-    case 'expired':
-      return (
-        <Mark tone="calm" icon="check">
-          expired
-        </Mark>
-      );
-  }
+  const isIdle = status.state === 'active' && matching === 0;
+  return <Mark {...STATE_MARKS[isIdle ? 'idle' : status.state]} />;
 }
 
 /** Returns a phrase such as `1 alert` or `4 alerts`. */

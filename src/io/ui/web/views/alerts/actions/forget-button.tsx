@@ -8,8 +8,8 @@ import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { showError } from '../../../components/show-error.ts';
 import { counted } from '../../../core/counted.ts';
-import { messageOf } from '../../../core/data.ts';
 import { send } from '../../../core/request.ts';
 
 export function ForgetButton({ alert }: { readonly alert: AlertAnswer }) {
@@ -47,6 +47,6 @@ async function forget(alert: AlertAnswer, author: string): Promise<void> {
     const done = `Forgot ${series} series of ${titleOf(alert.labels, alert.annotations)}, and ended ${counted(endedCount, 'alert')}.`;
     showMessage([done, ...warnings.map((each) => `${each}.`)].join(' '));
   } catch (error) {
-    showMessage(messageOf(error), { isProblem: true });
+    showError(error);
   }
 }

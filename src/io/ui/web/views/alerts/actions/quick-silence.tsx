@@ -3,10 +3,12 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { SilenceIdAnswer } from '../../../../../api/alertmanager.ts';
 import type { SilencePreview } from '../../../../../api/silences.ts';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { showError } from '../../../components/show-error.ts';
 import { withQuery } from '../../../core/address.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
-import { filterText, filtersText, type Filter } from '../../../core/filters.ts';
+import { filtersText, filterText, type Filter } from '../../../core/filters.ts';
 import { read, send } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
@@ -238,10 +240,6 @@ function Matchers({ filters }: Pick<Cover, 'filters'>) {
   );
 }
 
-function equalTo(labels: LabelSet): readonly Filter[] {
-  return Object.entries(labels).map(([name, value]) => ({ name, operator: '=', value }));
-}
-
 /**
  * Returns matchers that select only this alert. Its labels alone would also match firing alerts that have additional
  * labels, so the matchers require those additional labels to be empty.
@@ -259,6 +257,6 @@ async function undo(id: string): Promise<void> {
     await send('DELETE', `api/v2/silence/${encodeURIComponent(id)}`);
     showMessage('The silence is expired.');
   } catch (error) {
-    showMessage(messageOf(error), { isProblem: true });
+    showError(error);
   }
 }

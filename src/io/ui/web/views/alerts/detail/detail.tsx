@@ -5,6 +5,7 @@ import { unreachedSentence } from '../../../../../lib/text/failure-text.ts';
 import type { ExplanationAnswer } from '../../../../../api/notifications.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { closePage, escalate } from '../../../components/notifications/escalate.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
@@ -171,11 +172,9 @@ interface SendToProps {
 /** The link to a new subscription for alerts with the same name and severity. An alert with neither offers all its labels. */
 function SendTo({ kind, labels }: SendToProps) {
   if (pastPoint !== null) return null;
-  const all = Object.entries(labels);
-  const alike = all.filter(([name]) => name === 'alertname' || name === 'severity');
-  const matchers = filtersText(
-    (alike.length > 0 ? alike : all).map(([name, value]) => ({ name, operator: '=', value })),
-  );
+  const all = equalTo(labels);
+  const alike = all.filter(({ name }) => name === 'alertname' || name === 'severity');
+  const matchers = filtersText(alike.length > 0 ? alike : all);
   return (
     <ButtonLink kind={kind} icon="notifications" href={editLink('subscriptions', { matchers })}>
       Send alerts like this to…

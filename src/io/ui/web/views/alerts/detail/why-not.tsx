@@ -5,6 +5,7 @@ import type { ExplainedAlert } from '../../../../../api/notifications.ts';
 import type { RoutingAnswer } from '../../../../../api/routing.ts';
 import type { Stories } from '../../../../../api/stories.ts';
 import { Problem } from '../../../components/notices.tsx';
+import { OptionGroup } from '../../../components/options.tsx';
 import { withQuery } from '../../../core/address.ts';
 import { useData } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
@@ -37,18 +38,7 @@ function Question(props: WhyNotProps) {
   ]);
   const options = (label: string, isPerson: boolean) => {
     const some = routing?.recipients.filter((each) => each.isPerson === isPerson) ?? [];
-    const names = some.map((each) => each.name).sort();
-    return (
-      names.length > 0 && (
-        <optgroup label={label}>
-          {names.map((each) => (
-            <option key={each} value={each}>
-              {each}
-            </option>
-          ))}
-        </optgroup>
-      )
-    );
+    return <OptionGroup label={label} names={some.map((each) => each.name).sort()} />;
   };
   return (
     <>

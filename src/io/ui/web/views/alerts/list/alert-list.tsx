@@ -119,16 +119,18 @@ export function AlertList(props: AlertListProps) {
       else next.add(each);
     onSelect(next);
   };
+  const spaceAbove = (index: number): number =>
+    index * rowHeight + (openIndex >= 0 && index > openIndex ? openHeight : 0);
   const current = items.at(cursor);
   const move = (step: number): void => {
     const top = body.current?.getBoundingClientRect().top ?? 0;
-    const y = top + spaceAbove(cursor, rowHeight, openIndex, openHeight);
+    const y = top + spaceAbove(cursor);
     const isSeen =
       cursor >= 0 && y < innerHeight && y + (cursor === openIndex ? openHeight : 0) > 0;
     const wanted = isSeen ? cursor + step : top > 0 ? 0 : rowAt(list, MARGIN - top);
     const next = Math.max(0, Math.min(items.count - 1, wanted));
     setCursorKey(items.at(next)?.key ?? null);
-    reveal(body.current, next * rowHeight + (openIndex >= 0 && next > openIndex ? openHeight : 0));
+    reveal(body.current, spaceAbove(next));
   };
   const targets = (): readonly Row[] => {
     const chosen = rows.filter(({ alert }) => selected.has(alert.fingerprint));
@@ -175,10 +177,8 @@ export function AlertList(props: AlertListProps) {
   useEffect(() => void loadRowActions().catch(() => undefined), []);
   useScrollAnchor(body, open, openIndex, rowHeight);
 
-  const above = spaceAbove(visibleRows.from, rowHeight, openIndex, openHeight);
-  const below =
-    spaceAbove(items.count, rowHeight, openIndex, openHeight) -
-    spaceAbove(visibleRows.to, rowHeight, openIndex, openHeight);
+  const above = spaceAbove(visibleRows.from);
+  const below = spaceAbove(items.count) - spaceAbove(visibleRows.to);
   const heads = [
     { order: 'urgency', title: 'Severity' },
     { order: 'name', title: 'Alert' },
@@ -265,10 +265,6 @@ function Space({ height }: { readonly height: number }) {
   return height === 0 ? null : (
     <tr class="space" aria-hidden="true" style={{ height: `${height}px` }} />
   );
-}
-
-function spaceAbove(index: number, rowHeight: number, open: number, openHeight: number): number {
-  return index * rowHeight + (open >= 0 && index > open ? openHeight : 0);
 }
 
 interface OpenPartProps {

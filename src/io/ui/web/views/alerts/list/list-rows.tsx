@@ -6,8 +6,8 @@ import { Button } from '../../../components/button.tsx';
 import { InstanceMark } from '../../../components/checks/instance-state.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
-import { Mark, SEVERITY_ICONS, type Tone } from '../../../components/mark.tsx';
 import { withoutStatusTag } from '../../../../../lib/text/status-tag.ts';
+import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../components/mark.tsx';
 import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
@@ -229,38 +229,34 @@ function Severity({ tone, name }: { readonly tone: Tone; readonly name: string }
   );
 }
 
+const STATE_MARKS: Readonly<
+  Record<Exclude<Row['state'], 'active' | 'pending' | 'deferred'>, MarkProps>
+> = {
+  silenced: { tone: 'calm', icon: 'silences', children: 'silenced' },
+  inhibited: {
+    tone: 'calm',
+    icon: 'pause',
+    children: 'inhibited',
+    title: 'Another alert explains it',
+  },
+  muted: {
+    tone: 'calm',
+    icon: 'pending',
+    children: 'muted',
+    title: 'Its route is muted at this time',
+  },
+  unprocessed: {
+    tone: 'warn',
+    icon: 'question',
+    children: 'unprocessed',
+    title: 'It belongs to no group yet',
+  },
+};
+
 function State({ state }: Pick<Row, 'state'>) {
-  switch (state) {
-    case 'active':
-      return null;
-    case 'silenced':
-      return (
-        <Mark tone="calm" icon="silences">
-          silenced
-        </Mark>
-      );
-    case 'inhibited':
-      return (
-        <Mark tone="calm" icon="pause" title="Another alert explains it">
-          inhibited
-        </Mark>
-      );
-    case 'muted':
-      return (
-        <Mark tone="calm" icon="pending" title="Its route is muted at this time">
-          muted
-        </Mark>
-      );
-    case 'pending':
-    case 'deferred':
-      return <InstanceMark state={state} />;
-    case 'unprocessed':
-      return (
-        <Mark tone="warn" icon="question" title="It belongs to no group yet">
-          unprocessed
-        </Mark>
-      );
-  }
+  if (state === 'active') return null;
+  if (state === 'pending' || state === 'deferred') return <InstanceMark state={state} />;
+  return <Mark {...STATE_MARKS[state]} />;
 }
 
 interface SelectProps {

@@ -11,6 +11,7 @@ import { Dialog } from '../../../components/dialog.tsx';
 import { Help, HELP_OF_KIND } from '../../../components/help.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { submitWith } from '../../../components/submit.ts';
 import { missingScopeMessage } from '../../../core/access.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { go, leaving, linkTo, route } from '../../../core/router.ts';
@@ -85,11 +86,10 @@ export function Frame({
     <form
       ref={form}
       class="page editor"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={submitWith(() => {
         if (why === null || editing.unreadable !== null) editing.save();
         else setDialog('yaml');
-      }}
+      })}
       onKeyDown={(event) => {
         if (event.key !== 'Enter') return;
         const isSaving = event.ctrlKey || event.metaKey;

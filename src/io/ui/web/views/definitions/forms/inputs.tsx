@@ -1,9 +1,9 @@
 /** The fields for single values: text, secrets, numbers, times, choices, and names of other definitions. */
 
-import type { ComponentChildren } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
 import type { FormField } from '../../../../../api/forms.ts';
 import { Button } from '../../../components/button.tsx';
+import { Options } from '../../../components/options.tsx';
 import { fieldText } from '../editor/draft.ts';
 import { FieldErrors } from '../editor/fields.tsx';
 import { editLink, KINDS } from '../kinds.ts';
@@ -218,12 +218,9 @@ function NameControl({ field, onChange, path, value, wiring }: ControlProps & Fi
   const change = (next: readonly string[]): void =>
     onChange(next[0] === EMPTY_TURN ? [] : next.length > 1 ? next : next[0]);
   const hasAllOptions = isUsed || !canShare || (known.size <= EAGER_NAMES_MAX && !isReadOnly);
-  const options = (offered: readonly string[]): ComponentChildren =>
-    (hasAllOptions ? offered : chosen.filter((name) => known.has(name))).map((name) => (
-      <option key={name} value={name}>
-        {name}
-      </option>
-    ));
+  const options = (offered: readonly string[]) => (
+    <Options names={hasAllOptions ? offered : chosen.filter((name) => known.has(name))} />
+  );
   const label = wiring['aria-label'] ?? '';
   return (
     <>

@@ -11,10 +11,10 @@ import { Fact } from '../../../components/fact.tsx';
 import { Help } from '../../../components/help.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { showError } from '../../../components/show-error.ts';
 import { Note, Sign } from '../../../components/signs.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { serverUrl } from '../../../core/address.ts';
-import { messageOf } from '../../../core/data.ts';
 import { writeItem } from '../editor/requests.ts';
 import { randomKey } from '../forms/values.ts';
 import { isLocalUrl, likelyUrl } from '../node-url.ts';
@@ -142,7 +142,7 @@ function HiddenKey({ intake }: { readonly intake: Intake }) {
       rememberKey(name, { key, before: status });
       showMessage(`The intake ${name} has a new key.`);
     } catch (error) {
-      showMessage(messageOf(error), { isProblem: true });
+      showError(error);
     }
   };
   return (

@@ -1,6 +1,7 @@
 /** Describes an intake in plain words: what its last event did, and whom its routes notify. */
 
 import type { IntakeStatus } from '../../../../../api/definitions.ts';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { mapsOf } from '../sentences.ts';
@@ -68,6 +69,5 @@ export function notifiedText(definition: Definition): string {
 
 /** Returns the link to the open alerts of an intake. */
 export function intakeAlertsLink(name: string): string {
-  const filter = filtersText([{ name: 'intake', operator: '=', value: name }]);
-  return linkTo(['alerts'], { filter });
+  return linkTo(['alerts'], { filter: filtersText(equalTo({ intake: name })) });
 }

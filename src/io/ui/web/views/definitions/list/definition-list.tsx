@@ -7,7 +7,8 @@ import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { KINDS } from '../kinds.ts';
 import { yamlText } from '../words.ts';
-import { Listing, type TabProps } from './listing.tsx';
+import { EditButton, Owner } from './definition.tsx';
+import { Listing, ListItem, type TabProps } from './listing.tsx';
 
 interface DefinitionListProps extends TabProps {
   readonly kind: DefinitionKind;
@@ -42,5 +43,34 @@ export function DefinitionList(props: DefinitionListProps) {
         {(page) => <ul class="watched plain">{page.map(children)}</ul>}
       </Listing>
     </>
+  );
+}
+
+interface RowProps {
+  readonly kind: DefinitionKind;
+  readonly item: DefinitionItem;
+  readonly isBad?: boolean;
+  /** The buttons that stand before the button Edit. */
+  readonly tools?: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+/** A definition that shows all its text at once, with its buttons beside the text. */
+export function Row({ children, isBad = false, item, kind, tools }: RowProps) {
+  return (
+    <ListItem id={item.name} isBad={isBad}>
+      <div class="worded">
+        <div>
+          <h2>
+            <bdi>{item.name}</bdi> <Owner {...item} />
+          </h2>
+          {children}
+        </div>
+        <div class="tools">
+          {tools}
+          <EditButton kind={kind} {...item} />
+        </div>
+      </div>
+    </ListItem>
   );
 }

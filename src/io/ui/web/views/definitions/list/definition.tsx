@@ -2,7 +2,8 @@
 
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
 import { ButtonLink } from '../../../components/button.tsx';
-import { filtersText, type Filter } from '../../../core/filters.ts';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { editLink } from '../kinds.ts';
 import { yamlText } from '../words.ts';
@@ -42,6 +43,5 @@ export function Owner({ owner }: Pick<DefinitionItem, 'owner'>) {
 
 /** Returns the link to the firing and pending alerts with this `alertname`. */
 export function alertsLink(name: string): string {
-  const filter: Filter = { name: 'alertname', operator: '=', value: name };
-  return linkTo(['alerts'], { filter: filtersText([filter]) });
+  return linkTo(['alerts'], { filter: filtersText(equalTo({ alertname: name })) });
 }

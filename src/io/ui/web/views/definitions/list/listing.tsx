@@ -226,22 +226,6 @@ export function ListItem({ children, id, isBad = false }: ListItemProps) {
   );
 }
 
-/** An item that shows all its text at once, with its buttons beside the text. */
-export function Row({
-  children,
-  tools,
-  ...item
-}: ListItemProps & { readonly tools: ComponentChildren }) {
-  return (
-    <ListItem {...item}>
-      <div class="worded">
-        <div>{children}</div>
-        <div class="tools">{tools}</div>
-      </div>
-    </ListItem>
-  );
-}
-
 interface EntryProps {
   /** The value of the URL parameter `open` while this entry is expanded. */
   readonly id: string;
