@@ -54,7 +54,7 @@ export function CheckList({ query }: TabProps) {
       }
     >
       {(page) => (
-        <ul class="watched">
+        <ul class="framed watched">
           {page.map((check) => (
             <CheckRow key={`${check.position} ${check.name}`} {...check} />
           ))}

@@ -110,7 +110,7 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
           {!hasAny && (search !== '' || offset > 0) && !states.isOld && (
             <NoneFound noun="instances" />
           )}
-          <ul class="watched instances">
+          <ul class="framed watched instances">
             {answer.instances.map((instance) => (
               <Instance
                 key={instance.name}

@@ -56,7 +56,7 @@ export function Heartbeats({ query }: TabProps) {
       }
     >
       {(page) => (
-        <ul class="watched">
+        <ul class="framed watched">
           {page.map((heartbeat) => (
             <Entry
               key={heartbeat.name}

@@ -58,7 +58,7 @@ export function Intakes({ query }: TabProps) {
       }
     >
       {(page) => (
-        <ul class="watched">
+        <ul class="framed watched">
           {page.map((intake) => (
             <Entry
               key={intake.name}

@@ -40,7 +40,7 @@ export function Monitors({ query }: TabProps) {
       }
     >
       {(page) => (
-        <ul class="watched">
+        <ul class="framed watched">
           {page.map((monitor) => (
             <Entry
               key={monitor.name}

@@ -114,7 +114,7 @@ function GroupPart({ group, rows }: { readonly group: Group; readonly rows: read
           )}
         </span>
       </div>
-      <ul class="watched">
+      <ul class="framed watched">
         {rows.map(({ id, rule }) => (
           <Entry key={id} id={id} isBad={rule.health === 'err'} line={<Line {...rule} />}>
             <Details {...rule} />

@@ -46,7 +46,7 @@ export function SeriesSearch({ query }: TabProps) {
         </Empty>
       )}
       {isShown && (
-        <ul class="watched series">
+        <ul class="framed watched series">
           {value.series.map((name, index) => (
             <li key={name}>
               <code>{name}</code>

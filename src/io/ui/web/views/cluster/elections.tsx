@@ -18,6 +18,8 @@ const RANGES = [
 ] as const;
 const ELECTIONS_MAX = 200;
 
+const TONES = ['info', 'good', 'warn', 'calm'] as const;
+
 interface Leadership {
   readonly node: string;
   readonly term: number;
@@ -96,7 +98,7 @@ function Leaderships({ events, ledTerm, more }: LeadershipsProps) {
         {leaderships.map(({ from, node, term, to }) => (
           <span
             key={term}
-            class={`reign-${nodes.indexOf(node) % 4}`}
+            class={`tone-${TONES[nodes.indexOf(node) % TONES.length]}`}
             style={{ flexGrow: Math.max(1, (to ?? now.value) - from) }}
           >
             {node}

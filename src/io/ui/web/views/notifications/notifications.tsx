@@ -105,7 +105,7 @@ function Deliveries({ path, query }: Route) {
       {path[0] !== undefined && value?.some(({ id }) => id === path[0]) === false && (
         <p class="soft">Notification {path[0]} is not among these: it may be replaced or older.</p>
       )}
-      <ul class="rows">
+      <ul class="framed">
         {value?.map((notification) => (
           <Item
             key={notification.id}

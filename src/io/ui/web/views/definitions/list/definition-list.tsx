@@ -40,7 +40,7 @@ export function DefinitionList(props: DefinitionListProps) {
         summary={(all) => [counted(all.length, KINDS[kind].noun, plural)]}
         none={purpose}
       >
-        {(page) => <ul class="watched plain">{page.map(children)}</ul>}
+        {(page) => <ul class="framed watched plain">{page.map(children)}</ul>}
       </Listing>
     </>
   );
