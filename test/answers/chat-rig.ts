@@ -8,7 +8,8 @@ import { interactionOf } from '../../src/io/lib/buttons.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import type { ConnectionModules, Interaction, Press, Reply } from '../../src/io/ports/answers.ts';
 import type { DeliveryResult, Notifier } from '../../src/io/ports/notifier.ts';
-import { entries } from '../../src/projections/store/table.ts';
+import { messageOfAttempt } from '../../src/projections/bundles/bundles.ts';
+import { entries, get } from '../../src/projections/store/table.ts';
 import { checkTimers } from '../invariants/state.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { InstantNode } from '../support/instant-node.ts';
@@ -65,7 +66,7 @@ export class ChatRig {
     const stop = runAnswers({
       node: this.node,
       clock: this.clock,
-      notifiers: new Map([['slack', this.#notifier()]]),
+      notifiers: new Map(['slack', 'telegram'].map((type) => [type, this.#notifier(type)])),
       logger: { debug: log, info: log, warn: log, error: (...line) => void errors.push(line) },
       random: { uuid: () => `00000000-0000-4000-8000-${String(++uuids).padStart(12, '0')}` },
       localTimeIn,
@@ -107,7 +108,7 @@ export class ChatRig {
     await settle();
     for (let left = ms; left > 0; left -= stepMs) {
       this.clock.advance(Math.min(left, stepMs));
-      this.node.decide(['slack', 'webhook']);
+      this.node.decide(['slack', 'telegram', 'webhook']);
       this.#sendOwed();
       await settle();
     }
@@ -150,33 +151,37 @@ export class ChatRig {
   }
 
   #sendOwed(): void {
-    const { state } = this.node.view();
-    for (const [notification, row] of entries(state.notifications)) {
-      if (row.status !== 'owed') continue;
+    for (const [owed, { wakeAt }] of entries(this.node.view().state.notifications)) {
+      const isOwed = get(this.node.view().state.notifications, owed)?.status === 'owed';
+      if (!isOwed || wakeAt > this.node.time().at) continue;
+      const attempt = { kind: 'attempt', notification: owed, try: 1, node: 'n1' } as const;
+      this.fold([attempt]);
+      const { state } = this.node.view();
+      const [notification, row] = messageOfAttempt(state, attempt) ?? [];
+      if (row === undefined) continue;
       this.notified.push(row.receiver);
       const shown = interactionOf(state, notification, row);
       const position = shown && this.messages.push({ shown, editCount: 0 }) - 1;
       const receipt = position === undefined ? {} : { receipt: { ts: String(position) } };
       const sent = { result: 'delivered', status: 200, detail: '', tookMs: 1, ...receipt } as const;
-      this.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
       this.fold([{ kind: 'outcome', notification, try: 1, ...sent }]);
     }
   }
 
-  #notifier(): Notifier {
+  #notifier(type: string): Notifier {
     return {
-      type: 'slack',
-      send: async ({ interaction }) => {
+      type,
+      send: async ({ ackUrl, interaction }) => {
         const message = this.messages[Number(interaction?.edits?.['ts'])];
         if (message === undefined || interaction === undefined) throw new Error('not an edit');
         this.editAttempts++;
         if (this.editResult.result === 'delivered')
-          Object.assign(message, { shown: interaction, editCount: message.editCount + 1 });
+          Object.assign(message, { ackUrl, shown: interaction, editCount: message.editCount + 1 });
         return this.editResult;
       },
       interactive: {
         runsOn: 'leader',
-        editPace: { per: 'connection', everyMs: 1_000, burst: 5, isShared: false },
+        editPace: { per: 'connection', everyMs: 1_000, burst: 5, isShared: type === 'telegram' },
         connectionOf: async () => 'the app',
         check: async () => this.refusal,
         listen: async (_settings, modules, signal) => {

@@ -277,7 +277,7 @@ function* authorsOf(state: State, now: number, alerts: readonly string[]): Steps
 function newerWarning({ isEscalating, newer, othersInBundle }: Coverage): string {
   if (othersInBundle > 0) {
     const others = counted(othersInBundle + newer, 'other alert keeps', 'other alerts keep');
-    return ` ${others} escalating. The link of the message lists all its alerts.`;
+    return ` ${others} escalating. The link and the web interface list them.`;
   }
   if (newer === 0) return '';
   const escalation = isEscalating ? ', so the escalation goes on' : '';

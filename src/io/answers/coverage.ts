@@ -94,7 +94,13 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   // If a reload has regrouped the alerts, use the notification's own list. A merged group may have alerts that were not
   // in the message.
   const listed = hasMoved ? row?.firing : undefined;
-  const groups = [...new Set(withKey.concat(yield* escalatingGroupsOf(state, listed ?? [])))];
+  const groups = [
+    ...new Set(
+      withKey.concat(
+        yield* pagingGroupsOf(state, listed ?? [], isBundle ? stored.integration : ''),
+      ),
+    ),
+  ];
   // Include the alerts that the notification lists, because a reload may have moved them to other groups.
   const members = [...groups.flatMap(({ alerts }) => alerts), ...(row?.firing ?? [])];
   const departed = groups.flatMap((group) => group.departed ?? []);
@@ -256,12 +262,18 @@ function* wouldHoldAny(
   return false;
 }
 
-function* escalatingGroupsOf(state: State, alerts: readonly string[]): Steps<readonly Group[]> {
+/** Returns the groups of `alerts` that are escalating, or that have notified `integration`. */
+function* pagingGroupsOf(
+  state: State,
+  alerts: readonly string[],
+  integration: string,
+): Steps<readonly Group[]> {
   const found: Group[] = [];
   for (const fingerprint of alerts) {
     for (const key of get(state.alerts, fingerprint)?.groups ?? []) {
       const group = get(state.groups, key);
-      if (group?.escalation !== undefined) found.push(group);
+      if (group !== undefined && (group.escalation ?? group.told[integration]) !== undefined)
+        found.push(group);
     }
     yield;
   }

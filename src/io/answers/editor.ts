@@ -17,6 +17,7 @@ import {
   type InteractiveIntegration,
 } from '../../projections/answers/interactive.ts';
 import { routeLabelsOf } from '../../projections/match/route-labels.ts';
+import { firingInMessage } from '../../projections/answers/messages.ts';
 import { deliveriesInSteps } from '../../projections/notifications/deliveries.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import type { Steps } from '../../projections/store/steps.ts';
@@ -150,7 +151,7 @@ export class MessageEditor {
       if (this.#refusedUntil.has(integration.destination)) continue;
       if (
         pace.isShared &&
-        (awaited ??= yield* awaitedDestinations(state)).has(integration.destination)
+        (awaited ??= yield* awaitedDestinations(state, now)).has(integration.destination)
       )
         continue;
       const connection = this.#modules.connectionOf(integration.key);
@@ -227,7 +228,8 @@ export class MessageEditor {
     const { node } = this.#modules;
     const command = state.config?.command;
     const externalUrl = command?.externalUrl ?? this.#modules.externalUrl();
-    const notification = yield* asItIsNow(state, node.time().at, message, view);
+    const firing = firingInMessage(message, get(state.notifications, id));
+    const notification = yield* asItIsNow(state, node.time().at, { ...message, firing }, view);
     const token = tokenOf(state, id, message) ?? '';
     const buttons = buttonsOf(token, view.actions);
     const edits = message.copies[copy]?.receipt ?? {};
@@ -256,10 +258,12 @@ function isOwed(state: State, id: string): boolean {
   return status === 'owed' || status === 'trying';
 }
 
-/** Returns the destinations of the interactive integrations to which a notification is owed. */
-function* awaitedDestinations(state: State): Steps<ReadonlySet<string>> {
+/** Returns the destinations of the interactive integrations to which a notification is owed, unless it waits for a bundle. */
+function* awaitedDestinations(state: State, now: number): Steps<ReadonlySet<string>> {
   const all = interactiveIntegrations(state.config?.command.config ?? { receivers: [] });
-  const owed = (yield* deliveriesInSteps(state)).filter((each) => each.owed > 0);
+  const owed = (yield* deliveriesInSteps(state)).filter(
+    ({ failures, nextTryAt, owed }) => owed > 0 && (failures > 0 || nextTryAt <= now),
+  );
   return new Set(owed.flatMap(({ integration }) => all.get(integration)?.destination ?? []));
 }
 

@@ -1,6 +1,6 @@
 /** Works out what a message with buttons must show now: who has its alerts, and whether they are over. */
 
-import { indexOfNotification } from '../../projections/answers/messages.ts';
+import { firingInMessage, indexOfNotification } from '../../projections/answers/messages.ts';
 import { isOver } from '../../projections/life-cycle/successors.ts';
 import { dipEndOf } from '../../projections/on-call/dips.ts';
 import { hasRule } from '../../projections/rules.ts';
@@ -71,7 +71,8 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
   /** The present severity of each alert whose sender has raised its severity since the message. */
   const risen: string[] = [];
   let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
-  for (const fingerprint of message.firing) {
+  const listed = firingInMessage(message, get(state.notifications, id));
+  for (const fingerprint of listed) {
     yield;
     const alert = get(state.alerts, fingerprint);
     if (alert === undefined || isOver(alert)) {
@@ -99,7 +100,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Steps<Mes
     if (silence !== undefined) silenced.push(silence[1].createdBy);
     hasOpenAlert ||= ack === undefined && silence === undefined;
   }
-  const total = message.firing.length;
+  const total = listed.length;
   const part = (count: number, all: string, some: string): readonly string[] =>
     count === 0 ? [] : [count === total ? all : `${count} of ${total} alerts ${some}`];
   const by = (authors: readonly string[], all: string, some: string): readonly string[] =>

@@ -16,6 +16,7 @@ import {
   isInteractive,
   type InteractiveIntegration,
 } from '../../projections/answers/interactive.ts';
+import { firingInMessage } from '../../projections/answers/messages.ts';
 import { configOf, integrationsOf, routingOf } from '../../projections/match/routing.ts';
 import { receiverOfKey } from '../../projections/on-call/directory.ts';
 import type { State } from '../../projections/state.ts';
@@ -208,19 +209,19 @@ function* requestFor(
     isReceiverRemoved ||
     message.isEscalated === true ||
     !(yield* viewOf(moment, id, message)).hasOpenAlert ||
-    (yield* isHandedOver(moment.state, message, integration.receiver));
+    (yield* isHandedOver(moment.state, id, message, integration.receiver));
   if (mustStop) return { kind: 'stop', tag: sirenTagOf(id, message) };
   const receipt = message.copies.at(-1)?.receipt;
   return receipt !== undefined && isInteractive(integration) ? { kind: 'read', receipt } : null;
 }
 
 /** Whether the escalation that has sent a message to `person` has since found that person off call. */
-function* isHandedOver(state: State, message: Message, person: string): Steps<boolean> {
-  if (message.onCall?.step === undefined) return false;
+function* isHandedOver(state: State, id: string, message: Message, person: string): Steps<boolean> {
+  if ((message.onCall?.step ?? message.onCall?.bundle) === undefined) return false;
   const groups = new Set([message.group]);
   // A reload may have moved the escalation to other groups.
   if (get(state.groups, message.group)?.escalation === undefined) {
-    for (const each of message.firing)
+    for (const each of firingInMessage(message, get(state.notifications, id)))
       yield get(state.alerts, each)?.groups.forEach((key) => groups.add(key));
   }
   let isOffCall = false;

@@ -50,7 +50,7 @@ export async function previewMessage(
 ): Promise<MessagePreview | null> {
   const id = get(state.notifications, asked)?.bundle ?? asked;
   const row = get(state.notifications, id);
-  if (row === undefined) return null;
+  if (row === undefined) return id === asked ? null : previewWithProblem('its bundle is forgotten');
   const command = state.config?.command;
   const receiver = command?.config.receivers.find(({ name }) => name === row.receiver);
   const integration = receiver?.integrations.find(

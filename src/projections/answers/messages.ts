@@ -6,7 +6,7 @@
  * sent it died before it could record the outcome.
  */
 
-import { isNotice } from '../../commands/notifications/decisions.ts';
+import { BUNDLE, isNotice } from '../../commands/notifications/decisions.ts';
 import type { Edited, Outcome, Receipt } from '../../commands/notifications/delivery.ts';
 import { configOf } from '../match/routing.ts';
 import { isOccurrenceBefore } from '../on-call/acks.ts';
@@ -47,12 +47,14 @@ export function rememberMessage(tx: Transaction, id: string, row: Notification):
   if (isSiren && !hasRule(tx, 'sirens')) return;
   const known = tx.get('messages', id);
   if (known !== undefined) return tx.put('messages', id, { ...known, tries: row.tries });
-  // An SMS or a call is never edited, so its row needs no alerts.
-  const { alerts, firing, resolved } =
-    to.type === 'twilio' ? { alerts: [], firing: [], resolved: [] } : row;
+  // An SMS or a call is never edited, so its row needs no alerts. The alerts of a bundle are read from its notification.
+  const none = { alerts: [], firing: [], resolved: [] };
+  const listed = row.carries === undefined ? row : { ...none, alerts: row.alerts };
+  const { alerts, firing, resolved } = to.type === 'twilio' ? none : listed;
   const { size } = tx.base.messages;
   const count = Math.max(alerts.length, firing.length + resolved.length);
-  if (size >= MESSAGES_MAX || count > ALERTS_MAX || (count - 1) * size > ALERTS_BUDGET) return;
+  const isLarge = count > ALERTS_MAX || (count - 1) * size > ALERTS_BUDGET;
+  if (size >= MESSAGES_MAX || (isLarge && row.carries === undefined)) return;
   const { decidedAt, group, groupLabels, groupText, integration, reason, receiver, tries } = row;
   const { acknowledged: _authors, ...onCall } = row.onCall ?? {};
   const message: Message = {
@@ -78,6 +80,14 @@ export function rememberMessage(tx: Transaction, id: string, row: Notification):
   tx.setTimer('foldTimers', timerOf(id), message.wakeAt);
 }
 
+/** Returns the alerts that were firing in a message. `row` is its notification. A bundle also has the alerts that it only counts. */
+export function firingInMessage(
+  message: Message,
+  row: Notification | undefined,
+): readonly string[] {
+  return row?.carries === undefined ? message.firing : row.firing.concat(row.unnamed ?? []);
+}
+
 /** Applies the outcome of an attempt to its message. Call this before the group records the delivery. */
 export function settleMessage(tx: Transaction, row: Notification, outcome: Outcome): void {
   if (!tx.mayHaveRows('messages')) return;
@@ -86,12 +96,12 @@ export function settleMessage(tx: Transaction, row: Notification, outcome: Outco
     const wasNotSent = (result === 'retry' || result === 'rejected') && !row.uncertain;
     // Pushover returns a receipt for each message that rings.
     const hasNoSiren = result === 'delivered' && tx.get('messages', id)?.isSiren === true;
-    return wasNotSent || hasNoSiren ? forget(tx, id) : undefined;
+    return wasNotSent || hasNoSiren ? forgetMessage(tx, id) : undefined;
   }
   // With `update_message`, this notification has overwritten the previous message, which must no longer be edited.
   const last = tx.get('groups', row.group)?.told[row.integration];
   if (last?.receipt !== undefined && isSameReceipt(last.receipt, receipt))
-    forget(tx, last.notification);
+    forgetMessage(tx, last.notification);
   addCopy(tx, id, receipt);
 }
 
@@ -112,12 +122,17 @@ export function recordKey(tx: Transaction, id: string): void {
 /** Marks the sirens of alerts that a person has just escalated, so that the leader stops these sirens. */
 export function* markEscalatedSirens(tx: Transaction, alerts: ReadonlySet<string>): Steps<void> {
   if (!tx.mayHaveRows('messages')) return;
-  const sirens = yield* tx.selected(
-    'messages',
-    ({ firing, isSiren }) => isSiren === true && firing.some((each) => alerts.has(each)),
-  );
-  for (const [id, message] of sirens)
-    yield tx.put('messages', id, { ...message, isEscalated: true });
+  const isOpen = (key: string): boolean =>
+    tx.get('alerts', key)?.resolved === false && tx.get('acks', key) === undefined;
+  for (const [id, message] of yield* tx.selected('messages', ({ isSiren }) => isSiren === true)) {
+    yield;
+    const firing = firingInMessage(message, tx.get('notifications', id));
+    if (!firing.some((each) => alerts.has(each))) continue;
+    // The alerts of a bundle escalate separately, so its siren rings on for the others.
+    if (message.reason === BUNDLE && firing.some((each) => isOpen(each) && !alerts.has(each)))
+      continue;
+    tx.put('messages', id, { ...message, isEscalated: true });
+  }
 }
 
 function isSameReceipt(a: Receipt, b: Receipt): boolean {
@@ -133,7 +148,7 @@ export function recordEdits(tx: Transaction, { edits, finished }: Edited): void 
     const copies = message.copies.map((each, i) => (i === copy ? { ...each, shown } : each));
     tx.put('messages', id, { ...message, copies });
   }
-  for (const id of finished) forget(tx, id);
+  for (const id of finished) forgetMessage(tx, id);
 }
 
 /** Handles the timer of a message. While the table has capacity to spare, a message is kept until its alerts resolve. */
@@ -152,7 +167,7 @@ export function messageDue(tx: Transaction, id: string): void {
   tx.setTimer('foldTimers', timerOf(id), wakeAt);
 }
 
-function forget(tx: Transaction, id: string): void {
+export function forgetMessage(tx: Transaction, id: string): void {
   const message = tx.get('messages', id);
   if (message === undefined) return;
   tx.clearTimer('foldTimers', timerOf(id), message.wakeAt);

@@ -23,7 +23,7 @@ const ALLOWANCE = { messages: 5, calls: 2 };
 /** A channel regains one message of its allowance in this time. */
 const REGAIN_MS = 3 * 60_000;
 /** The time from a channel's last message to its bundle. No notification waits longer. */
-const BUNDLE_AFTER_MS = 60_000;
+export const BUNDLE_AFTER_MS = 60_000;
 
 /** A digest has a limit of its own, and a shift notice is not about alerts. */
 const NEVER_BUNDLED: readonly Reason[] = ['digest', 'shift', BUNDLE];

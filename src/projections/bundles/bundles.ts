@@ -11,6 +11,7 @@
 
 import type { Attempt, Outcome } from '../../commands/notifications/delivery.ts';
 import { markFailed } from '../alerts/groups.ts';
+import { isOver } from '../life-cycle/successors.ts';
 import { oweNotification } from '../notifications/creation.ts';
 import {
   attempt,
@@ -29,7 +30,12 @@ import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import type { GivenUp } from '../transitions.ts';
-import { allowanceKindOf, bundlingIntegration, recordDeparture } from './allowances.ts';
+import {
+  allowanceKindOf,
+  BUNDLE_AFTER_MS,
+  bundlingIntegration,
+  recordDeparture,
+} from './allowances.ts';
 import { bundleContent, bundledAlertsOf, type BundledAlert } from './contents.ts';
 
 const OVERTAKEN: GivenUp = { cause: 'alerts changed', replacedBy: null };
@@ -95,8 +101,30 @@ export function* attemptOrBundle(tx: Transaction, command: Attempt): Steps<void>
   attempt(tx, { ...command, notification: bundle, try: 1 });
   for (const [i, id] of ids.entries()) {
     yield* tx.yieldWithTimers('attemptTimers');
-    attempt(tx, { ...command, notification: id, try: (rows[i]?.tries ?? 0) + 1 }, bundle);
+    const carried = rows[i] as Notification;
+    yield* leaveOutEnded(tx, id, carried);
+    attempt(tx, { ...command, notification: id, try: carried.tries + 1 }, bundle);
   }
+}
+
+/**
+ * Removes from a notification the alerts that have ended while it waited, because its bundle leaves them out. Otherwise
+ * the group would count such an alert as told, and would not page for its return.
+ */
+function* leaveOutEnded(tx: Transaction, id: string, row: Notification): Steps<void> {
+  const ended = new Set<string>();
+  for (const key of row.firing) {
+    const alert = tx.get('alerts', key);
+    if (alert === undefined || isOver(alert)) ended.add(key);
+    yield;
+  }
+  if (ended.size === 0) return;
+  const alerts = row.alerts.filter(({ fingerprint }) => !ended.has(fingerprint));
+  tx.put('notifications', id, {
+    ...row,
+    alerts,
+    firing: row.firing.filter((key) => !ended.has(key)),
+  });
 }
 
 /** Returns the notifications that wait for the same bundle as `row`, the oldest first. */
@@ -127,16 +155,30 @@ function* giveUp(tx: Transaction, id: string, row: Notification, why: GivenUp): 
 
 /** Folds the outcome of an attempt. The outcome of a bundle applies to each notification that the bundle carries. */
 export function* outcomeOfMessage(tx: Transaction, command: Outcome): Steps<void> {
-  const { notification: bundle, receipt: _receipt, ...shared } = command;
-  const before = tx.get('notifications', bundle);
+  const { notification: id, receipt: _receipt, ...shared } = command;
+  const before = tx.get('notifications', id);
   yield* outcome(tx, command);
-  if (before?.carries === undefined || tx.get('notifications', bundle) === before) return;
-  for (const id of before.carries) {
+  const after = tx.get('notifications', id);
+  if (before === undefined || after === undefined || after === before) return;
+  if (before.carries === undefined) return waitIfChannelIsDown(tx, id, after);
+  for (const carried of before.carries) {
     yield* tx.yieldWithTimers('foldTimers');
-    const row = tx.get('notifications', id);
-    if (row?.bundle !== bundle) continue;
-    yield* outcomeInBundle(tx, row, { ...shared, notification: id, try: row.tries });
+    const row = tx.get('notifications', carried);
+    if (row?.bundle !== id) continue;
+    yield* outcomeInBundle(tx, row, { ...shared, notification: carried, try: row.tries });
   }
+}
+
+/**
+ * Lets a notification that was within its allowance join the next bundle, once its channel has failed for a minute.
+ * Otherwise all single pages of a long outage would arrive at once when the outage ends.
+ */
+function waitIfChannelIsDown(tx: Transaction, id: string, row: Notification): void {
+  if (row.status !== 'owed' || row.waitsUntil !== undefined) return;
+  const { count = 0, since = tx.at } = tx.get('failures', row.integration) ?? {};
+  if (count === 0 || tx.at - since < BUNDLE_AFTER_MS || bundlingIntegration(tx, row) === undefined)
+    return;
+  tx.put('notifications', id, { ...row, waitsUntil: row.decidedAt });
 }
 
 /**

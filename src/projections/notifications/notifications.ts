@@ -20,7 +20,7 @@ import {
 } from '../../commands/notifications/delivery.ts';
 import { attemptResult } from '../tables/notifications.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
-import { rememberMessage, settleMessage } from '../answers/messages.ts';
+import { forgetMessage, rememberMessage, settleMessage } from '../answers/messages.ts';
 import { backoffMs, retryDelayMs, UNREADABLE_COPIES_MAX } from './back-off.ts';
 import { noteAttempt } from './failures.ts';
 import {
@@ -280,6 +280,7 @@ export function notificationDue(tx: Transaction, id: string): void {
   if (group?.doubts?.[row.integration]?.notification !== id) {
     tx.remove('notifications', id);
     if (tx.get('followed', id) !== undefined) tx.remove('followed', id);
+    if (row.carries !== undefined) forgetMessage(tx, id);
     return;
   }
   // Keep the row, because the group's next notification inherits its idempotency key and its count of copies.
@@ -377,14 +378,14 @@ function finish(
  * answered only while its row exists.
  */
 function bundleKeepMs(
-  { carries, firing, uncertain, unnamed = [] }: Notification,
+  { carries, firing, lastResult, unnamed = [] }: Notification,
   status: NotificationStatus,
   isStorm: boolean,
 ): number | undefined {
   if (carries === undefined) return undefined;
   const isLarge = Math.max(carries.length, firing.length + unnamed.length) > LARGE_BUNDLE.alerts;
   // A channel that is down leaves a failed bundle behind at each attempt, and nobody has got these bundles.
-  if (status === 'replaced' && !uncertain) return FINAL_KEEP_IN_STORM_MS;
+  if (status === 'replaced' && !lastResult.startsWith('unknown')) return FINAL_KEEP_IN_STORM_MS;
   return isLarge || isStorm ? LARGE_BUNDLE.keepMs : FINAL_KEEP_MS;
 }
 

@@ -127,6 +127,13 @@ describe('an answer to a bundle', () => {
     expect(text).toMatch(/>Slow[^]*>4 alerts: HostDown[^]*For example: HostDown on \w: no answer/);
   });
 
+  test('on its page warns of a newer alert in one of its groups', async () => {
+    const { path, phone } = await bundled(SEVEN_SETS);
+    await phone.desk.post('/api/v2/alerts', [{ labels: { ...HOSTS[0], host: 'newer' } }]);
+    const { text } = await post(phone, path, { part: 'all' });
+    expect(text).toContain('1 newer alert not acknowledged');
+  });
+
   test('cannot choose an alert that the bundle did not have', async () => {
     const { acknowledged, path, phone } = await bundled(HOSTS.slice(1).concat({ alertname: 'B' }));
     await phone.fire('Later');

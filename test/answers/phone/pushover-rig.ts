@@ -11,6 +11,7 @@ import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { integrationAt } from '../../../src/io/node/delivery/integrations.ts';
 import { createNotifiers } from '../../../src/io/notify/notifiers.ts';
 import type { Notifier } from '../../../src/io/ports/notifier.ts';
+import { messageOfAttempt } from '../../../src/projections/bundles/bundles.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { entries, existing } from '../../../src/projections/store/table.ts';
@@ -115,11 +116,19 @@ escalations: [{name: ops, steps: [{notify: [primary], wait: 15m}, {notify: [ben]
   }
 
   async #sendOwed(): Promise<void> {
-    for (const [id, row] of entries(this.state.notifications)) {
+    for (const [owed] of entries(this.state.notifications)) {
+      const row = existing(this.state.notifications, owed);
       if (row.status !== 'owed' || row.wakeAt > this.desk.clock.now()) continue;
-      const attempt = { notification: id, try: row.tries + 1 };
-      this.#fold({ kind: 'attempt', ...attempt, node: 'n1' });
-      const notification = existing(this.state.notifications, id);
+      const begun = {
+        kind: 'attempt',
+        notification: owed,
+        try: row.tries + 1,
+        node: 'n1',
+      } as const;
+      this.#fold(begun);
+      const [id, notification] = messageOfAttempt(this.state, begun) ?? [];
+      if (notification === undefined) continue;
+      const attempt = { notification: id, try: notification.tries };
       const delivery = {
         id,
         notification,

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { labelValue } from '../../../src/commands/labels.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
-import { ack, end, MINUTE } from '../on-call/desk.ts';
+import { ack, end, fingerprintOf, MINUTE } from '../on-call/desk.ts';
 import {
   channel,
   got,
@@ -160,6 +160,36 @@ describe('a bundle', () => {
     const desk = storm(stormDesk(), 0, 20).at('0:30');
     desk.silence('s1', ['alertname=Down'], { until: '1:00:00' }).at('30:00');
     expect(got(desk)).toEqual(pages(5, '0:00'));
+  });
+
+  it('leaves out an alert that is in a dip, and its return pages', () => {
+    const route = { ...stormConfig().route, groupWaitMs: 1_000 };
+    const desk = storm(stormDesk(stormConfig({}, { route })), 0, 5).at('0:02');
+    const [a, b] = ['a', 'b'].map((host) => problem(5, { host }));
+    end(desk.push(a).push(b).push(problem(6)).at('0:55'), b)
+      .at('1:10')
+      .push(b)
+      .at('7:00');
+    expect(got(desk).slice(5)).toEqual(['1:01 bundle of 2', '5:03 page']);
+    expect(lastRow(desk).firing).toContain(fingerprintOf(b));
+  });
+
+  it('has the single pages that have piled up while the channel was down', () => {
+    const escalations = [{ name: 'ops', steps: [{ notify: ['ana'], waitMs: 240 * MINUTE }] }];
+    const desk = stormDesk(stormConfig({}, { escalations })).answers(SMS, ...Array(999).fill(500));
+    for (let i = 0; i < 6; i++) storm(desk, i, i + 1).wait('3m');
+    expect(got(desk.answers(SMS).wait('1m'))).toEqual([expect.stringMatching(/bundle of 6$/)]);
+  });
+
+  it('that nobody has got is soon forgotten, also after an attempt with an unknown outcome', () => {
+    const integrations = [channel('twilio', { interactive: true })];
+    const desk = storm(stormDesk(stormConfig({ integrations })), 0, 9);
+    desk
+      .answers(SMS, 'dies before', ...Array(999).fill(500))
+      .at('1:00')
+      .leads('node-2')
+      .at('9:00');
+    expect(desk.state.messages.size).toBeLessThan(5 + 8);
   });
 
   it('stops no clock of an escalation', () => {

@@ -13,14 +13,15 @@ import { counted } from '../../lib/text/counted.ts';
 import { oneLine } from '../../lib/text/message-words.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
 import { html, type Markup } from '../../template/markup.ts';
-import { outcomeLine, page, summaryOf, type PageData } from './page.ts';
+import { newerWarning, outcomeLine, page, summaryOf, type PageData } from './page.ts';
 
 /** The most alerts that the page lists singly, and the most sets. The buttons of a set and of all alerts cover the rest. */
 const LISTED_MAX = { alerts: 2_000, sets: 500 };
 /** The alerts of a set are told apart by the labels in which this many of them differ. */
 const COMPARED_MAX = 20;
 
-export function* bundlePage({ alerts, author, now, outcome, state }: PageData): Steps<string> {
+export function* bundlePage(data: PageData): Steps<string> {
+  const { alerts, author, newer, now, outcome, state } = data;
   // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
   const [openItems, doneItems]: [Markup[], Markup[]] = [[], []];
   let [open, listed, unlisted] = [0, 0, 0];
@@ -55,15 +56,18 @@ export function* bundlePage({ alerts, author, now, outcome, state }: PageData): 
       items.push(setItem(part, texts, { all: members.length, open: openInSet }, lines));
     }
   }
-  const heading =
-    open === 0 ? 'All alerts are acknowledged' : `${counted(open, 'alert')} to acknowledge`;
+  const done =
+    newer === 0
+      ? 'All alerts are acknowledged'
+      : `${counted(newer, 'newer alert')} not acknowledged`;
+  const heading = open === 0 ? done : `${counted(open, 'alert')} to acknowledge`;
   const all = html`<button class="go" name="part" value="${ALL_ALERTS}">
     Acknowledge all as ${author}
   </button>`;
   return page(
     heading,
-    html`<h1 class="${open === 0 ? 'good' : ''}">${heading}</h1>
-      ${outcomeLine(outcome)}
+    html`<h1 class="${open + newer === 0 ? 'good' : ''}">${heading}</h1>
+      ${newerWarning(data)} ${outcomeLine(outcome)}
       <form method="post" class="bundle">
         ${open === 0 ? '' : all}
         <p><a href="?part=${ALL_ALERTS}">Escalate all, or add a comment or a duration</a></p>

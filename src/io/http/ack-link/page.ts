@@ -243,7 +243,7 @@ function namesText(names: readonly string[]): string {
   return listText(names.slice(0, NAMES_SHOWN), names.length);
 }
 
-function newerWarning({
+export function newerWarning({
   isEscalating,
   newer,
 }: Pick<Coverage, 'isEscalating' | 'newer'>): Markup | string {
