@@ -16,7 +16,6 @@ import { DEFAULT_HTML, type emailSchema } from './schema.ts';
 const DEFAULT_SUBJECT = '{{ template "email.default.subject" . }}';
 const DEFAULT_TEXT = '{{ template "__email_text" . }}';
 
-const ADDRESS = /^[^\s@]+@[^\s@]+$/;
 const ADDRESS_HEADERS = ['From', 'Sender', 'To', 'Cc', 'Bcc', 'Reply-To'];
 
 export type EmailSettings = ReturnType<typeof emailSchema.stored.parse>;
@@ -42,8 +41,8 @@ export async function composeMail(
   const nodemailer = await loadNodemailer();
   const { exact, text } = texts;
   const { notification } = delivery;
-  const fromText = repairedList(nodemailer, exact(settings.from ?? ''));
-  const toText = repairedList(nodemailer, exact(settings.to ?? ''));
+  const fromText = exact(settings.from ?? '');
+  const toText = exact(settings.to ?? '');
   const [from, ...others] = addressesOf(nodemailer, 'from', fromText);
   if (from === undefined || others.length > 0) {
     throw new UnsendableText('from: must be one address');
@@ -62,8 +61,7 @@ export async function composeMail(
   };
   const usual: Readonly<Record<string, string>> = { From: fromText, To: toText };
   const named = ADDRESS_HEADERS.map(
-    (name) =>
-      [name, repairedList(nodemailer, taken(name.toLowerCase()) ?? usual[name] ?? '')] as const,
+    (name) => [name, taken(name.toLowerCase()) ?? usual[name] ?? ''] as const,
   ).filter(([, value]) => value.trim() !== '');
   // These headers are written by hand, because nodemailer would drop every Bcc, and any value that is not an address,
   // such as `To: Ops Team`.
@@ -153,37 +151,6 @@ const ENTITIES: Readonly<Record<string, string>> = {
   nbsp: ' ',
 };
 
-/**
- * Rewrites each malformed entry of an address list that has one clear address, such as `Ops @ Acme <ops@acme.com>`.
- * nodemailer finds no address in such an entry, so the notification would be lost.
- */
-function repairedList({ addressparser }: Nodemailer, text: string): string {
-  let [done, rest] = ['', text];
-  // For a malformed entry, nodemailer returns the entry's text as the name.
-  for (const { address, name: entry } of addressparser(text, { flatten: true })) {
-    const at = address === '' ? rest.indexOf(entry) : -1;
-    if (at < 0) continue;
-    done += rest.slice(0, at) + repairedEntry(entry);
-    rest = rest.slice(at + entry.length);
-  }
-  return done + rest;
-}
-
-/**
- * Returns the entry as `"name" <address>`. The address is the only word in angle brackets, or else the only word with
- * an `@`. Returns the entry unchanged if there is no such word.
- */
-function repairedEntry(entry: string): string {
-  const words = entry.split(/\s+|(?=<)|(?<=>)/);
-  const candidates = words.filter((word) => word.includes('@'));
-  const bracketed = candidates.filter((word) => word.startsWith('<'));
-  const [only, ...others] = bracketed.length > 0 ? bracketed : candidates;
-  const address = only?.replaceAll(/^["<]|[">]$/g, '') ?? '';
-  if (!ADDRESS.test(address) || others.length > 0) return entry;
-  const name = words.filter((word) => word !== only).join(' ');
-  return `"${name.replaceAll(/["\\]/g, '')}" <${address}>`;
-}
-
 function addressesOf(nodemailer: Nodemailer, setting: string, text: string): readonly string[] {
   const addresses = addressesIn(nodemailer, text);
   if (addresses !== null) return [...new Set(addresses)];
@@ -193,7 +160,7 @@ function addressesOf(nodemailer: Nodemailer, setting: string, text: string): rea
 /** Returns the addresses in a string, or null if it is not a list of addresses. */
 function addressesIn({ addressparser }: Nodemailer, text: string): readonly string[] | null {
   const addresses = addressparser(text, { flatten: true }).map(({ address }) => address);
-  const isList = addresses.every((address) => ADDRESS.test(address));
+  const isList = addresses.every((address) => /^[^\s@]+@[^\s@]+$/.test(address));
   return addresses.length > 0 && isList ? addresses : null;
 }
 
