@@ -147,10 +147,10 @@ export const receiverSchema = record(
     telegramId: name,
     /** The person gets a notice this long before each of their shifts. */
     shiftNoticeMs: span,
-    /** True for a person with `bundle: false`, whose notifications never wait for a bundle. */
-    sendsSingly: flag,
     /** The labels by which `receiver_matchers` of API v2 selects the receiver. Absent if it has none. */
     labels: labelsSchema,
+    /** True for a person with `bundle: false`, whose notifications never wait for a bundle. */
+    sendsSingly: flag,
   },
 );
 

@@ -1,6 +1,9 @@
 /**
  * Decides whether a principal may take an action. Every action and every change of a definition asks here first,
  * whether it comes from an API or from the answer to a notification. So a rule about who may do what belongs here.
+ *
+ * There are two exceptions, which only their routes' scopes guard: `POST /import`, and the mutes that Hosted Graphite's API
+ * moves or ends when it changes an alert.
  */
 
 import { actorText, type AnswerChannel } from '../../commands/actor.ts';

@@ -142,9 +142,9 @@ export const MUTANTS: readonly Mutant[] = [
       },
       {
         file: DISPATCHER,
-        was: 'if (notification === undefined || !this.#isOpen(id, attempt.try)) return;',
-        becomes:
-          'if (notification === undefined || this.#underWay.has(attemptKey(id, attempt.try))) return;',
+        was: 'const message = messageOfAttempt(this.#modules.state(), attempt);',
+        becomes: `const row = get(this.#modules.state().notifications, attempt.notification);
+const message = row?.status === 'owed' ? [attempt.notification, row] : undefined;`,
       },
       {
         file: DISPATCHER,
