@@ -139,3 +139,27 @@ it.for([
     }
   },
 );
+
+it('keeps the end of an acknowledgement when only its comment is changed', async () => {
+  const { acks, desk, show, submit } = await paged();
+  const selectedIn = (page: string) => /<option value="([^"]*)" selected/.exec(page)?.[1] ?? '';
+  expect(selectedIn((await submit({})).text)).toBe('');
+  const until = morningOf(await show());
+  await submit({ until });
+  desk.clock.advance(MINUTE);
+  const page = await show();
+  expect(page).toContain('until 09:00 tomorrow (unchanged)');
+  await submit({ comment: 'known', duration: selectedIn(page) });
+  expect(await acks()).toMatchObject([{ comment: 'known', expiresAt: until }]);
+});
+
+it('lets Enter in the comment submit the chosen duration, also if 09:00 is offered first', async () => {
+  const { dip, show, submit } = await paged();
+  await submit({});
+  await dip();
+  await dip();
+  const page = await show();
+  expect(buttonsOf(page)[0]).toContain('until 09:00');
+  // Enter presses the first submit button of the form.
+  expect(/<button[^>]*>|<input type="submit"[^>]*>/.exec(page)?.[0]).not.toContain('name=');
+});

@@ -18,7 +18,8 @@ import type { AckTerms } from '../../actions/acknowledge.ts';
 import { notificationOf } from '../../answers/addressee.ts';
 import type { AckLink } from '../../lib/ack-links.ts';
 import { bad } from '../../lib/parsed.ts';
-import { DAY_MS, durationText, HOUR_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { MORNING } from '../../lib/text/morning.ts';
+import { DAY_MS, durationText, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
 import { html, type Markup } from '../../template/markup.ts';
 import type { Query } from '../alertmanager/query.ts';
@@ -26,8 +27,6 @@ import { readTerms } from '../tocsin/acks.ts';
 import { readInstant } from '../tocsin/posted-override.ts';
 
 const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
-/** The time of day that has a button of its own. */
-const MORNING = '09:00';
 
 /** The time for the person who reads the page. */
 export interface ReaderClock {
@@ -52,6 +51,8 @@ export function zoneOfRecipient(state: State, link: AckLink, recipient: string):
 
 interface FormData {
   readonly state: State;
+  /** The log time. */
+  readonly now: number;
   readonly clock: ReaderClock;
   readonly author: string;
   /** The fingerprints of the alerts that the page shows. */
@@ -62,7 +63,7 @@ interface FormData {
 }
 
 /** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
-export function ackForm({ alerts, author, clock, hasOpen, own, state }: FormData): Markup {
+export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: FormData): Markup {
   const rows = alerts.map((each) => existing(state.alerts, each));
   const timeoutMs = Math.max(0, ...rows.map((each) => ackTimeoutMsOf(state, each)));
   // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
@@ -88,8 +89,11 @@ export function ackForm({ alerts, author, clock, hasOpen, own, state }: FormData
     An alert keeps returning after it was acknowledged. An acknowledgement until a time also covers
     its returns.
   </p>`;
+  // Enter in the comment presses the first submit button, which must not overrule the chosen duration.
+  const enterButton = html`<input type="submit" hidden />`;
+  const currentEnd = own?.outlastsDips === true ? clock.at + own.expiresAt - now : null;
   return html`<form method="post">
-    ${isMorningFirst ? [advice, morningButton, usualButton] : [usualButton, morningButton]}
+    ${isMorningFirst ? [enterButton, advice, morningButton, usualButton] : [usualButton, morningButton]}
     <label for="comment">Comment (optional)</label>
     <input
       id="comment"
@@ -99,6 +103,7 @@ export function ackForm({ alerts, author, clock, hasOpen, own, state }: FormData
     />
     <label for="duration">Duration</label>
     <select id="duration" name="duration">
+      ${currentEnd === null ? '' : unchangedOption(currentEnd, clock)}
       <option value="">${usual}</option>
       ${DURATIONS.map((each) => html`<option>${each}</option>`)}
       <optgroup label="Time in ${clock.zone}">
@@ -106,6 +111,22 @@ export function ackForm({ alerts, author, clock, hasOpen, own, state }: FormData
       </optgroup>
     </select>
   </form>`;
+}
+
+/** Renders the preselected option that keeps the end of the reader's acknowledgement. `end` is a wall-clock time. */
+function unchangedOption(end: number, clock: ReaderClock): Markup {
+  const instant = new Date(end).toISOString();
+  const text = `until ${timeText(Math.round(end / MINUTE_MS) * MINUTE_MS, clock)} (unchanged)`;
+  return html`<option value="${instant}" selected>${text}</option>`;
+}
+
+/** Words an instant by the reader's clock, such as `09:00 tomorrow`. */
+function timeText(instant: number, { at, zone }: ReaderClock): string {
+  const local = instant + offsetAt(instant, zone);
+  const daysAhead = Math.floor(local / DAY_MS) - Math.floor((at + offsetAt(at, zone)) / DAY_MS);
+  const iso = new Date(local).toISOString();
+  const day = ['today', 'tomorrow'][daysAhead] ?? `on ${iso.slice(0, 10)}`;
+  return `${iso.slice(11, 16)} ${day}`;
 }
 
 /** Returns the next 24 full hours of the reader's clock, without an hour that the clock skips. */
@@ -117,9 +138,7 @@ function comingHours({ at, zone }: ReaderClock): readonly { instant: string; tex
   ).flatMap((local) => {
     const instant = instantsOf(local, zone).find((each) => each > at);
     if (instant === undefined) return [];
-    const isToday = Math.floor(local / DAY_MS) === Math.floor(localNow / DAY_MS);
-    const text = `${new Date(local).toISOString().slice(11, 16)} ${isToday ? 'today' : 'tomorrow'}`;
-    return { instant: new Date(instant).toISOString(), text };
+    return { instant: new Date(instant).toISOString(), text: timeText(instant, { at, zone }) };
   });
 }
 

@@ -53,6 +53,7 @@ ul{list-style:none;margin:1rem 0;padding:0}
 li{padding:.75rem 0;border-top:1px solid var(--line)}
 label{display:block;margin-top:.75rem;color:var(--dim)}
 button,input,select{display:block;width:100%;min-height:3rem;padding:.5rem;font:inherit;color:var(--text);background:var(--page);border:1px solid var(--line);border-radius:.5rem}
+input[hidden]{display:none}
 button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
 .go{color:var(--on-go);background:var(--go);border:0}
 .minor{min-height:3rem;font-size:1rem}
@@ -153,7 +154,7 @@ export function* ackPage({
     ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')} of this message</a> to acknowledge</p>` : ''}
     <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
-    ${hasForm ? ackForm({ state, clock, author, alerts: shown, hasOpen: canAcknowledge, own }) : ''}
+    ${hasForm ? ackForm({ state, now, clock, author, alerts: shown, hasOpen: canAcknowledge, own }) : ''}
     ${canTakeOver ? takeOverForm(index, author, names) : ''}
     ${otherActions(index, escalateLabel(next, author))}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
@@ -273,7 +274,7 @@ export function endedPage(
     ${outcomeLine(outcome)}
     <p>${text}</p>
     ${newerWarning(coverage)}
-    ${coverage.isPaused ? ackForm({ state, clock, author, alerts, hasOpen: true, own: undefined }) : ''}`;
+    ${coverage.isPaused ? ackForm({ state, now, clock, author, alerts, hasOpen: true, own: undefined }) : ''}`;
   return page(title, body);
 }
 

@@ -2,6 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../../api/acks.ts';
+import { MORNING } from '../../../../../lib/text/morning.ts';
 import {
   acknowledge,
   postAcks,
@@ -23,9 +24,6 @@ import { now, zoneName } from '../../../core/time.ts';
 import './acks.css';
 import { acksOf, actionFor, unacked } from './acks.tsx';
 import type { Row } from '../list/rows.ts';
-
-/** The time of day that has a button of its own. */
-const MORNING = '09:00';
 
 interface AckButtonsProps {
   readonly rows: readonly Row[];
