@@ -193,6 +193,18 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
     ]);
   });
 
+  it.each([
+    ["pagerduty_configs: [{routing_key: k, url: 'http://127.0.0.1:1/'}]", 1],
+    ["webhook_configs: [{url: 'http://127.0.0.1:1/'}]", 0],
+  ])('gives an announcement to a receiver with %s %i warnings', (channels, count) => {
+    const file = FILE.replace('    location:', '    announce: {receiver: desk}\n$&').replace(
+      /^receivers:\n/m,
+      `$&  - {name: desk, ${channels}}\n`,
+    );
+    const warnings = accepted(file).warnings.filter(({ path }) => path.includes('announce'));
+    expect(warnings).toHaveLength(count);
+  });
+
   const MAIL = 'name: mail, ';
   const CHAT = "webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]";
   it.each([

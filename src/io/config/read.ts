@@ -43,6 +43,7 @@ import { ALERTMANAGER_SECTIONS, IGNORED_SECTIONS, SECTIONS } from './sections.ts
 import { readShard, warnOfRepeatedSources } from './sections/shard.ts';
 import { readStateLimits } from './sections/state-limits.ts';
 import { readSubscriptions, withSubscriptions } from './sections/subscriptions.ts';
+import { warnOfAnnouncements } from './warnings/announcements.ts';
 import { warnOfSubscriptions } from './warnings/subscriptions.ts';
 import { warnOfEscalations } from './warnings/escalations.ts';
 import type { TextPosition } from './files/yaml.ts';
@@ -209,6 +210,7 @@ function readSections(
   if (reader.problems.length === 0) {
     warnOfEscalations(reader, whole, tree, sources);
     warnOfSubscriptions(reader, whole, subscriptions);
+    warnOfAnnouncements(reader, whole);
   }
   if (tree.labels.size === 0) return { config: whole };
   return { config: whole, routeLabels: placedLabels(tree, whole.route) };

@@ -89,6 +89,20 @@ test('a stored person and their channels stay as they are, but a new channel get
   });
 });
 
+test('a stored SMS takes the quiet messages when the last channel that took them is removed', () => {
+  const urgent = { to, urgency: 'high' };
+  const withoutPush = (twilio_configs: object[], others = {}) => {
+    const after = { twilio_configs, ...others };
+    const stored = { ...after, ntfy_configs: [{}] };
+    return withUpdatedDefaults('people', { before: stored, after, stored }, AROUND);
+  };
+  expect(withoutPush([urgent])).toEqual({ twilio_configs: [{ to }] });
+  expect(withoutPush([urgent], { email_configs: [{}] })).toMatchObject({
+    twilio_configs: [urgent],
+  });
+  expect(withoutPush([urgent, { to }])).toEqual({ twilio_configs: [urgent, { to }] });
+});
+
 test('only a policy of high urgency gets ack_timeout', () => {
   const before = withSafeDefaults('escalations', {}, AROUND);
   expect(before).toEqual({ ack_timeout: '4h' });

@@ -49,9 +49,10 @@ import { readReceivers } from '../sections/receivers.ts';
 import { readWrittenRoutes } from '../sections/routes.ts';
 import { missingPeriodsOf } from '../sections/state-limits.ts';
 import { readSubscriptions, type WrittenSubscription } from '../sections/subscriptions.ts';
+import { warnOfAnnouncements } from '../warnings/announcements.ts';
 import { warnOfSubscriptions } from '../warnings/subscriptions.ts';
 import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
-import { warnOfSteps } from '../warnings/escalations.ts';
+import { warnOfSkippedPerson, warnOfSteps } from '../warnings/escalations.ts';
 import { warnOfCopiedPeople } from '../warnings/receivers.ts';
 import { withHashedKey } from './stored-keys.ts';
 import { formsBelow, faultOfJson, formsOf, treeOf } from './tree.ts';
@@ -259,11 +260,14 @@ const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model
     if (person === undefined || reader.problems.length > 0) return {};
     const others = context.applied.config.receivers.filter(({ name }) => name !== person.name);
     warnOfCopiedPeople(reader, new Map([[person, ['people', 0]]]), others);
+    warnOfSkippedPerson(reader, context.applied.config, person);
     return { receivers: person };
   },
   schedules: ({ context, names, reader }) => {
     const [schedules] = readSchedules(reader, names, context.localZone);
-    return { ...(schedules && { schedules }) };
+    if (schedules === undefined) return {};
+    warnOfAnnouncements(reader, { ...context.applied.config, schedules: [schedules] });
+    return { schedules };
   },
   escalations: ({ context, names, reader }) => {
     const [policy] = readEscalations(reader, names);

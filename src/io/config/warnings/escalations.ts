@@ -3,7 +3,7 @@
  * author intended.
  */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
+import type { Config, Receiver, Route } from '../../../commands/config/config.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { matches } from '../../../projections/match/matching.ts';
@@ -195,20 +195,49 @@ function warnOfSkipped(
   config: Config,
   notify: readonly string[],
 ): void {
-  const { schedules } = directoryOf(config);
-  const named = notify.flatMap(
-    (name) => schedules.get(name)?.rotations.flatMap(({ people }) => people.flat()) ?? name,
-  );
-  for (const name of new Set(named)) {
-    const integrations = routingOf(config).receivers.get(name)?.integrations ?? [];
-    if (integrations.length === 0 || integrations.some((each) => serves(each, { urgency: 'low' })))
-      continue;
+  for (const name of namedBy(config, notify)) {
+    const receiver = routingOf(config).receivers.get(name);
+    if (receiver === undefined || !lacksQuietChannel(receiver)) continue;
     reader.warning(
       path,
       `this step of low urgency skips "${name}", who has no channel for quiet messages`,
-      `give "${name}" a channel that is no call, and has neither after nor urgency: high`,
+      quietChannelHint(name),
     );
   }
+}
+
+/** Warns if a policy of low urgency in `config` can reach a person of the API who has no channel for quiet messages. */
+export function warnOfSkippedPerson(reader: Reader, config: Config, person: Receiver): void {
+  if (!lacksQuietChannel(person)) return;
+  const policy = config.escalations?.find(
+    ({ steps, urgency }) =>
+      urgency === 'low' && steps.some(({ notify }) => namedBy(config, notify).has(person.name)),
+  );
+  if (policy === undefined) return;
+  reader.warning(
+    ['people', 0],
+    `the policy "${policy.name}" of low urgency skips "${person.name}", who has no channel for quiet messages`,
+    quietChannelHint(person.name),
+  );
+}
+
+/** Returns the receivers and people that a step names, either directly or in the rotations of a schedule. */
+function namedBy(config: Config, notify: readonly string[]): ReadonlySet<string> {
+  const { schedules } = directoryOf(config);
+  return new Set(
+    notify.flatMap(
+      (name) => schedules.get(name)?.rotations.flatMap(({ people }) => people.flat()) ?? name,
+    ),
+  );
+}
+
+/** Whether a receiver or person has channels, but none for quiet messages. */
+function lacksQuietChannel({ integrations }: Receiver): boolean {
+  return integrations.length > 0 && !integrations.some((each) => serves(each, { urgency: 'low' }));
+}
+
+function quietChannelHint(name: string): string {
+  return `give "${name}" a channel that is no call, and has neither after nor urgency: high`;
 }
 
 /**

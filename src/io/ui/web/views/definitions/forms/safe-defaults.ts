@@ -36,7 +36,8 @@ interface Edit {
 /**
  * Returns the draft after an edit, with the defaults that this edit has changed. For example, an SMS loses `urgency: high`
  * when the user removes the channel that took the quiet messages. A value that the user has chosen stays. In a stored
- * definition, only the channels that the user has added or edited can change.
+ * definition, only the channels that the user has added or edited can change. The exception is an edit that leaves a
+ * person without a channel for quiet messages: a stored SMS then loses `urgency: high` too.
  */
 export function withUpdatedDefaults(
   kind: FormKind,
@@ -45,8 +46,13 @@ export function withUpdatedDefaults(
 ): Definition {
   const earlier = new Map(defaultsOf(kind, before, around).map(([at, each]) => [at.join(), each]));
   const storedChannels = listOf(stored?.[TWILIO]).map((each) => JSON.stringify(each));
+  const losesQuietMessages =
+    hasChannelForQuietMessages(before) &&
+    !hasChannelForQuietMessages(after) &&
+    !listOf(after[TWILIO]).some(takesQuietMessages);
   const mayChange = (path: Path): boolean =>
     stored === null ||
+    (losesQuietMessages && path.at(-1) === 'urgency') ||
     (path[0] === TWILIO &&
       !storedChannels.includes(JSON.stringify(valueAt(after, path.slice(0, 2)))));
   return defaultsOf(kind, after, around)
@@ -93,7 +99,12 @@ function twilioDefaults(person: Definition, around: Surroundings): readonly Defa
 function hasChannelForQuietMessages(person: Definition): boolean {
   return Object.entries(person)
     .flatMap(([key, list]) => (key.endsWith('_configs') && key !== TWILIO ? listOf(list) : []))
-    .some((each) => isMap(each) && each['after'] === undefined && each['urgency'] !== 'high');
+    .some(takesQuietMessages);
+}
+
+function takesQuietMessages(channel: unknown): boolean {
+  if (!isMap(channel) || channel['type'] === 'call') return false;
+  return channel['after'] === undefined && channel['urgency'] !== 'high';
 }
 
 /** Whether a person can reply to an SMS. That needs a number as the sender, and a number as the destination. */
