@@ -100,6 +100,8 @@ export const RULES = {
     setting: 'a key of Twilio, ntfy or Pushover in global',
     usedBy: ({ source }) => PROVIDER_KEY.test(source),
   },
+  /** A step of low urgency uses a person's channels with `urgency: high` while all their quiet channels are failing. */
+  substituteChannels: { since: 11 },
   /** Notifications to a person's phone that are beyond its allowance wait, and leave together as a bundle. */
   bundles: {
     since: 11,

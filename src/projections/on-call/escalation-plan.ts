@@ -27,7 +27,13 @@ import { policyOf, receiverOfKey, recipientOf } from './directory.ts';
 import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from './pauses.ts';
-import { hasAnybody, stepAfter, targetsOf, type StepTarget } from './step-targets.ts';
+import {
+  hasAnybody,
+  integrationsInUse,
+  stepAfter,
+  targetsOf,
+  type StepTarget,
+} from './step-targets.ts';
 import { hasRunQuietly, serves } from './urgency.ts';
 
 export interface EscalationPlan {
@@ -154,7 +160,11 @@ class Planner {
     this.#requesters = running?.requestedBy ?? [];
     const reached = (running?.reached ?? []).flatMap((reach) => {
       const recipient = recipientOf(config, reach.integration);
-      if (recipient === undefined || !serves(recipient.integration, policy)) return [];
+      if (recipient === undefined) return [];
+      const isInUse =
+        serves(recipient.integration, policy) ||
+        integrationsInUse(each, recipient.receiver, policy).includes(recipient.integration);
+      if (!isInUse) return [];
       if (!this.#isSpared(recipient.receiver.name, recipient.integration)) return reach;
       if (reach.status === 'waiting') return [];
       return reach.isDueForReturn === true ? reach : { ...reach, dueAt: 0 };
@@ -211,6 +221,7 @@ class Planner {
     const isStepDue = this.#nextAt <= this.#input.now;
     if (isStepDue) this.#takeStep();
     if (this.#input.isTick || isPrompt) this.#handOver();
+    if (this.#policy.urgency === 'low') this.#notifySubstitutes();
     if (!isStepDue && this.#isReturnUnheard()) this.#takeStep();
     const reviewAt = isPrompt ? this.#nextChangeOfShifts() : Infinity;
     const reached = [...this.#reached.values()].slice(-REACHED_MAX);
@@ -383,6 +394,18 @@ class Planner {
         if (known.has(name)) continue;
         known.add(name);
         this.#reach(each, step, 'hand-over');
+      }
+    }
+  }
+
+  /** Notifies the substitutes for quiet channels that have begun to fail since their step was taken. */
+  #notifySubstitutes(): void {
+    for (let step = 1; step <= this.#step; step++) {
+      for (const [{ integrations, name }, schedule] of this.#namedBy(step)) {
+        const substitutes = integrations.filter(
+          (each) => !serves(each, this.#policy) && !this.#reached.has(integrationKey(name, each)),
+        );
+        this.#reach([{ name, integrations: substitutes }, schedule], step, 'escalation step');
       }
     }
   }

@@ -1,12 +1,19 @@
 /** Determines which step of an escalation policy comes next, and whom a step notifies at the moment. */
 
-import type { Receiver } from '../../commands/config/config.ts';
+import { integrationKey, type Integration, type Receiver } from '../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { configOf, routingOf } from '../match/routing.ts';
+import { takesNotices } from '../notifications/notices.ts';
+import { obstaclesOf } from '../notifications/obstacles.ts';
+import { hasRule } from '../rules.ts';
 import type { AlertingState } from '../state.ts';
+import { get } from '../store/table.ts';
 import { directoryOf } from './directory.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { serves } from './urgency.ts';
+
+/** How long a quiet channel must have been failing before a substitute is used. */
+const SUBSTITUTE_AFTER_MS = 5 * 60_000;
 
 /**
  * A receiver or person that a step notifies, and the schedule that selected them (null if the step names them
@@ -57,23 +64,57 @@ export function hasAnybody(staff: Staff, policy: EscalationPolicy): boolean {
 
 /**
  * Returns the receivers and people that a step notifies now, without duplicates. Each has only the integrations that
- * serve the urgency of the policy, and is left out if it has none.
+ * the policy uses now, and is left out if it has none.
  */
 export function targetsOf(
-  { onCall, state }: Staff,
+  staff: Staff,
   policy: EscalationPolicy,
   step: number,
 ): readonly StepTarget[] {
+  const { onCall, state } = staff;
   const { config } = configOf(state).command;
   const named = new Map<string, StepTarget>();
   for (const name of policy.steps[step - 1]?.notify ?? []) {
     const schedule = directoryOf(config).schedules.has(name) ? name : null;
     for (const each of schedule === null ? [name] : onCall.people(name)) {
       const receiver = routingOf(config).receivers.get(each);
-      const integrations = receiver?.integrations.filter((one) => serves(one, policy)) ?? [];
+      const integrations = receiver === undefined ? [] : integrationsInUse(staff, receiver, policy);
       if (integrations.length === 0 || named.has(each)) continue;
       named.set(each, [{ name: each, integrations }, schedule]);
     }
   }
   return [...named.values()];
+}
+
+/**
+ * Returns the integrations of a receiver or person that a policy uses now. These are the integrations that serve the
+ * urgency of the policy, and any substitutes.
+ *
+ * While all of a person's channels for quiet messages are failing, a policy of low urgency also uses the person's
+ * channels with `urgency: high`, except calls and channels with `after`. Without these substitutes, the person would
+ * miss every warning, including the warning about the failure.
+ */
+export function integrationsInUse(
+  staff: Staff,
+  { integrations, name }: Receiver,
+  policy: EscalationPolicy,
+): readonly Integration[] {
+  const serving = integrations.filter((each) => serves(each, policy));
+  const needsSubstitutes =
+    policy.urgency === 'low' &&
+    hasRule(staff.state, 'substituteChannels') &&
+    serving.length > 0 &&
+    serving.every((each) => isFailing(staff, name, each));
+  if (!needsSubstitutes) return serving;
+  return integrations.filter(
+    (each) => serves(each, policy) || (each.afterMs === undefined && takesNotices(each)),
+  );
+}
+
+/** Whether an integration has an obstacle, or has been failing for {@link SUBSTITUTE_AFTER_MS}. */
+function isFailing({ onCall, state }: Staff, receiver: string, integration: Integration): boolean {
+  if (obstaclesOf(state, integration).length > 0) return true;
+  const failure = get(state.failures, integrationKey(receiver, integration));
+  if (failure === undefined || failure.count === 0) return false;
+  return onCall.now - failure.since >= SUBSTITUTE_AFTER_MS;
 }

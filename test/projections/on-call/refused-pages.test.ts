@@ -108,3 +108,46 @@ describe('with a revoked token that two people share', () => {
     expect(pagesOfAna(refusedSms(OLD, 10).reload(fileWith(NEW, OLD)))).toEqual([PUSHED]);
   });
 });
+
+describe('a step of low urgency, for a person who has a channel with urgency: high', () => {
+  const [SMS, QUIET] = [hook('ana-sms', ', urgency: high'), login('wrong')];
+  const fileWith = (...channels: string[]) =>
+    edited(
+      FILE,
+      [`${PUSH}, ${CALL}`, channels.join(', ')],
+      ['name: ops, steps:', 'name: ops, urgency: low, steps:'],
+      ['wait: 10m}, {notify: [second], wait: 30m}', 'wait: 24h}'],
+    );
+  const revoked = (site: Site) => obstacle(site, false, 'invalid-credentials');
+  const failing = (site: Site) => site.answers(ANA, ...Array.from({ length: 99 }, () => 503));
+
+  it('uses that channel at once if the quiet channel has an obstacle, but no delayed channel', () => {
+    const site = revoked(new Site(fileWith(QUIET, SMS, CALL))).answers(ANA, 401);
+    expect(site.push(A).at('30:00').ledger('ana')).toEqual(['0:00 ana-sms escalation step: A']);
+  });
+
+  it('uses that channel at the next tick if the obstacle appears after the step', () => {
+    const site = new Site(fileWith(QUIET, SMS)).answers(ANA, 401).push(A).at('0:30');
+    expect(revoked(site).at('30:00').ledger('ana')).toEqual(['1:00 ana-sms escalation step: A']);
+  });
+
+  it('uses that channel when the quiet channel has been failing for five minutes', () => {
+    const site = failing(new Site(fileWith(QUIET, SMS)));
+    expect(site.push(A).at('30:00').ledger('ana-sms')).toEqual(['5:00 ana-sms escalation step: A']);
+  });
+
+  it('no longer uses that channel when the quiet channel works again', () => {
+    const site = revoked(new Site(fileWith(QUIET, SMS))).answers(ANA, 401);
+    ended(site.push(A).at('2:00')).at('3:00').push(critical('B')).at('30:00');
+    expect(site.ledger('ana-sms')).toEqual(['0:00 ana-sms escalation step: A']);
+  });
+
+  it.each([
+    ['another quiet channel works', [QUIET, SMS, hook('ana-mail')], 11],
+    ['the person has no quiet channel', [CALL, SMS], 11],
+    ['the upgrade is not finalized', [QUIET, SMS], 10],
+  ])('does not use that channel if %s', (_, channels, reducers) => {
+    const site = failing(revoked(new Site(fileWith(...channels), reducers)));
+    expect(site.push(A).at('30:00').ledger('ana-sms')).toEqual([]);
+  });
+});

@@ -3,10 +3,11 @@
  * may change an urgency.
  */
 
-import type { Config } from '../../../src/commands/config/config.ts';
+import { integrationKey, type Config } from '../../../src/commands/config/config.ts';
 import { COVERED } from '../../../src/commands/notifications/decisions.ts';
 import { isUrgent } from '../../../src/io/notify/urgency.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
+import { obstacleKeysOf } from '../../../src/projections/notifications/obstacles.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
 import type { Notification } from '../../../src/projections/state.ts';
 import { LawBroken } from '../checker.ts';
@@ -14,10 +15,15 @@ import { LawBroken } from '../checker.ts';
 const LOW_IS_QUIET = 'a policy of low urgency sends only quiet messages';
 const NEWS_IS_QUIET = 'a held alert and a take-over are announced quietly';
 const PAGE_IS_URGENT = 'a step of high urgency and the first notification of a route are urgent';
-const OWN_URGENCY = 'an integration with an urgency serves only policies of that urgency';
+const OWN_URGENCY =
+  'an integration with an urgency serves only policies of that urgency, unless all quiet channels of its person have failed';
 
 export class UrgencyLaws {
   #config: Config;
+  /** The integrations that have ever failed an attempt. */
+  readonly #failed = new Set<string>();
+  /** The row keys of all obstacles that have ever appeared. */
+  readonly #obstacles = new Set<string | undefined>();
   readonly #count: (condition: string) => void;
 
   constructor(config: Config, count: (condition: string) => void) {
@@ -31,7 +37,31 @@ export class UrgencyLaws {
       if (transition.kind === 'config') this.#config = transition.config;
       else if (transition.kind === 'notification' && transition.row.status === 'trying')
         this.#onAttempt(transition.id, transition.row);
+      else if (transition.kind === 'notification') {
+        const { result = 'delivered' } = transition.outcome ?? {};
+        if (result !== 'delivered' && result !== 'accepted')
+          this.#failed.add(transition.row.integration);
+      } else if (transition.kind === 'obstacle') {
+        const { integration } = recipientOf(this.#config, transition.integration) ?? {};
+        this.#obstacles.add(integration && obstacleKeysOf(integration).get(transition.obstacle));
+      }
     }
+  }
+
+  /** Whether a person has channels for quiet messages, and each of them has failed or has had an obstacle. */
+  #haveQuietChannelsFailed(person: string): boolean {
+    const { integrations = [] } = this.#config.receivers.find(({ name }) => name === person) ?? {};
+    const quiet = integrations.filter(
+      (each) => each.urgency !== 'high' && each.afterMs === undefined,
+    );
+    return (
+      quiet.length > 0 &&
+      quiet.every(
+        (each) =>
+          this.#failed.has(integrationKey(person, each)) ||
+          [...obstacleKeysOf(each).values()].some((key) => this.#obstacles.has(key)),
+      )
+    );
   }
 
   #onAttempt(id: string, row: Notification): void {
@@ -40,7 +70,9 @@ export class UrgencyLaws {
     if (integration === undefined || row.reason === 'shift') return;
     const facts = `${id} to ${row.integration} (${row.reason})`;
     const urgency = escalations?.[0]?.urgency ?? 'high';
-    if ((integration.urgency ?? urgency) !== urgency) throw new LawBroken(OWN_URGENCY, facts);
+    const maySubstitute = urgency === 'low' && this.#haveQuietChannelsFailed(row.receiver);
+    if ((integration.urgency ?? urgency) !== urgency && !maySubstitute)
+      throw new LawBroken(OWN_URGENCY, facts);
 
     const isQuiet = !isUrgent(row) && integration.afterMs === undefined;
     if ((row.reason === COVERED || row.reason === 'taken over') && !isQuiet)

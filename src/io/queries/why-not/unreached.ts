@@ -3,7 +3,12 @@
  * serves both a single state and the history of an alert.
  */
 
-import { integrationKey, type Config, type Route } from '../../../commands/config/config.ts';
+import {
+  integrationKey,
+  type Config,
+  type Integration,
+  type Route,
+} from '../../../commands/config/config.ts';
 import type { Reach } from '../../../commands/notifications/decisions.ts';
 import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
 import {
@@ -100,7 +105,11 @@ export function unreachedBlocker(
   const candidates = integrationsOf(routingOf(config), name).filter(
     (each) => asked === name || integrationKey(name, each) === asked,
   );
-  if (candidates.length > 0 && !candidates.some((each) => serves(each, policy))) {
+  // A policy of low urgency may have reached a channel with `urgency: high`, as a substitute for a failing channel.
+  const isUsed = (each: Integration): boolean =>
+    serves(each, policy) ||
+    integrations.some(({ integration }) => integration === integrationKey(name, each));
+  if (candidates.length > 0 && !candidates.some(isUsed)) {
     const unused = asked === name ? `any channel of ${name}` : 'this channel';
     const why = `${route.escalation} has ${policy?.urgency ?? 'high'} urgency, which does not use ${unused}`;
     return { kind: 'not reached', receiver: asked, why };

@@ -44,6 +44,11 @@ export class OnCallNow {
     this.#localTimeIn = cached(localTimeIn);
   }
 
+  /** The log time for which the schedules are evaluated. */
+  get now(): number {
+    return this.#now;
+  }
+
   /** Returns who was on call at an earlier log time, according to the current schedules and overrides. */
   at(time: number): OnCallNow {
     return new OnCallNow(this.#state, time, this.#localTimeIn);
