@@ -15,7 +15,10 @@ export interface RuleDefinition {
   readonly strip?: (command: Command) => Command;
   /** The configuration setting that needs this rule, worded for an error message. */
   readonly setting?: string;
-  /** Whether a configuration uses `setting`. The default is to check whether the command has one of `fields`. */
+  /**
+   * Whether a configuration uses `setting`. The default is to check whether the command has one of `fields`. A setting
+   * that only the file shows is listed in `io/daemon/config/file-settings.ts` instead.
+   */
   readonly usedBy?: (command: ApplyConfig) => boolean;
   /**
    * Present if earlier releases accept the setting and ignore it. A file that already has the setting must then keep

@@ -17,10 +17,6 @@ import { RULES_OF_10 } from './released-rules/version-10.ts';
 import type { RuleDefinition } from './rule-definition.ts';
 import type { State } from './state.ts';
 
-/** Matches the key of a provider in the text of a configuration, outside comments. The model does not keep `global`. */
-const PROVIDER_KEY =
-  /(?:^|^[^#\n]*[{,])[ \t]*["']?(?:twilio|ntfy|pushover)_(?:api_\w+|\w*(?:sid|token|token_file)|from)["']?[ \t]*:/m;
-
 export const RULES = {
   ...RULES_UP_TO_8,
   ...RULES_OF_9,
@@ -76,6 +72,8 @@ export const RULES = {
   },
   /** If a channel fails to send the resolution of the alert of `delivery_failures`, that raises no new alert. */
   failureAlertsEnd: { since: 11 },
+  /** `delivery_failures` can omit `receiver`. After a rollback, an earlier release could not load such a file. */
+  routedFailureAlerts: { since: 11, setting: 'delivery_failures without receiver' },
   /** A schedule can announce each change of shifts. An older member cannot decode such a schedule, or its reviews. */
   shiftAnnouncements: {
     since: 11,
@@ -98,7 +96,6 @@ export const RULES = {
   providers: {
     since: 11,
     setting: 'a key of Twilio, ntfy or Pushover in global',
-    usedBy: ({ source }) => PROVIDER_KEY.test(source),
   },
   /** A step of low urgency uses a person's channels with `urgency: high` while all their quiet channels are failing. */
   substituteChannels: { since: 11 },

@@ -135,6 +135,11 @@ describe('global', () => {
     for (const global of [`{${NTFY}}`, '\n  pushover_token_file: f', '\n  twilio_from: Ops'])
       expect(heldBack(`global: ${global}\n${BASE}`)).toContain('tocsin members finalize');
     expect(heldBack(`# global:\n#   twilio_from: Ops\n${BASE}`)).toBe('');
+    expect(heldBack(`global: {smtp_auth_password: 'a#b', pushover_token: t}\n${BASE}`)).not.toBe(
+      '',
+    );
+    const webhook = `{url: '${OWN_URL}', payload: {twilio_from: Ops}}`;
+    expect(heldBack(`${BASE}  - name: gateway\n    webhook_configs: [${webhook}]\n`)).toBe('');
   });
 });
 

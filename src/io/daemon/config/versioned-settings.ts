@@ -20,6 +20,7 @@ import {
   type Rule,
 } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
+import { hasFileSetting } from './file-settings.ts';
 
 interface Setting extends RuleDefinition {
   readonly rule: Rule;
@@ -61,7 +62,11 @@ function knownOf(command: ApplyConfig): NonNullable<ReturnType<typeof known.get>
  */
 function missingSettings(command: ApplyConfig, state: State): readonly Setting[] {
   if (state.config === null) return [];
-  return knownOf(command).used.filter(({ rule }) => !hasRule(state, rule));
+  const { used } = knownOf(command);
+  return SETTINGS.filter(
+    (each) =>
+      !hasRule(state, each.rule) && (used.includes(each) || hasFileSetting(command, each.rule)),
+  );
 }
 
 function formAt(command: ApplyConfig, version: number): Form {
