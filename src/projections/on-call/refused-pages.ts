@@ -4,6 +4,7 @@
  */
 
 import { channelTraits } from '../../commands/config/channel-traits.ts';
+import type { Integration } from '../../commands/config/config.ts';
 import type { Reach } from '../../commands/notifications/decisions.ts';
 import { settingsOf } from '../config/settings.ts';
 import { hasObstacle, rowKeyOf } from '../notifications/obstacles.ts';
@@ -46,8 +47,9 @@ export function* resendRefusedPages(tx: Transaction): Steps<void> {
  */
 function isStillObstructed(tx: Transaction, integration: string): boolean {
   const isReload = tx.config?.index === tx.index && hasRule(tx, 'replacedCredentials');
+  const recipient = tx.config && recipientOf(tx.config.command.config, integration);
   const retried =
-    isReload && hasCredentialsInFile(tx, integration)
+    isReload && recipient && hasCredentialsInFile(recipient.integration)
       ? rowKeyOf(tx, integration, 'invalid-credentials')
       : undefined;
   return hasObstacle(tx, integration, (key) =>
@@ -55,9 +57,7 @@ function isStillObstructed(tx: Transaction, integration: string): boolean {
   );
 }
 
-function hasCredentialsInFile({ config }: Transaction, key: string): boolean {
-  const integration = config && recipientOf(config.command.config, key)?.integration;
-  if (!integration) return false;
+export function hasCredentialsInFile(integration: Integration): boolean {
   const { loginKeys = [] } = channelTraits(integration.type) ?? {};
   return loginKeys.some((name) => (settingsOf(integration)[`${name}_file`] ?? '') !== '');
 }

@@ -1,4 +1,4 @@
-/** Redacts the commands of a log entry. The commands keep their order, and only three kinds are left out. */
+/** Redacts the commands of a log entry. The commands keep their order, and a few kinds are left out. */
 
 import type { Command, CommandKind } from '../../../../commands/command.ts';
 import type { Define } from '../../../../commands/config/definitions.ts';
@@ -48,6 +48,7 @@ const COMMANDS: {
   digest: { groups: { ...field.FIRING_AND_RESOLVED, group }, integration },
   attempt: { notification: keep, node },
   outcome: { notification: keep, detail: errorCodeIn, receipt: omit },
+  obstacle: { integration },
   ack: { alerts: fingerprints, ...field.AUTHOR_AND_COMMENT, actor: ACTOR },
   answer: { id: keep, copy: omit, call: keep, refusal: omit },
   unack: { alerts: fingerprints, actor: ACTOR },
@@ -113,7 +114,6 @@ const COMMANDS: {
   linkKey: null,
   edited: null,
   connections: null,
-  obstacle: null,
   signIn: null,
   signOut: null,
   polls: null,

@@ -24,12 +24,12 @@ import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
 import { dataSourceOf } from '../../../../projections/prometheus/definitions.ts';
 import { hasOwnTemplate } from '../../../../projections/bundles/allowances.ts';
-import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { WEEKDAYS } from '../../../lib/time/weekdays.ts';
 import { optionalDuration, receiverKeys } from '../../file-keys.ts';
 import { checkOf } from './checks.ts';
+import { redactedSettingsOf } from './credentials.ts';
 import { alertName, fingerprint, labels, matchers, person, pseudonym, receiver } from './fields.ts';
 import { policyOf, scheduleOf } from './on-call.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
@@ -254,9 +254,8 @@ function integrationListsOf(integrations: Receiver['integrations'], names: Pseud
   const lists: Record<string, object[]> = {};
   for (const integration of integrations) {
     const { afterMs, sendAcknowledged, sendResolved, type, urgency } = integration;
-    const destination = names.of('destination', destinationOf(integration));
     const settings = {
-      ...channelTraits(type)?.redactedSettings(destination),
+      ...redactedSettingsOf(integration, names),
       // The fold bundles no messages of a channel that has its own template.
       ...(channelTraits(type)?.isBundled && hasOwnTemplate(integration) && { message: 'redacted' }),
       send_resolved: sendResolved,

@@ -45,6 +45,7 @@ import {
 import type { Track } from '../../../../projections/tables/conditions.ts';
 import { openAlertKey } from '../../../../projections/intakes/definitions.ts';
 import { NotExported } from '../not-exported.ts';
+import { redactObstacles } from './credentials.ts';
 import { redactDefinitions } from './definitions.ts';
 import * as field from './fields.ts';
 import { fingerprint, fingerprints, generatorUrl, integration, labels } from './fields.ts';
@@ -298,7 +299,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   answers: tableOf(keep, { refusal: omit }),
   messages: emptyTable,
   connections: emptyTable,
-  obstacles: emptyTable,
+  obstacles: redactObstacles,
   imported: emptyTable,
   polls: emptyTable,
   secrets: emptyTable,
