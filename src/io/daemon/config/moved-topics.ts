@@ -8,6 +8,7 @@ import { addToList } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { treeOf } from '../../config/definitions/tree.ts';
+import { linkOf } from '../../lib/replica-urls.ts';
 import { listText } from '../../lib/text/message-words.ts';
 import { NTFY_PUBLIC_URL } from '../../notify/ntfy/schema.ts';
 import { withProvider, type ProviderSettings } from '../../schema/providers.ts';
@@ -57,8 +58,8 @@ function topicOf(channel: Integration): unknown {
 
 /** Returns the URL of a server without the credentials that it may contain. */
 function serverOf(url: string): string {
-  const { origin = '', pathname = '' } = URL.parse(url) ?? {};
-  return origin + pathname.replace(/\/+$/, '');
+  const parsed = URL.parse(url);
+  return parsed === null ? '' : linkOf(parsed);
 }
 
 /** Returns the `api_url` of a channel under the new file. A definition of the API gets that URL only after the reload. */
