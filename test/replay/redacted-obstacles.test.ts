@@ -3,7 +3,10 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
+import { CHANNEL_TYPES } from '../../src/commands/config/channel-traits.ts';
 import { exportCommand } from '../../src/io/cli/history/export.ts';
+import { redactedSettingsOf } from '../../src/io/replay/export/redact/credentials.ts';
+import { Pseudonyms } from '../../src/io/replay/export/redact/pseudonyms.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import { Desk } from '../support/scenario.ts';
 import { ask, configOf } from './incident.ts';
@@ -67,3 +70,11 @@ test.for(CHANNELS.flatMap((each) => ['00:00', '03:00'].map((from) => [...each, f
     }
   },
 );
+
+test.for(CHANNEL_TYPES)('the redacted settings of %s are valid', (type) => {
+  const original = { type, position: 0, sendResolved: true, settings: '{}' };
+  const settings = redactedSettingsOf(original, new Pseudonyms(new Set()));
+  const receivers = [{ name: 'team', [`${type}_configs`]: [settings] }];
+  const config = configOf(JSON.stringify({ route: { receiver: 'team' }, receivers }));
+  expect(config.receivers[0]?.integrations).toMatchObject([{ type }]);
+});
