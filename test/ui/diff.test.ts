@@ -35,11 +35,12 @@ it('leaves out lines that are far from a change', () => {
   expect(diffLines(lines.join('\n'), changed.join('\n'))).toHaveLength(3 + 2 + 3);
 });
 
-it('shows both texts in full if thousands of lines differ', () => {
+it('shows the changed part as replaced if thousands of lines differ', () => {
   const textOf = (word: string) =>
     ['same', ...Array.from({ length: 1_100 }, (_, line) => `${word} ${line}`)].join('\n');
   expect(diffLines(textOf('old'), textOf('new')).map(({ kind }) => kind)).toEqual([
-    ...Array(1_101).fill('removed'),
-    ...Array(1_101).fill('added'),
+    'same',
+    ...Array(1_100).fill('removed'),
+    ...Array(1_100).fill('added'),
   ]);
 });

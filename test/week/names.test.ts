@@ -178,3 +178,11 @@ test("the list of alerts and History leave out a sender's status tag, as message
   const labels = { alertname: 'grafana', intake: 'grafana' };
   expect(alertName(labels, { summary: '[FIRING:1] Disk is full' })).toBe('Disk is full');
 });
+
+test('a confirmation tells the alert of production from its twin in staging', () => {
+  const labels = { alertname: 'DiskFull', instance: 'db-1', severity: 'critical' };
+  expect(titleOf({ ...labels, env: 'staging' })).toBe('DiskFull on db-1 (staging)');
+  expect(titleOf({ ...labels, cluster: 'eu', namespace: 'shop' })).toBe(
+    'DiskFull on db-1 (eu, shop)',
+  );
+});

@@ -65,3 +65,13 @@ it.each<[string, Blocker, string]>([
 ])('answers for %s with %j', (receiver, blocker, sentence) => {
   expect(sentences(receiver, blocker)).toEqual([sentence]);
 });
+
+it('shows the whole sentence of a member that sends no short one', () => {
+  const answer = {
+    receiver: 'ana',
+    kind: 'notified',
+    stage: 'notified',
+    text: 'ana was notified.',
+  };
+  expect(whyNotSentences(answer, [], [], true)).toEqual(['ana was notified.']);
+});

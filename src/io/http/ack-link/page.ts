@@ -19,7 +19,8 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Ack } from '../../../projections/tables/on-call/acks.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { labelsObject, textsOf } from '../../../projections/views.ts';
-import { isOfIntake, nameWithPlace, placeLabels, placeText } from '../../lib/text/alert-places.ts';
+import { isOfIntake, placeLabels } from '../../lib/text/alert-places.ts';
+import { titleAmong } from '../../lib/text/alert-title.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { severityBeforeRise } from '../../lib/text/intake-text.ts';
 import { listText } from '../../lib/text/message-words.ts';
@@ -404,8 +405,7 @@ export function summaryOf(
   const namesakes = shown
     .map(({ labels }) => labels)
     .filter((each) => labelValue(each, 'alertname') === name);
-  const place = placeText(alert.labels, placeLabels(namesakes));
-  const title = headline ?? nameWithPlace(alert.labels, place);
+  const title = headline ?? titleAmong(alert.labels, placeLabels(namesakes));
   return cut(text === '' ? title : `${title}: ${text}`);
 }
 

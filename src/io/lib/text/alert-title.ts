@@ -3,20 +3,28 @@
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
 import type { KeyValues } from '../../template/data.ts';
-import { nameWithPlace, placeLabels, placeText } from './alert-places.ts';
+import { CONTEXT_LABELS, nameWithPlace, placeLabels, placeText } from './alert-places.ts';
 import { intakeHeadline } from './intake-text.ts';
 import { oneLine } from './message-words.ts';
 
+/** Returns a title such as `DiskFull on db-1 /var (staging)`, for an alert that is named without others beside it. */
+export function alertTitle(labels: Labels, annotations: KeyValues): string {
+  const context = CONTEXT_LABELS.filter((name) => name !== 'severity')
+    .flatMap((name) => oneLine(labelValue(labels, name)) || [])
+    .join(', ');
+  return (
+    headlineOf(labels, annotations) ??
+    `${titleAmong(labels, placeLabels([labels]))}${context && ` (${context})`}`
+  );
+}
+
 /**
- * Returns a title such as `DiskFull on db-1 /var`. `placeNames` are the names of the labels that make up the place. To
- * tell several alerts of one name apart, pass the result of {@link placeLabels} for all of these alerts.
+ * Returns a title such as `DiskFull on db-1 /var`. `placeNames` is the result of {@link placeLabels} for all listed alerts
+ * of that name. An alert that has none of these labels is shown with its own place.
  */
-export function alertTitle(
-  labels: Labels,
-  annotations: KeyValues,
-  placeNames = placeLabels([labels]),
-): string {
-  return headlineOf(labels, annotations) ?? nameWithPlace(labels, placeText(labels, placeNames));
+export function titleAmong(labels: Labels, placeNames: readonly string[]): string {
+  const place = placeText(labels, placeNames) || placeText(labels, placeLabels([labels]));
+  return nameWithPlace(labels, place);
 }
 
 /** Returns the title of an intake's alert or of a page by hand, whose `alertname` says too little. Otherwise undefined. */

@@ -2,7 +2,8 @@
 
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { groupBy } from '../../../projections/store/collections.ts';
-import { nameWithPlace, placeLabels, placeText } from '../../lib/text/alert-places.ts';
+import { placeLabels } from '../../lib/text/alert-places.ts';
+import { titleAmong } from '../../lib/text/alert-title.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
 import { oneLine } from '../../lib/text/message-words.ts';
 
@@ -26,7 +27,7 @@ export class AlertNames {
     for (const namesakes of groupBy(this.#alerts.values(), nameOf).values()) {
       const placeNames = placeLabels(namesakes.map(({ labels }) => labels));
       const titleOf = ({ headline, labels }: NamedAlert): string =>
-        headline ?? nameWithPlace(labels, placeText(labels, placeNames));
+        headline ?? titleAmong(labels, placeNames);
       for (const [title, alike] of groupBy(namesakes, titleOf)) {
         // Alerts with the same title differ in their severity, for example. Those values follow in parentheses.
         const differing = differingLabels(alike);

@@ -9,6 +9,7 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { printable } from '../../lib/text/characters.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
+import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import { withoutStatusTag } from '../../lib/text/status-tag.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
@@ -52,10 +53,10 @@ export function storyText(story: Story, options: TextOptions): readonly string[]
 function problemLines({ annotations, labels }: Story): readonly string[] {
   const { description = '', summary = description } = annotations;
   if (summary === '') return [];
-  const title = alertTitle(labelsFrom(Object.entries(labels)), annotations);
+  const labelList = labelsFrom(Object.entries(labels));
+  const title = alertTitle(labelList, annotations);
   const text = withoutStatusTag(summary).replace(/\s+/g, ' ');
-  // The title of an intake's alert usually begins with the summary.
-  return [`  ${printable(title.startsWith(text) ? title : `${title}: ${text}`)}`];
+  return [`  ${printable(isNamedBySummary(labelList) ? title : `${title}: ${text}`)}`];
 }
 
 function valueLines(when: string, evaluation: Story['whenFired']): readonly string[] {

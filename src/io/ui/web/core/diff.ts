@@ -9,20 +9,26 @@ export interface DiffLine {
 
 /** The number of unchanged lines shown before and after each change. */
 const AROUND = 3;
-/** If more lines than this are added and removed, the whole old text is shown as removed, and the new text as added. */
+/** If more lines than this are added and removed, everything from the first change to the last is shown as replaced. */
 const EDITS_MAX = 2_000;
 
 export function diffLines(before: string, after: string): readonly DiffLine[] {
   const [a, b] = [before.split('\n'), after.split('\n')];
   const linesOf = (kind: DiffLine['kind'], texts: readonly string[]): readonly DiffLine[] =>
     texts.map((text) => ({ kind, text }));
-  const changes = diffArrays(a, b, { maxEditLength: EDITS_MAX });
-  if (changes === undefined) return [...linesOf('removed', a), ...linesOf('added', b)];
-  return keepContext(
-    changes.flatMap(({ added, removed, value }) =>
-      linesOf(added ? 'added' : removed ? 'removed' : 'same', value),
-    ),
-  );
+  const shorter = Math.min(a.length, b.length);
+  let [start, end] = [0, 0];
+  while (start < shorter && a[start] === b[start]) start++;
+  while (start + end < shorter && a.at(-1 - end) === b.at(-1 - end)) end++;
+  const [old, fresh] = [a.slice(start, a.length - end), b.slice(start, b.length - end)];
+  const changed = diffArrays(old, fresh, { maxEditLength: EDITS_MAX })?.flatMap(
+    ({ added, removed, value }) => linesOf(added ? 'added' : removed ? 'removed' : 'same', value),
+  ) ?? [...linesOf('removed', old), ...linesOf('added', fresh)];
+  return keepContext([
+    ...linesOf('same', a.slice(0, start)),
+    ...changed,
+    ...linesOf('same', a.slice(a.length - end)),
+  ]);
 }
 
 /** Replaces the unchanged lines that are far from every change by a gap. */

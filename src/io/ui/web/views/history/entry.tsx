@@ -11,7 +11,7 @@ import { counted } from '../../core/counted.ts';
 import { nounOf } from '../../core/nouns.ts';
 import { linkTo } from '../../core/router.ts';
 import { toneOfSeverity } from '../../core/tones.ts';
-import { alertsOf, timesText, type Repeats, type HistoryEvent } from './repeats.ts';
+import { alertsOf, timesText, wordOf, type Repeats, type HistoryEvent } from './repeats.ts';
 import { headlineOf, nameOf, textOf } from './sentences.ts';
 
 const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
@@ -107,7 +107,7 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
 }
 
 function Word({ event }: { readonly event: HistoryEvent }) {
-  const word = event.label ?? event.what;
+  const word = wordOf(event);
   const [tone, icon] = LOOKS[word] ?? ['calm', 'dot'];
   const severity = word === 'fired' ? toneOfSeverity(event.labels?.['severity'] ?? '') : 'calm';
   return (

@@ -92,11 +92,11 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
   const latest = new Map<string, (typeof runs)[number]>();
   for (const entry of groups) {
     const [, repeats] = entry;
-    const [{ at, closedBy, fingerprint, label, labels, text, shortText = text, what }] = repeats;
+    const [{ at, closedBy, fingerprint, labels, text, shortText = text, what }] = repeats;
     const isOfAlert = labels !== undefined && fingerprint !== undefined && repeats.length <= 2;
     const detail = what === 'firing' || what === 'resolved' ? (closedBy?.author ?? '') : shortText;
     const kind = JSON.stringify([
-      label ?? what,
+      wordOf(repeats[0]),
       alertNameOf(repeats[0]),
       labels?.['severity'],
       detail,
@@ -143,11 +143,15 @@ function keyOf({
   return [what, subject, result, group ?? text, firing.length, resolved.length, unrecovered.length];
 }
 
+/** Returns the word that labels an event. Without a `label`, nothing says that an alert has recovered, so it has `ended`. */
+export function wordOf({ label, what }: HistoryEvent): string {
+  return label ?? (what === 'resolved' ? 'ended' : what);
+}
+
 /** Counts the occurrences in words, such as `fired 14 times, resolved 13 times`. */
 export function timesText(repeats: Repeats): string {
   const counts = new Map<string, number>();
-  for (const word of repeats.map(({ label, what }) => label ?? what).sort())
-    counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const word of repeats.map(wordOf).sort()) counts.set(word, (counts.get(word) ?? 0) + 1);
   return [...counts]
     .map(([word, count]) => `${word} ${count === 1 ? 'once' : counted(count, 'time')}`)
     .join(', ');
