@@ -110,10 +110,16 @@ function select(
 }
 
 function* planAcknowledge(situation: Situation): Steps<Plan> {
-  const { channel, coverage, link, principal, terms } = situation;
+  const { channel, coverage, link, principal, state, terms } = situation;
   const [{ alerts, inDip }, { author }] = [coverage, principal];
-  yield;
-  const planned = acknowledge(principal, select(situation, [...alerts, ...inDip]), terms);
+  const selected: string[] = [];
+  for (const each of [...alerts, ...inDip]) {
+    // An answer without a duration, such as the reply to a later bundle, must not undo "until 09:00".
+    const isTimed = ackInForce(state, situation.now, each)?.outlastsDips === true;
+    if (!isTimed || terms.durationMs !== null || terms.take === true) selected.push(each);
+    yield;
+  }
+  const planned = acknowledge(principal, select(situation, selected), terms);
   if (!planned.ok) return nothing(refusalText(planned));
   return {
     commands: planned.commands,

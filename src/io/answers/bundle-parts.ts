@@ -2,10 +2,11 @@
 
 import { BUNDLE } from '../../commands/notifications/decisions.ts';
 import { likenessKey, likenessOf } from '../../projections/on-call/held-alerts.ts';
+import { isSilent } from '../../projections/on-call/urgency.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { groupByInSteps } from '../../projections/store/collections.ts';
 import type { Steps } from '../../projections/store/steps.ts';
-import { get } from '../../projections/store/table.ts';
+import { entries, get } from '../../projections/store/table.ts';
 import { nameHash, type AckLink } from '../lib/ack-links.ts';
 
 /** The part that has all alerts of a bundle. Another part is the fingerprint of an alert, or {@link setPart}. */
@@ -31,14 +32,34 @@ export function setsAmong(
   return groupByInSteps(alerts, (each) => setPart(state, each));
 }
 
-/** Returns the alerts in a part of a bundle. Without a part, an answer covers only the sets that the bundle has named. */
+/**
+ * Returns the alerts in a part of a bundle. Without a part, an answer covers only the sets that the bundle has named. The
+ * parts also have the alerts of the channel's earlier pages, so that one press can answer a whole storm.
+ */
 export function* alertsOfPart(
   state: State,
-  { firing, unnamed = [] }: Notification,
+  bundle: Notification,
   part: string | undefined,
 ): Steps<readonly string[]> {
+  const { firing, unnamed = [] } = bundle;
   if (part === undefined) return firing;
-  const all = firing.concat(unnamed);
+  const all = [...new Set(firing.concat(unnamed, yield* unansweredBefore(state, bundle)))];
   if (part === ALL_ALERTS) return all;
   return all.includes(part) ? [part] : ((yield* setsAmong(state, all)).get(part) ?? []);
+}
+
+/** Returns the unacknowledged alerts that were sent to the channel of a bundle before it, and that are still escalating. */
+function* unansweredBefore(state: State, bundle: Notification): Steps<readonly string[]> {
+  const found: string[] = [];
+  if (isSilent(bundle)) return found;
+  for (const [, { escalation, told }] of entries(state.groups)) {
+    yield;
+    const last = told[bundle.integration];
+    if (escalation === undefined || last === undefined || last.at > bundle.decidedAt) continue;
+    for (const key of last.firing) {
+      if (get(state.acks, key) === undefined) found.push(key);
+      yield;
+    }
+  }
+  return found;
 }

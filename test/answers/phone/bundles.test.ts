@@ -1,23 +1,27 @@
 /** What a bundle says, and what its code and its link answer. */
 
 import { describe, expect, test } from 'vitest';
+import { get } from '../../../src/projections/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, EXTERNAL, PhoneDesk } from './phone-desk.ts';
 
 /** Five single pages have used up ana's allowance. Then these alerts fire, and a minute passes. */
-async function bundled(alerts: readonly object[], keys = '') {
+async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z') {
   const phone = await PhoneDesk.open(keys);
   for (const name of 'VWXYZ') await phone.fire(name);
   const acked = await phone.desk.post('/tocsin/v1/acks', {
-    filter: '{alertname=~"[V-Z]"}',
+    filter: `{alertname=~"[${answered}]"}`,
     author: 'x',
   });
   expect(acked.status).toBe(200);
   const endsAt = new Date(NOON + 100 * 3_600_000).toISOString();
-  const annotations = { summary: 'no answer to <ping>' };
   await phone.desk.post(
     '/api/v2/alerts',
-    alerts.map((labels) => ({ labels, annotations, endsAt })),
+    alerts.map(({ summary = 'no answer to <ping>', ...labels }) => ({
+      labels,
+      annotations: { summary },
+      endsAt,
+    })),
   );
   await phone.notify();
   phone.desk.clock.advance(60_000);
@@ -79,6 +83,26 @@ describe('the text of a bundle', () => {
     expect(text).toContain('2 alerts in prod such as no answer');
   });
 
+  test('names a rare problem of an intake that is in a storm', async () => {
+    const summaries = [...Array(40).keys()].map((i) => `Host is unreachable on web-${i}`);
+    const problems = [...summaries, 'Payment database is corrupt'].map((summary, i) => ({
+      alertname: 'zabbix',
+      intake: 'zabbix',
+      intake_id: `z${i}`,
+      summary,
+    }));
+    const { text } = await bundled([...problems, { alertname: 'B' }]);
+    expect(text).toMatch(/\nPayment database is corrupt.*\n40 alerts such as Host is unreachable/);
+  });
+
+  test('does not let one problem in many namespaces hide another problem', async () => {
+    const pods = [...Array(30).keys()].map((i) => ({ alertname: 'PodDown', namespace: `n${i}` }));
+    const payments = ['a', 'b'].map((host) => ({ alertname: 'PaymentsFailing', host }));
+    const { text } = await bundled([...pods, ...payments]);
+    expect(text).toContain('2 alerts: PaymentsFailing');
+    expect(text).toContain('26 more alerts firing');
+  });
+
   test('of a call says what a key leaves out', async () => {
     const { phone } = await bundled(SEVEN_SETS, 'type: call');
     const { twiml } = phone.twilio.calls.at(-1);
@@ -119,6 +143,28 @@ describe('an answer to a bundle', () => {
       'All alerts are acknowledged',
     );
     expect(await acknowledged()).toHaveLength(10);
+  });
+
+  test('counts the unanswered single pages before it, and its page answers them too', async () => {
+    const { path, phone } = await bundled([...HOSTS, { alertname: 'B' }], '', 'V-W');
+    await phone.lead();
+    expect(await phone.text(ANA, phone.twilio.codeOf(ANA))).toContain(
+      '3 other alerts keep escalating.',
+    );
+    expect((await phone.desk.get(path)).text).toContain('3 alerts to acknowledge');
+    await post(phone, path, { part: 'all' });
+    expect(await phone.acks()).toHaveLength(10);
+  });
+
+  test('without a duration keeps the end that the person has chosen for one alert', async () => {
+    const { path, phone } = await bundled([...HOSTS, { alertname: 'B' }]);
+    const [{ fingerprint }] = (await phone.desk.get('/api/v2/alerts?filter=alertname=B')).json();
+    await post(phone, path, { part: fingerprint, duration: '8h' });
+    const chosen = get(phone.desk.node.view().state.acks, fingerprint);
+    expect(chosen?.outlastsDips).toBe(true);
+    await post(phone, path);
+    expect(get(phone.desk.node.view().state.acks, fingerprint)).toEqual(chosen);
+    expect(await phone.acks()).toHaveLength(10);
   });
 
   test('moves the acknowledged sets to the end of its page', async () => {

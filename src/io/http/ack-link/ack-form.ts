@@ -103,8 +103,7 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
     />
     <label for="duration">Duration</label>
     <select id="duration" name="duration">
-      ${currentEnd === null ? '' : unchangedOption(currentEnd, clock)}
-      <option value="">${usual}</option>
+      ${currentEnd === null ? html`<option value="">${usual}</option>` : unchangedOption(currentEnd, clock)}
       ${DURATIONS.map((each) => html`<option>${each}</option>`)}
       <optgroup label="Time in ${clock.zone}">
         ${hours.map(({ instant, text }) => html`<option value="${instant}">until ${text}</option>`)}

@@ -152,7 +152,7 @@ export function* ackPage({
   const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
     ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
-    ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')} of this message</a> to acknowledge</p>` : ''}
+    ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')}</a> to acknowledge</p>` : ''}
     <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
     ${hasForm ? ackForm({ state, now, clock, author, alerts: shown, hasOpen: canAcknowledge, own }) : ''}
