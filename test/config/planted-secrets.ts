@@ -55,6 +55,7 @@ function companions(mock: string): Readonly<Record<string, readonly Tree[]>> {
   const login = { authorization: { credentials: text } };
   const hook = [{ webhook_url: mock }];
   return {
+    global: [{}, { twilio_api_key_sid: `SK${'0'.repeat(32)}` }, { ntfy_api_url: mock }],
     discord_configs: hook,
     email_configs: [{ to: 'a@b.test', from: 'a@b.test', smarthost: '127.0.0.1:1' }],
     forward_configs: [{ urls: [mock] }],

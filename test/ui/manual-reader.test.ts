@@ -51,7 +51,9 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
 
     await visit(page, `${desk.url}/alerting/ui/#/manual/first-hour`);
     await page.locator('article img').first().scrollIntoViewIfNeeded();
-    await page.waitForFunction('document.querySelector("article img").naturalWidth > 0');
+    await expect
+      .poll(() => page.evaluate('document.querySelector("article img").naturalWidth'))
+      .toBeGreaterThan(0);
     await expectUsableOnScreens(page);
     expect(complaints).toEqual([]);
   });
