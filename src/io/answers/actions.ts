@@ -113,10 +113,11 @@ function* planAcknowledge(situation: Situation): Steps<Plan> {
   const { channel, coverage, link, principal, state, terms } = situation;
   const [{ alerts, inDip }, { author }] = [coverage, principal];
   const selected: string[] = [];
+  // A bare answer, such as the reply to a later bundle, must not undo "until 09:00".
+  const isBare = terms.durationMs === null && terms.comment === '' && terms.take !== true;
   for (const each of [...alerts, ...inDip]) {
-    // An answer without a duration, such as the reply to a later bundle, must not undo "until 09:00".
-    const isTimed = ackInForce(state, situation.now, each)?.outlastsDips === true;
-    if (!isTimed || terms.durationMs !== null || terms.take === true) selected.push(each);
+    if (!isBare || ackInForce(state, situation.now, each)?.outlastsDips !== true)
+      selected.push(each);
     yield;
   }
   const planned = acknowledge(principal, select(situation, selected), terms);

@@ -91,7 +91,7 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
   </p>`;
   // Enter in the comment presses the first submit button, which must not overrule the chosen duration.
   const enterButton = html`<input type="submit" hidden />`;
-  const currentEnd = own?.outlastsDips === true ? clock.at + own.expiresAt - now : null;
+  const currentEnd = chosenEnd(own, now, clock);
   return html`<form method="post">
     ${isMorningFirst ? [enterButton, advice, morningButton, usualButton] : [usualButton, morningButton]}
     <label for="comment">Comment (optional)</label>
@@ -103,7 +103,7 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
     />
     <label for="duration">Duration</label>
     <select id="duration" name="duration">
-      ${currentEnd === null ? html`<option value="">${usual}</option>` : unchangedOption(currentEnd, clock)}
+      ${currentEnd === null ? html`<option value="">${usual}</option>` : html`<option value="${currentEnd.instant}" selected>${currentEnd.text} (unchanged)</option>`}
       ${DURATIONS.map((each) => html`<option>${each}</option>`)}
       <optgroup label="Time in ${clock.zone}">
         ${hours.map(({ instant, text }) => html`<option value="${instant}">until ${text}</option>`)}
@@ -112,11 +112,16 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
   </form>`;
 }
 
-/** Renders the preselected option that keeps the end of the reader's acknowledgement. `end` is a wall-clock time. */
-function unchangedOption(end: number, clock: ReaderClock): Markup {
-  const instant = new Date(end).toISOString();
-  const text = `until ${timeText(Math.round(end / MINUTE_MS) * MINUTE_MS, clock)} (unchanged)`;
-  return html`<option value="${instant}" selected>${text}</option>`;
+/** Returns the end that a person has chosen for an acknowledgement, with words such as `until 09:00 tomorrow`, or null. */
+export function chosenEnd(
+  ack: Ack | undefined,
+  now: number,
+  clock: ReaderClock,
+): Readonly<Record<'instant' | 'text', string>> | null {
+  if (ack?.outlastsDips !== true) return null;
+  const end = clock.at + ack.expiresAt - now;
+  const text = `until ${timeText(Math.round(end / MINUTE_MS) * MINUTE_MS, clock)}`;
+  return { instant: new Date(end).toISOString(), text };
 }
 
 /** Words an instant by the reader's clock, such as `09:00 tomorrow`. */

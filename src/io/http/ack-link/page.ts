@@ -34,7 +34,7 @@ import { alertTexts } from '../../template/alert-texts.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN } from '../../answers/wording.ts';
-import { ackForm, type ReaderClock } from './ack-form.ts';
+import { ackForm, chosenEnd, type ReaderClock } from './ack-form.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
@@ -131,8 +131,10 @@ export function* ackPage({
   // The first line continues the heading, so it counts only the kind of alerts that the heading counts.
   const rest = ([open, held, silenced].find(({ length }) => length > 0) ?? taken).length - 1;
   const names = namesText([...others]);
-  let heading =
-    own === undefined ? `Already acknowledged by ${names}` : `Acknowledged by ${author}`;
+  // With several alerts, the list gives the end of each acknowledgement.
+  const end = alerts.length === 1 ? chosenEnd(own, now, clock) : null;
+  let heading = `Acknowledged by ${author}${end === null ? '' : ` ${end.text}`}`;
+  if (own === undefined) heading = `Already acknowledged by ${names}`;
   if (open.length > 0) heading = `${counted(open.length, 'alert')} to acknowledge`;
   else if (newer > 0) heading = `${counted(newer, 'newer alert')} not acknowledged`;
   else if (held.length > 0)
@@ -376,7 +378,6 @@ function runbookLine(state: State, alert: Alert): Markup | string {
     : html`<p>Runbook: ${cut(runbook)}</p>`;
 }
 
-/** Describes an acknowledgement with relative times, because the page does not know the reader's time zone. */
 /** Words a duration, rounded up to whole minutes. */
 function roundedText(ms: number): string {
   return durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
