@@ -14,6 +14,8 @@ import { serves } from './urgency.ts';
 
 /** How long a quiet channel must have been failing before a substitute is used. */
 const SUBSTITUTE_AFTER_MS = 5 * 60_000;
+/** A failed attempt that is older than this says nothing about whether the channel works now. */
+const FAILURE_FRESH_MS = 30 * 60_000;
 
 /**
  * A receiver or person that a step notifies, and the schedule that selected them (null if the step names them
@@ -116,5 +118,6 @@ function isFailing({ onCall, state }: Staff, receiver: string, integration: Inte
   if (obstaclesOf(state, integration).length > 0) return true;
   const failure = get(state.failures, integrationKey(receiver, integration));
   if (failure === undefined || failure.count === 0) return false;
-  return onCall.now - failure.since >= SUBSTITUTE_AFTER_MS;
+  const { now } = onCall;
+  return now - failure.since >= SUBSTITUTE_AFTER_MS && now - failure.lastAt <= FAILURE_FRESH_MS;
 }

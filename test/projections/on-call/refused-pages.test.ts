@@ -136,6 +136,13 @@ describe('a step of low urgency, for a person who has a channel with urgency: hi
     expect(site.push(A).at('30:00').ledger('ana-sms')).toEqual(['5:00 ana-sms escalation step: A']);
   });
 
+  it('does not use that channel because of a failure that is hours old', () => {
+    const site = new Site(fileWith(QUIET, SMS)).answers(ANA, 400).push(A).at('0:30');
+    site.at('120:00').push(critical('B')).at('150:00');
+    expect(site.ledger('ana-sms').filter((line) => line.includes('B'))).toEqual([]);
+    expect(site.ledger('ana').filter((line) => line.includes('B'))).toHaveLength(1);
+  });
+
   it('no longer uses that channel when the quiet channel works again', () => {
     const site = revoked(new Site(fileWith(QUIET, SMS))).answers(ANA, 401);
     ended(site.push(A).at('2:00')).at('3:00').push(critical('B')).at('30:00');
