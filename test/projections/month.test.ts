@@ -371,5 +371,6 @@ it(`after ${DAYS} days of churn, failing receivers and a storm, no table is larg
     'scheduleTimers',
     'deferred',
     'undecided',
+    'allowances',
   ]).toEqual(expect.arrayContaining(empty));
 });

@@ -1,6 +1,7 @@
 /** Selects the alerts of a bundle that an answer is about. */
 
 import { BUNDLE } from '../../commands/notifications/decisions.ts';
+import { policyOfGroup } from '../../projections/on-call/directory.ts';
 import { likenessKey, likenessOf } from '../../projections/on-call/held-alerts.ts';
 import { isSilent } from '../../projections/on-call/urgency.ts';
 import type { Notification, State } from '../../projections/state.ts';
@@ -39,25 +40,37 @@ export function setsAmong(
 export function* alertsOfPart(
   state: State,
   bundle: Notification,
-  part: string | undefined,
+  { index, part }: Pick<AckLink, 'index' | 'part'>,
 ): Steps<readonly string[]> {
   const { firing, unnamed = [] } = bundle;
   if (part === undefined) return firing;
-  const all = [...new Set(firing.concat(unnamed, yield* unansweredBefore(state, bundle)))];
+  const all = [...new Set(firing.concat(unnamed, yield* unansweredBefore(state, bundle, index)))];
   if (part === ALL_ALERTS) return all;
   return all.includes(part) ? [part] : ((yield* setsAmong(state, all)).get(part) ?? []);
 }
 
-/** Returns the unacknowledged alerts that were sent to the channel of a bundle before it, and that are still escalating. */
-function* unansweredBefore(state: State, bundle: Notification): Steps<readonly string[]> {
+/**
+ * Returns the alerts that had fired before a bundle, that have paged its channel, and that nobody had acknowledged when the
+ * bundle was decided. `index` is the log index of that decision.
+ */
+function* unansweredBefore(
+  state: State,
+  bundle: Notification,
+  index: number,
+): Steps<readonly string[]> {
   const found: string[] = [];
   if (isSilent(bundle)) return found;
-  for (const [, { escalation, told }] of entries(state.groups)) {
+  for (const [, group] of entries(state.groups)) {
     yield;
-    const last = told[bundle.integration];
-    if (escalation === undefined || last === undefined || last.at > bundle.decidedAt) continue;
+    const last = group.told[bundle.integration];
+    const policy = last && policyOfGroup(state, group);
+    if (last === undefined || policy === undefined || policy.urgency === 'low') continue;
     for (const key of last.firing) {
-      if (get(state.acks, key) === undefined) found.push(key);
+      const { firedIndex = 0, resolved = true } = get(state.alerts, key) ?? {};
+      const ack = get(state.acks, key);
+      const isUnanswered =
+        ack === undefined ? group.escalation !== undefined : ack.at >= bundle.decidedAt;
+      if (isUnanswered && !resolved && firedIndex < index) found.push(key);
       yield;
     }
   }

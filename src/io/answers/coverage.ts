@@ -80,9 +80,7 @@ export function stillAnnounced(state: State, id: string): readonly string[] {
 export function* coverageOf(state: State, now: number, link: AckLink): Steps<Coverage> {
   const stored = notificationOf(state, link);
   const isBundle = stored?.carries !== undefined;
-  const row = isBundle
-    ? { ...stored, firing: yield* alertsOfPart(state, stored, link.part) }
-    : stored;
+  const row = isBundle ? { ...stored, firing: yield* alertsOfPart(state, stored, link) } : stored;
   const known = row === undefined ? undefined : get(state.groups, row.group);
   const withKey =
     known !== undefined && (known.formerText ?? known.text) === row?.groupText
@@ -142,7 +140,9 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     yield;
   }
   const uncovered = new Set<string>();
-  const inBundle = new Set(isBundle ? yield* alertsOfPart(state, stored, ALL_ALERTS) : []);
+  const inBundle = new Set(
+    isBundle ? yield* alertsOfPart(state, stored, { ...link, part: ALL_ALERTS }) : [],
+  );
   let [newer, othersInBundle] = [0, 0];
   for (const key of yield* firingAmong(state, now, members.concat([...inBundle]))) {
     yield;

@@ -154,6 +154,8 @@ describe('an answer to a bundle', () => {
     expect((await phone.desk.get(path)).text).toContain('3 alerts to acknowledge');
     await post(phone, path, { part: 'all' });
     expect(await phone.acks()).toHaveLength(10);
+    // The single pages stay on the page after their answer, so that a duration can follow.
+    expect((await phone.desk.get(path)).text.match(/>[V-Z]: it is down/g)).toHaveLength(3);
   });
 
   test('without a duration keeps the end that the person has chosen for one alert', async () => {
@@ -162,6 +164,7 @@ describe('an answer to a bundle', () => {
     await post(phone, path, { part: fingerprint, duration: '8h' });
     const chosen = get(phone.desk.node.view().state.acks, fingerprint);
     expect(chosen?.outlastsDips).toBe(true);
+    expect((await phone.desk.get(`${path}?part=all`)).text).not.toContain('(unchanged)');
     await post(phone, path);
     expect(get(phone.desk.node.view().state.acks, fingerprint)).toEqual(chosen);
     expect(await phone.acks()).toHaveLength(10);

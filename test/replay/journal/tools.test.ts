@@ -120,7 +120,9 @@ it('a report about an unknown day claims nothing, and gives the times of the hol
 it('a report names an alert that had resolved before its range', async () => {
   const { run } = await site();
   const range = ['--from', '2026-01-06T01:10:05', '--to', '2026-01-06T01:11'];
-  expect((await run('report', ...range, '-o', 'md')).stdout).toContain('| resolved: HighCpu |');
+  expect((await run('report', ...range, '-o', 'md')).stdout).toContain(
+    '| resolved: HighCpu on servers.s1.cpu |',
+  );
 });
 
 it('the time between a backup and its restore is unknown, and the times around it are known', async () => {

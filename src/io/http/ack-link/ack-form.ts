@@ -12,7 +12,7 @@ import { configOf } from '../../../projections/match/routing.ts';
 import { ackTimeoutMsOf } from '../../../projections/on-call/acks.ts';
 import { keepsReturning } from '../../../projections/on-call/dips.ts';
 import type { State } from '../../../projections/state.ts';
-import { existing } from '../../../projections/store/table.ts';
+import { existing, get } from '../../../projections/store/table.ts';
 import type { Ack } from '../../../projections/tables/on-call/acks.ts';
 import type { AckTerms } from '../../actions/acknowledge.ts';
 import { notificationOf } from '../../answers/addressee.ts';
@@ -91,7 +91,9 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
   </p>`;
   // Enter in the comment presses the first submit button, which must not overrule the chosen duration.
   const enterButton = html`<input type="submit" hidden />`;
-  const currentEnd = chosenEnd(own, now, clock);
+  // The end of one alert's acknowledgement must not spread to the other alerts.
+  const isShared = alerts.every((each) => get(state.acks, each)?.expiresAt === own?.expiresAt);
+  const currentEnd = isShared ? chosenEnd(own, now, clock) : null;
   return html`<form method="post">
     ${isMorningFirst ? [enterButton, advice, morningButton, usualButton] : [usualButton, morningButton]}
     <label for="comment">Comment (optional)</label>
