@@ -39,8 +39,7 @@ export class UrgencyLaws {
         this.#onAttempt(transition.id, transition.row);
       else if (transition.kind === 'notification') {
         const { result = 'delivered' } = transition.outcome ?? {};
-        if (result !== 'delivered' && result !== 'accepted')
-          this.#failed.add(transition.row.integration);
+        if (result !== 'delivered') this.#failed.add(transition.row.integration);
       } else if (transition.kind === 'obstacle') {
         const { integration } = recipientOf(this.#config, transition.integration) ?? {};
         this.#obstacles.add(integration && obstacleKeysOf(integration).get(transition.obstacle));
