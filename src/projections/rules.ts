@@ -105,6 +105,12 @@ export const RULES = {
     setting: 'bundle of a person',
     usedBy: ({ config }) => config.receivers.some(({ sendsSingly }) => sendsSingly !== undefined),
   },
+  /** A person can have a `login`. An older member cannot decode such a person. */
+  logins: {
+    since: 11,
+    setting: 'login of a person',
+    usedBy: ({ config }) => config.receivers.some(({ login }) => login !== undefined),
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

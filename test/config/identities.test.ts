@@ -1,4 +1,4 @@
-/** The keys `email`, `slack_id` and `telegram_id` of a person. */
+/** The keys `email`, `login`, `slack_id` and `telegram_id` of a person. */
 
 import { expect, it } from 'vitest';
 import { BASE, configOf, problemsOf } from './reading.ts';
@@ -30,6 +30,7 @@ it.each([
 
 it.each([
   ['email', 'ana@example.com', 'ANA@example.com'],
+  ['login', 'ana', 'ana'],
   ['slack_id', 'U1', 'U1'],
   ['telegram_id', '4711', "'4711'"],
 ])('refuses two people with the same %s', (key, first, second) => {

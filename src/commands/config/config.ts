@@ -151,6 +151,8 @@ export const receiverSchema = record(
     labels: labelsSchema,
     /** True for a person with `bundle: false`, whose notifications never wait for a bundle. */
     sendsSingly: flag,
+    /** The user of `basic_auth_users` who is this person. */
+    login: name,
   },
 );
 

@@ -31,7 +31,9 @@ const scopes = z
 const person = z
   .string()
   .nullable()
-  .describe("The person whose `email` is the signed-in user's verified address, or null.");
+  .describe(
+    "The person whose `email` is the signed-in user's verified address, or whose `login` is the user of the password. Null if there is no such person.",
+  );
 
 export const meSchema = z.object({
   name: z.string().describe('The name under which the audit records the client.'),
@@ -51,9 +53,11 @@ export const accessSchema = z.object({
   actor: actorSchema.describe('The authenticated identity of the client.'),
   scopes,
   signedIn: z
-    .object({ by: z.enum(['oidc', 'proxy']), person })
+    .object({ by: z.enum(['oidc', 'proxy', 'password']), person })
     .optional()
-    .describe('Present if the client has signed in with `oidc` or `proxy_auth`.'),
+    .describe(
+      "Present if the client has signed in with `oidc` or `proxy_auth`, or with the password of a person's `login`.",
+    ),
 });
 
 export type AccessAnswer = z.infer<typeof accessSchema>;

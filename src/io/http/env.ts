@@ -43,6 +43,8 @@ export interface HttpEnv {
     scopes: readonly Scope[];
     /** Set only if the client is a user who has signed in with the provider or through a proxy. */
     signedIn?: { readonly by: 'oidc' | 'proxy'; readonly user: User };
+    /** Set only if the client has given the password of a user of `basic_auth_users`. It is that user's name. */
+    login?: string;
     /** Set only if the client may not read but gets the web page anyway, with this status, so that it can sign in. */
     refusedWith?: 401 | 403;
     /** Whether the origin of the request may make changes. */

@@ -65,11 +65,12 @@ function rotationKeys(rotation: Rotation): object {
 /** Also serves people. The caller adds the integrations, which hold secrets, and the labels. */
 export function receiverKeys(receiver: Omit<Receiver, 'integrations' | 'isPerson' | 'labels'>) {
   const { digest, fallback, name, resolvesAlways, ...ofPerson } = receiver;
-  const { email, sendsSingly, shiftNoticeMs, slackId, telegramId, ...unwritten } = ofPerson;
+  const { email, login, sendsSingly, shiftNoticeMs, slackId, telegramId, ...unwritten } = ofPerson;
   unwritten satisfies NoFields;
   return {
     name,
     email,
+    login,
     slack_id: slackId,
     telegram_id: telegramId,
     shift_notice: optionalDuration(shiftNoticeMs),

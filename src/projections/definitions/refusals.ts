@@ -364,6 +364,7 @@ function clashOfNames(config: Config, definitions: readonly DefinitionName[]): s
 /** The keys of a person that say who is acting, by their fields in the model. */
 const IDENTITY_KEYS = [
   ['email', 'email'],
+  ['login', 'login'],
   ['slackId', 'slack_id'],
   ['telegramId', 'telegram_id'],
 ] as const;

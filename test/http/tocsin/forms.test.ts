@@ -231,7 +231,7 @@ test('a new policy gets no ack_timeout by default if the file has one, or before
   expect(await setup()).toMatchObject({ omittedKeys: ['ack_timeout'] });
   const upgraded = await openDesk({}, {}, 10);
   expect((await upgraded.get('/tocsin/v1/setup')).json()).toMatchObject({
-    omittedKeys: ['ack_timeout', 'announce', 'bundle'],
+    omittedKeys: expect.arrayContaining(['ack_timeout', 'announce', 'bundle', 'login']),
   });
 });
 

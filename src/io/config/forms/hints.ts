@@ -77,6 +77,11 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         help: 'After five pages or two calls in a row, further pages come together, once a minute. On by default.',
         isFolded: true,
       },
+      login: {
+        title: 'User name of a password',
+        help: 'Whoever gives the password of this user of basic_auth_users is this person.',
+        isFolded: true,
+      },
       slack_id: {
         title: 'Slack member ID',
         help: 'Whoever presses a button in Slack with this ID is this person.',

@@ -1,6 +1,6 @@
 /**
- * Reads the keys `email`, `slack_id` and `telegram_id` of a person. They say which person is acting when somebody signs
- * in, or presses a button in Slack or Telegram.
+ * Reads the keys `email`, `login`, `slack_id` and `telegram_id` of a person. They say which person is acting when
+ * somebody signs in, gives a password, or presses a button in Slack or Telegram.
  */
 
 import type { Receiver } from '../../../commands/config/config.ts';
@@ -11,6 +11,8 @@ import type { Fields, Path } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 const EMAIL = /^[^\s@<>]{1,64}@[^\s@<>]{1,189}$/;
+/** Basic authentication ends the user's name at the first colon. */
+const LOGIN = /^[^:]{1,256}$/;
 const SLACK_ID = /^[UW][A-Z0-9]{1,31}$/;
 const TELEGRAM_ID = /^[1-9]\d{0,19}$/;
 
@@ -22,6 +24,9 @@ function identity(pattern: RegExp, what: string, hint: string, type: readonly st
 
 export const IDENTITY_FIELDS = {
   email: identity(EMAIL, 'an e-mail address', 'write for example ana@example.com', ['string']),
+  login: identity(LOGIN, 'a user name', 'write a name of basic_auth_users, which has no colon', [
+    'string',
+  ]),
   slack_id: identity(
     SLACK_ID,
     'a Slack member id',
@@ -37,9 +42,14 @@ export const IDENTITY_FIELDS = {
 };
 
 /** The field of the model that holds each key. */
-const FIELDS = { email: 'email', slack_id: 'slackId', telegram_id: 'telegramId' } as const;
+const FIELDS = {
+  email: 'email',
+  login: 'login',
+  slack_id: 'slackId',
+  telegram_id: 'telegramId',
+} as const;
 
-const KEYS = ['email', 'slack_id', 'telegram_id'] as const;
+const KEYS = ['email', 'login', 'slack_id', 'telegram_id'] as const;
 
 type Identities = Pick<Receiver, (typeof FIELDS)[keyof typeof FIELDS]>;
 

@@ -43,6 +43,8 @@ interface Caller {
    */
   readonly scopes: () => readonly Scope[] | null;
   readonly signedIn?: SignedIn;
+  /** The user's name in `basic_auth_users`, if the caller has given a password. */
+  readonly login?: string;
 }
 
 type Identified =
@@ -158,7 +160,7 @@ export class Access {
         return next();
       }
       const needed = scope === 'page' ? 'read' : scope;
-      const { actor, scopes, signedIn } = identified.caller;
+      const { actor, login, scopes, signedIn } = identified.caller;
       const known = scopes();
       // A reload has removed the credentials while the password was being checked.
       if (known === null) return this.#refuse(c, 'wrong', takesKey);
@@ -166,6 +168,7 @@ export class Access {
       // Any change of the scopes ends an event stream. The web interface then connects again, and reads its new scopes.
       c.set('mayStay', () => scopes()?.join() === known.join());
       c.set('scopes', known);
+      if (login !== undefined) c.set('login', login);
       if (signedIn !== undefined) {
         c.set('signedIn', signedIn);
         // A browser adds the cookie to the requests of other sites too. A ping is a change, whatever its method.
@@ -285,7 +288,7 @@ export class Access {
       const current = this.#settings.users.get(name);
       return current?.hash === user.hash ? current.scopes : null;
     };
-    return { ok: true, caller: { actor: actorOf('user', name), scopes } };
+    return { ok: true, caller: { actor: actorOf('user', name), scopes, login: name } };
   }
 
   #refuse(

@@ -31,6 +31,11 @@ export function personOf({ config }: State, { email }: User): string | null {
   return receivers.find((each) => each.email === address)?.name ?? null;
 }
 
+/** Returns the name of the person whose `login` is this user of `basic_auth_users`, or null if there is no such person. */
+export function personWithLogin({ config }: State, login: string): string | null {
+  return config?.command.config.receivers.find((each) => each.login === login)?.name ?? null;
+}
+
 /** Returns the groups that have a grant. */
 export function grantedGroups(grants: readonly Grant[]): ReadonlySet<string> {
   return new Set(grants.filter(({ by }) => by === 'group').map(({ value }) => value));

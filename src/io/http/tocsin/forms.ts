@@ -30,7 +30,7 @@ type NewPolicyKey = Exclude<
 const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
   escalations: { ack_timeout: 'policyAckTimeouts' } satisfies Record<NewPolicyKey, Rule>,
   schedules: { announce: 'shiftAnnouncements' },
-  people: { bundle: 'bundles', urgency: 'urgency' },
+  people: { bundle: 'bundles', login: 'logins', urgency: 'urgency' },
 };
 
 function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {

@@ -11,7 +11,7 @@ import { refusedAction } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { personOf } from '../sign-in/users.ts';
+import { personOf, personWithLogin } from '../sign-in/users.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 
@@ -21,14 +21,18 @@ export function identityRoutes(serve: Serve, modules: Modules): void {
     return c.json({ name: c.get('actor').name, scopes: scopesOf(c), person } satisfies MeAnswer);
   });
   serve(API.administration.access, (c) => {
-    const by = c.get('signedIn')?.by;
-    const signedIn = by && { by, person: signedInPerson(c, modules) };
+    const person = signedInPerson(c, modules);
+    const by = c.get('signedIn')?.by ?? (person === null ? undefined : 'password');
+    const signedIn = by && ({ by, person } as const);
     const answer: AccessAnswer = { actor: c.get('actor'), scopes: scopesOf(c), signedIn };
     return c.json(answer);
   });
 }
 
-/** Returns the principal of a request. A signed-in user is always the author; any other client names its `author`. */
+/**
+ * Returns the principal of a request. A signed-in user is always the author; any other client names its `author`. A
+ * user of `basic_auth_users` counts as signed in only if a person has that user as `login`.
+ */
 export function principalOf(c: Context<HttpEnv>, modules: Modules, author = ''): Principal {
   const person = signedInPerson(c, modules);
   const signedInName = person ?? c.get('signedIn')?.user.name;
@@ -52,13 +56,14 @@ export function forbidden(
  * body of any other client stays as it is.
  */
 export function withSignedInAuthor(c: Context<HttpEnv>, modules: Modules, body: unknown): unknown {
-  if (c.get('signedIn') === undefined || !isObject(body)) return body;
-  return { ...body, author: principalOf(c, modules).author };
+  const { author } = principalOf(c, modules);
+  return author === '' || !isObject(body) ? body : { ...body, author };
 }
 
 function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {
-  const user = c.get('signedIn')?.user;
-  return user === undefined ? null : personOf(node.view().state, user);
+  const [user, login] = [c.get('signedIn')?.user, c.get('login')];
+  if (user !== undefined) return personOf(node.view().state, user);
+  return login === undefined ? null : personWithLogin(node.view().state, login);
 }
 
 /** Returns the client's scopes, including the scopes that `admin` implies. */

@@ -236,6 +236,7 @@ const RECEIVER: Redactors<Omit<Receiver, 'integrations'>> = {
   fallback: { receiver },
   // These fields identify a person, and do not decide what is notified.
   email: omit,
+  login: omit,
   slackId: omit,
   telegramId: omit,
   // Only a filter of API v2 reads the labels.

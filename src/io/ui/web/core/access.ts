@@ -14,7 +14,7 @@ export const access = signal<AccessAnswer | null>(null);
 
 /**
  * Returns the author of a signed-in user's acknowledgements: the user's person, or else the user's name. Returns null
- * unless the user has signed in with the provider or through a proxy.
+ * unless the user has signed in with the provider, through a proxy, or with the password of a person's `login`.
  */
 export function signedInName(): string | null {
   const { value } = access;

@@ -12,6 +12,11 @@ import { Problem } from '../notices.tsx';
 /** How long a sign-out waits for the server. */
 const TIMEOUT_MS = 15_000;
 
+const HOW_TO_SIGN_OUT = {
+  proxy: 'A proxy has signed you in, so sign out at that proxy.',
+  password: 'Your browser keeps your password. To sign out, close the browser.',
+} as const;
+
 export function Account() {
   const [isOpen, setOpen] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
@@ -55,8 +60,8 @@ export function Account() {
               </p>
             )}
             <Problem message={problem} />
-            {signedIn.by === 'proxy' ? (
-              <p class="soft small">A proxy has signed you in, so sign out at that proxy.</p>
+            {signedIn.by !== 'oidc' ? (
+              <p class="soft small">{HOW_TO_SIGN_OUT[signedIn.by]}</p>
             ) : (
               <div class="actions">
                 <Button onClick={endSession}>Sign out</Button>
