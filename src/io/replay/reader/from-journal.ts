@@ -31,7 +31,7 @@ import type { Recording } from '../recording/recording.ts';
 import { isInRange } from '../recording/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Cursor, EntryLookup } from './cursor.ts';
-import { ALERT_SECTIONS, NOTIFICATION_SECTIONS, type Moment } from './question.ts';
+import { ALERT_SECTIONS, isTooThin, NOTIFICATION_SECTIONS, type Moment } from './question.ts';
 
 /** Up to this many selected alerts are searched for in the JSON of an event, which is cheaper than parsing it. */
 const SEARCHED_ALERTS_MAX = 16;
@@ -112,7 +112,9 @@ export class FromJournal implements EntryLookup {
     const tables = question.tables.filter((name) => {
       if (isSkipped) return false;
       return (
-        (!isThin(file.detail) && (!isIdle || isLast)) || name === 'config' || name === 'reducers'
+        (!isTooThin(file, question) && (!isIdle || isLast)) ||
+        name === 'config' ||
+        name === 'reducers'
       );
     });
     const carried = (this.#loaded.index === file.base.index ? this.#loaded.tables : []).filter(
@@ -154,7 +156,7 @@ export class FromJournal implements EntryLookup {
   *#events({ chunks, extent, file, isWanted, sideOf, stretch }: Loaded): Generator<TimelineEvent> {
     const cursor = this.#cursor;
     const { alertFilter, onProgress } = cursor.question;
-    const isKnown = !isThin(file.detail);
+    const isKnown = !isTooThin(file, cursor.question);
     [cursor.lookup, cursor.replay] = [this, null];
     if (cursor.first === null) cursor.firstLeader = file.leader;
     const records = recordsIn(chunks, isWanted);

@@ -4,7 +4,8 @@ import type { WaitingAlert } from '../../../projections/sources/source.ts';
 import type { AlertingState, AppliedConfig, State } from '../../../projections/state.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { ListedJournal } from './plan.ts';
-import { JOURNAL_TABLES, type JournalTable, type Section } from '../journal/sections.ts';
+import type { JournalFile } from '../journal/files.ts';
+import { isThin, JOURNAL_TABLES, type JournalTable, type Section } from '../journal/sections.ts';
 import type { Range } from '../recording/point.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { EVENT_KINDS, type EventKind, type TimelineEvent } from '../timeline/timeline-event.ts';
@@ -45,6 +46,8 @@ export interface Question {
   readonly daysMax?: number | undefined;
   /** True for a view, which must not wait: the end of the range is not folded, and a hole only for a few seconds. */
   readonly isQuick?: boolean | undefined;
+  /** True if even a thin file keeps all of `tables` and `sections`. The range of such a file then counts as known. */
+  readonly needsOnlyThinSections?: true;
   /** `ends` finds the exact first and last entry of the range, and `counts` also counts its entries and readings. */
   readonly exact?: 'ends' | 'counts';
   /** The files to read, if the caller has listed them already. */
@@ -55,6 +58,11 @@ export interface Question {
   readonly onEntry?: (entry: HistoryEntry) => void;
   /** Called at intervals with the index that has been reached. It throws to cancel the question. */
   readonly onProgress: (index: number) => void;
+}
+
+/** Whether a file of the journal is too thin to give the states that a question needs. */
+export function isTooThin({ detail }: JournalFile, question: Question): boolean {
+  return isThin(detail) && question.needsOnlyThinSections !== true;
 }
 
 const FURTHER_SECTIONS: Readonly<Partial<Record<EventKind, readonly Section[]>>> = {

@@ -23,7 +23,7 @@ import { Cursor } from './cursor.ts';
 import { FromJournal } from './from-journal.ts';
 import { FromLog, momentOf } from './from-log.ts';
 import { journalOf, lostByRestore, replacing, stretchesIn } from './plan.ts';
-import type { Question } from './question.ts';
+import { isTooThin, type Question } from './question.ts';
 
 /** Events in runs. A run from the journal is synchronous, because a promise for each event would double its cost. */
 type Runs = AsyncGenerator<Iterable<TimelineEvent>, void, undefined>;
@@ -170,7 +170,8 @@ export class HistoryReader {
     const { file, from } = stretch;
     this.cursor.question.onProgress(from);
     await this.recording.checkpoint?.();
-    if (file !== null && !isThin(file.detail)) return yield* this.#readFile(stretch, file, isLast);
+    if (file !== null && !isTooThin(file, this.cursor.question))
+      return yield* this.#readFile(stretch, file, isLast);
     const isInLog = await this.#isInLog(stretch);
     const rest = isInLog ? yield* this.#fold(stretch) : stretch;
     if (rest === null) return;
