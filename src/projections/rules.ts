@@ -111,6 +111,8 @@ export const RULES = {
     setting: 'login of a person',
     usedBy: ({ config }) => config.receivers.some(({ login }) => login !== undefined),
   },
+  /** Teams are a kind of definition. The key `team` needs no fold rule of its own, because it must name a team. */
+  teams: { since: 11, setting: 'teams', usedBy: ({ config }) => config.teams !== undefined },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

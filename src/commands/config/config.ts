@@ -7,7 +7,7 @@
  * log (docs/internals/adr/0005).
  */
 
-import { SUBSCRIPTIONS_MAX } from './kinds.ts';
+import { SUBSCRIPTIONS_MAX, TEAMS_MAX } from './kinds.ts';
 import { actorField } from '../actor.ts';
 import { conditionSchema } from './conditions.ts';
 import { excludeSchema, expressionCheckSchema } from './expression-checks.ts';
@@ -20,6 +20,7 @@ import { onCallScheduleSchema, SCHEDULES_MAX } from '../on-call/schedules.ts';
 import { matchersSchema, type Matcher } from '../matchers.ts';
 import { RULE_GROUPS_MAX, ruleGroupSchema } from './rule-groups.ts';
 import { subscriptionSchema } from './subscriptions.ts';
+import { ownershipSchema, teamSchema } from './teams.ts';
 import {
   MalformedCommand,
   flag,
@@ -279,6 +280,9 @@ export const configSchema = record(
     shard: shardSchema,
     subscriptions: list(subscriptionSchema, SUBSCRIPTIONS_MAX),
     intakes: list(intakeSchema, INTAKES_MAX),
+    teams: list(teamSchema, TEAMS_MAX),
+    /** The teams of the file's definitions. A definition of the API has its team in its row. See `teamOf`. */
+    ownerships: list(ownershipSchema, LIMITS.configText),
   },
 );
 

@@ -22,6 +22,7 @@ import {
   type ListName,
 } from './kinds.ts';
 import { subscriptionSchema } from './subscriptions.ts';
+import { teamSchema } from './teams.ts';
 import {
   flag,
   list,
@@ -113,6 +114,7 @@ const modelSchema = record({}, {
   escalations: escalationPolicySchema,
   subscriptions: subscriptionSchema,
   intakes: intakeSchema,
+  teams: teamSchema,
 } satisfies Record<ListName, unknown>);
 
 export type Model = TypeOf<typeof modelSchema>;
@@ -128,14 +130,20 @@ export function mapModel(model: Model, byList: ByList): object {
   return list === undefined ? {} : byList[list](model[list] as never);
 }
 
-const definitionSchema = record({
-  /** The item as it was written, in JSON, with its secrets. */
-  text: text(DEFINITION_TEXT_MAX),
-  /** Extra JSON that a compatibility API, such as Hosted Graphite's, stores with the definition. Otherwise empty. */
-  attachment: text(DEFINITION_TEXT_MAX),
-  model: modelSchema,
-  routes: list(writtenRouteSchema, OWN_ROUTES_MAX),
-});
+const definitionSchema = record(
+  {
+    /** The item as it was written, in JSON, with its secrets. */
+    text: text(DEFINITION_TEXT_MAX),
+    /** Extra JSON that a compatibility API, such as Hosted Graphite's, stores with the definition. Otherwise empty. */
+    attachment: text(DEFINITION_TEXT_MAX),
+    model: modelSchema,
+    routes: list(writtenRouteSchema, OWN_ROUTES_MAX),
+  },
+  {
+    /** The team that owns the definition. Absent if it has no team. */
+    team: name,
+  },
+);
 
 export type Definition = TypeOf<typeof definitionSchema>;
 

@@ -18,13 +18,16 @@ interface KindDescription {
   readonly lists: readonly ListName[];
   /** A definition that raises alerts has the key `routes`. A definition that is a route has the keys of a route. */
   readonly role: 'raises alerts' | 'produces readings' | 'is a route' | 'is referred to';
-  /** The scope that a change needs. It is `admin` if a definition makes members connect to an address of its choice. */
+  /**
+   * The scope that a change needs. It is `admin` if a definition makes members connect to an address of its choice, or
+   * decides who may change other definitions.
+   */
   readonly scope: 'define' | 'admin';
   /** Where a definition can have secrets. */
   readonly secrets: 'none' | 'key' | 'settings' | 'integrations';
   /** `tocsin definition apply` sends the kinds in this order. A kind comes after the kinds that it refers to. */
   readonly applyOrder: number;
-  /** The references besides {@link ROUTE_REFERENCES}. Renames and forms follow them. `usesOf` must agree with them. */
+  /** The references besides `team` and {@link ROUTE_REFERENCES}. Renames and forms follow them. `usesOf` must agree with them. */
   readonly references?: References;
   /** The maximum number of definitions that the API owns, if it is not {@link DEFINITIONS_MAX}. */
   readonly max?: number;
@@ -34,6 +37,8 @@ interface KindDescription {
 export const DEFINITIONS_MAX = 10_000;
 /** The most subscriptions of the file, and the most subscriptions of the API. Every new alert is tested against them. */
 export const SUBSCRIPTIONS_MAX = 2_000;
+/** The most teams of the file, and the most teams of the API. Forms offer all teams in one list. */
+export const TEAMS_MAX = 1_000;
 
 const TABLE = {
   checks: {
@@ -43,7 +48,7 @@ const TABLE = {
     role: 'raises alerts',
     scope: 'define',
     secrets: 'none',
-    applyOrder: 8,
+    applyOrder: 9,
   },
   heartbeats: {
     noun: 'heartbeat',
@@ -52,7 +57,7 @@ const TABLE = {
     role: 'raises alerts',
     scope: 'define',
     secrets: 'key',
-    applyOrder: 9,
+    applyOrder: 10,
   },
   monitors: {
     noun: 'monitor',
@@ -61,7 +66,7 @@ const TABLE = {
     role: 'produces readings',
     scope: 'admin',
     secrets: 'settings',
-    applyOrder: 7,
+    applyOrder: 8,
   },
   receivers: {
     noun: 'receiver',
@@ -70,7 +75,7 @@ const TABLE = {
     role: 'is referred to',
     scope: 'admin',
     secrets: 'integrations',
-    applyOrder: 2,
+    applyOrder: 1,
     references: { fallback: ['receivers'] },
   },
   time_intervals: {
@@ -80,7 +85,7 @@ const TABLE = {
     role: 'is referred to',
     scope: 'define',
     secrets: 'none',
-    applyOrder: 1,
+    applyOrder: 4,
   },
   people: {
     noun: 'person',
@@ -89,7 +94,7 @@ const TABLE = {
     role: 'is referred to',
     scope: 'admin',
     secrets: 'integrations',
-    applyOrder: 3,
+    applyOrder: 2,
     references: { fallback: ['receivers'] },
   },
   schedules: {
@@ -99,7 +104,7 @@ const TABLE = {
     role: 'is referred to',
     scope: 'define',
     secrets: 'none',
-    applyOrder: 4,
+    applyOrder: 5,
     references: {
       'announce.receiver': ['receivers'],
       'rotations.people': ['people'],
@@ -114,7 +119,7 @@ const TABLE = {
     role: 'is referred to',
     scope: 'define',
     secrets: 'none',
-    applyOrder: 5,
+    applyOrder: 6,
     references: { 'steps.notify': ['schedules', 'people', 'receivers'] },
   },
   subscriptions: {
@@ -124,7 +129,7 @@ const TABLE = {
     role: 'is a route',
     scope: 'define',
     secrets: 'none',
-    applyOrder: 6,
+    applyOrder: 7,
     max: SUBSCRIPTIONS_MAX,
   },
   intakes: {
@@ -134,7 +139,18 @@ const TABLE = {
     role: 'raises alerts',
     scope: 'define',
     secrets: 'key',
-    applyOrder: 10,
+    applyOrder: 11,
+  },
+  teams: {
+    noun: 'team',
+    title: 'Teams',
+    lists: ['teams'],
+    role: 'is referred to',
+    scope: 'admin',
+    secrets: 'none',
+    applyOrder: 3,
+    references: { people: ['people'] },
+    max: TEAMS_MAX,
   },
 } as const;
 
@@ -181,6 +197,11 @@ export function hasIntegrations(kind: DefinitionKind): boolean {
   return KINDS[kind].secrets === 'integrations';
 }
 
+/** Whether a team can own the items of a kind, which then accept the key `team`. */
+export function isOwnable(kind: DefinitionKind): boolean {
+  return KINDS[kind].scope === 'define';
+}
+
 export type RoutedKind = KindWith<{ role: 'raises alerts' | 'is a route' }>;
 
 /** Whether the items of a kind have routes of their own. */
@@ -190,6 +211,7 @@ export function isRouted(kind: DefinitionKind): kind is RoutedKind {
 
 /** Returns the kinds that the key at `path` of a definition can name, such as `routes.receiver` of a check. */
 export function kindsNamedAt(kind: DefinitionKind, path: string): readonly DefinitionKind[] {
+  if (path === 'team' && isOwnable(kind)) return ['teams'];
   const references = { ...(isRouted(kind) && ROUTE_REFERENCES), ...KINDS[kind].references };
   const key = path.replace(/^(?:routes\.)+/, '');
   return (Object.hasOwn(references, key) && references[key]) || [];

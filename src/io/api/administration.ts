@@ -35,10 +35,17 @@ const person = z
     "The person whose `email` is the signed-in user's verified address, or whose `login` is the user of the password. Null if there is no such person.",
   );
 
+const teams = z
+  .array(z.string())
+  .readonly()
+  .optional()
+  .describe('The teams that the client is a member of. Absent if the cluster has no teams.');
+
 export const meSchema = z.object({
   name: z.string().describe('The name under which the audit records the client.'),
   scopes,
   person,
+  teams,
 });
 
 export type MeAnswer = z.infer<typeof meSchema>;
@@ -52,6 +59,7 @@ export interface SignInMethods extends Readonly<Record<'oidc' | 'password' | 'to
 export const accessSchema = z.object({
   actor: actorSchema.describe('The authenticated identity of the client.'),
   scopes,
+  teams,
   signedIn: z
     .object({ by: z.enum(['oidc', 'proxy', 'password']), person })
     .optional()

@@ -37,3 +37,8 @@ export const actorSchema = z
     name: z.string(),
   })
   .describe('Who made the request, as far as authentication has established that.');
+
+export const owningTeam = z
+  .string()
+  .optional()
+  .describe('The team that owns the definition. Absent if it has no team.');

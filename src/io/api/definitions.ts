@@ -16,7 +16,7 @@ import {
   type Operation,
   type Operations,
 } from './operation.ts';
-import { optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
+import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
@@ -170,6 +170,7 @@ const itemOf = <Status extends z.ZodType>(status: Status) =>
   z.object({
     name: z.string(),
     owner: z.enum(['file', 'api']),
+    team: owningTeam,
     version: z.number().describe('The log index of the entry that applied this definition.'),
     definition: z
       .record(z.string(), z.unknown())
@@ -192,6 +193,7 @@ export const ITEM_SCHEMAS = {
   schedules: itemOf(z.object({})),
   escalations: itemOf(z.object({})),
   subscriptions: itemOf(z.object({})),
+  teams: itemOf(z.object({})),
 } as const satisfies Record<DefinitionKind, z.ZodType>;
 
 /** A row of `tocsin definition ls`. */
@@ -226,7 +228,7 @@ const dependentsSchema = z.object({
       }),
     )
     .readonly()
-    .describe('The first 50 users. Of the file, only schedules and policies are listed.'),
+    .describe('The first 50 users. Of the file, only schedules, policies and teams are listed.'),
   consequences: stringList.describe(
     'What a deletion would do to firing alerts, acknowledgements and overrides.',
   ),

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
-import { optionalTime, stringList, time } from './common-schemas.ts';
+import { optionalTime, owningTeam, stringList, time } from './common-schemas.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
 const person = z.string().nullable().describe('The first person on call, or null if nobody is.');
@@ -12,6 +12,7 @@ const people = stringList.describe(
 
 export const onCallNowSchema = z.object({
   name: z.string(),
+  team: owningTeam,
   person,
   people,
   until: optionalTime.describe(

@@ -28,9 +28,10 @@ const INTEGRATION_KEYS = [
   'socket_token_file',
 ];
 
-/** Returns whether a path ends in a key that Tocsin adds to `global`, a route, a receiver or an integration. */
+/** Returns whether a path ends in a key that Tocsin adds to `global`, a time interval, a route, a receiver or an integration. */
 function isOwnKey([section, ...keys]: readonly string[]): boolean {
   if (section === 'global') return Object.hasOwn(PROVIDER_FIELDS, keys[0] ?? '');
+  if (section?.endsWith('time_intervals') === true) return keys[0] === 'team';
   if (section === 'receivers') {
     const [ofReceiver = '', ofIntegration = ''] = keys;
     const isOwnType = channelTraits(ofReceiver.replace(/_configs$/, ''))?.isTocsinOnly === true;

@@ -47,6 +47,7 @@ import { warnOfAnnouncements } from './warnings/announcements.ts';
 import { warnOfSubscriptions } from './warnings/subscriptions.ts';
 import { warnOfEscalations } from './warnings/escalations.ts';
 import type { TextPosition } from './files/yaml.ts';
+import { readOwnerships, readTeams } from './sections/teams.ts';
 
 export interface ReadConfigOptions {
   /** The path of the file as the user wrote it. It appears in messages and in the command. */
@@ -197,6 +198,8 @@ function readSections(
     ...readOnCall(reader, names, localZone),
     ...readHostedGraphite(reader),
     ...sharding,
+    ...readTeams(reader, names),
+    ...readOwnerships(reader, names, sharding),
   };
   const subscriptions = readSubscriptions(reader, names);
   warnOfRepeatedSources(reader, config);
@@ -279,6 +282,7 @@ export function summaryOf(config: Config): string {
   const parts = [
     counted(config.receivers.length - people, 'receiver'),
     people === 1 ? '1 person' : `${people} people`,
+    counted(config.teams?.length ?? 0, 'team'),
     counted(config.schedules?.length ?? 0, 'schedule'),
     counted(config.escalations?.length ?? 0, 'policy', 'policies'),
     counted(countRoutes(config.route), 'route'),

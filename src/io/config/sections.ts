@@ -23,6 +23,7 @@ import { routeFields } from './sections/routes.ts';
 import { shardFields } from './sections/shard.ts';
 import { subscriptionFields } from './sections/subscriptions.ts';
 import { LIMIT_FIELDS } from './sections/state-limits.ts';
+import { teamFields } from './sections/teams.ts';
 
 const labels = labelFields(false);
 const intervals = maybe(maps(intervalFields()));
@@ -51,6 +52,7 @@ export const SECTIONS = {
   schedules: lazy(() => maybe(maps(scheduleFields()))),
   escalations: maybe(maps(escalationFields)),
   subscriptions: lazy(() => maybe(maps(subscriptionFields(labels)))),
+  teams: maybe(maps(teamFields)),
   ack_timeout: maybe(period),
   ...LIMIT_FIELDS,
   delivery_failures: deliveryFailuresFields,

@@ -172,6 +172,7 @@ const bcryptHash = leaf((value) => {
 const token = fields({
   name: name(LIMITS.name),
   scopes,
+  teams: maybe(list(name(LIMITS.name))),
   token_file: fileName,
   sha256: maybe(
     leaf((value) =>
@@ -226,6 +227,8 @@ export interface WebTls {
 export interface WebToken {
   readonly name: string;
   readonly scopes: readonly Scope[];
+  /** The teams that the token is a member of. Absent if the file lists none. */
+  readonly teams?: readonly string[];
   /** The file that has the token, or the SHA-256 of the token in hexadecimal. */
   readonly secret: WebSource | { readonly sha256: string; readonly at: Problem };
 }
@@ -285,7 +288,8 @@ export function readWebFile(source: string, file: string): ReadWebFile {
       each.sha256 === undefined
         ? { file: inFolder(file, each.token_file), at: at(path) }
         : { sha256: each.sha256, at: at(path) };
-    return { name: each.name, scopes: each.scopes, secret };
+    const { teams } = each;
+    return { name: each.name, scopes: each.scopes, secret, ...(teams && { teams }) };
   });
   const names = tokens.map((each) => each.name);
   for (const [i, each] of names.entries()) {

@@ -45,6 +45,8 @@ export interface HttpEnv {
     signedIn?: { readonly by: 'oidc' | 'proxy'; readonly user: User };
     /** Set only if the client has given the password of a user of `basic_auth_users`. It is that user's name. */
     login?: string;
+    /** Set only if the client has a token for which the web configuration file lists teams. */
+    tokenTeams?: readonly string[];
     /** Set only if the client may not read but gets the web page anyway, with this status, so that it can sign in. */
     refusedWith?: 401 | 403;
     /** Whether the origin of the request may make changes. */

@@ -11,6 +11,10 @@ export interface Principal {
   /** The person of the configuration whom the principal is known to be, or null. A name in a request proves nothing. */
   readonly person: string | null;
   readonly scopes: readonly Scope[];
+  /** The groups of a user who has signed in with the provider or through a proxy. */
+  readonly groups?: readonly string[] | undefined;
+  /** The teams that the web configuration file lists for the principal's token. */
+  readonly tokenTeams?: readonly string[] | undefined;
 }
 
 export function hasScope(scopes: readonly Scope[], needed: Scope): boolean {

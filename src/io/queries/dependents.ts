@@ -74,12 +74,14 @@ function* referrersOf(state: State, key: string): Steps<readonly User[]> {
     yield;
     if (refers(uses)) users.push({ kind, name, owner: 'api' });
   }
-  const { escalations = [], schedules = [] } = fileConfigOf(configOf(state).command.config);
+  const file = fileConfigOf(configOf(state).command.config);
+  const { escalations = [], schedules = [], teams = [] } = file;
   const addOfFile = (kind: DefinitionKind, name: string, model: Definition['model']): void => {
     if (refers(usesOf({ model, routes: [] }))) users.push({ kind, name, owner: 'file' });
   };
   for (const each of schedules) yield addOfFile('schedules', each.name, { schedules: each });
   for (const each of escalations) yield addOfFile('escalations', each.name, { escalations: each });
+  for (const each of teams) yield addOfFile('teams', each.name, { teams: each });
   return yield* sortInSteps(
     users,
     (a, b) => compareStrings(b.kind, a.kind) || compareStrings(a.name, b.name),

@@ -99,7 +99,7 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   if (namesOf('monitors').size > 0) yield* reloadPolls(tx);
   // The other kinds cannot change a shift or a shift notice.
-  if (changes.some(({ kind }) => KINDS[kind].role === 'is referred to'))
+  if (changes.some(({ kind }) => KINDS[kind].role === 'is referred to' && kind !== 'teams'))
     yield* reloadWatches(tx, last.command.config, pairing);
   for (const name of namesOf('escalations')) tx.changedPolicies.add(name);
   for (const name of namesOf('schedules')) tx.changedSchedules.add(name);
@@ -127,7 +127,7 @@ function store(
   audit(tx, { action: AUDITED[change], subject: key, actor });
   tx.note({ kind: 'definition', of: kind, name, change, actor: actor ?? null });
   if (definition === null) return tx.remove('definitions', key);
-  const { attachment, routes, text } = definition;
+  const { attachment, routes, team, text } = definition;
   const uses = usesOf(definition);
   tx.put('definitions', key, {
     kind,
@@ -138,6 +138,7 @@ function store(
     attachment,
     routes,
     uses,
+    ...(team !== undefined && { team }),
   });
 }
 

@@ -25,6 +25,7 @@ import type { DefinedRoute, MergedConfig } from '../tables/config.ts';
 import type { DefinitionRow } from '../tables/definitions.ts';
 import { definedIn, itemsIn, LIST_NAMES } from './lists.ts';
 import { RouteResolver } from '../match/own-routes.ts';
+import { teamInFile } from './teams.ts';
 
 interface Named {
   readonly name: string;
@@ -62,7 +63,8 @@ export function* fileComparison(
     routeMeaning(route, labelsAt.get(index) ?? [], children.map(ofNode));
   const ofDefined = (route: DefinedRoute): object =>
     routeMeaning(route, route.labels, route.routes.map(ofDefined));
-  return ({ kind, name, routes }) => {
+  return ({ kind, name, routes, team }) => {
+    if (team !== teamInFile(file, kind, name)) return false;
     const meaningIn = (items: ItemsByName): readonly object[] =>
       KINDS[kind].lists.flatMap((list) =>
         (items.get(`${list}/${name}`) ?? []).map((item) => meaningOf(list, item)),

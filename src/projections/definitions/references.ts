@@ -24,7 +24,11 @@ export interface DefinitionName {
 }
 
 /** Returns the uses of a definition, without duplicates. The state stores them, so a change needs a fold rule. */
-export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>): readonly string[] {
+export function usesOf({
+  model,
+  routes,
+  team,
+}: Pick<Definition, 'model' | 'routes' | 'team'>): readonly string[] {
   const intervalsOf = (timed: Pick<WrittenRoute, 'activeIntervals' | 'muteIntervals'>): string[] =>
     [...timed.muteIntervals, ...timed.activeIntervals].map((each) => `time_intervals/${each}`);
   const ofRoute = (route: WrittenRoute): readonly string[] => [
@@ -43,7 +47,10 @@ export function usesOf({ model, routes }: Pick<Definition, 'model' | 'routes'>):
   const ofPolicy = (model.escalations?.steps ?? []).flatMap(({ notify }) =>
     notify.map((name) => `${NOTIFIED}/${name}`),
   );
-  return [...new Set([...routes.flatMap(ofRoute), ...ofReceiver, ...ofSchedule, ...ofPolicy])];
+  const members = (model.teams?.people ?? []).map((person) => `people/${person}`);
+  const owner = team === undefined ? [] : [`teams/${team}`];
+  const all = [routes.flatMap(ofRoute), ofReceiver, ofSchedule, ofPolicy, members, owner];
+  return [...new Set(all.flat())];
 }
 
 /** Returns the definitions that a use can mean. Only the use of an escalation step can mean several. */

@@ -25,7 +25,7 @@ export type MergedConfig = Config & { readonly defined?: Defined };
 export interface Defined {
   /**
    * For each list, the number of leading items that come from the file. `schedules`, `escalations`,
-   * `subscriptions` and `intakes` have a number only while the API owns one of their items.
+   * `subscriptions`, `intakes` and `teams` have a number only while the API owns one of their items.
    */
   readonly ofFile: Readonly<Partial<Record<ListName, number>>>;
   /** The routes of each check, heartbeat, intake and subscription that the API has defined. */
@@ -104,6 +104,7 @@ function namedValues({ index, at, command }: AppliedConfig): readonly NamedValue
       ESCALATIONS: escalations,
       SUBSCRIPTIONS: subscriptions,
       INTAKES: intakes,
+      TEAMS: config.teams ?? [],
     })
       .filter(([, all]) => all.length > 0)
       .map(([title, all]) => [title, () => namesOf(all)] as const),

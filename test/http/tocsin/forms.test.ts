@@ -49,7 +49,9 @@ describe('a form', () => {
       (key) => !key.endsWith('_file') && HINTS[kind].keys?.[key] !== null,
     );
     expect(keys).toContain('name');
-    expect(form.fields?.map(({ key }) => key)).toEqual(expect.arrayContaining(keys));
+    // This cluster has no teams.
+    const expected = keys.filter((key) => key !== 'team');
+    expect(form.fields?.map(({ key }) => key)).toEqual(expect.arrayContaining(expected));
     expect(JSON.stringify(form)).not.toMatch(/"key":"\w+_file"/);
   });
 

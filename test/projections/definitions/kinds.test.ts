@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import {
   DEFINITION_KINDS,
   definitionKey,
+  isOwnable,
   KINDS,
   kindsNamedAt,
   REFERRED_KINDS,
@@ -33,6 +34,7 @@ const ITEMS: Readonly<Record<DefinitionKind, string>> = {
   escalations: 'steps: [{notify: [schedules-1, people-1, receivers-1]}]',
   subscriptions: `matchers: [team=db], ${ROUTE}`,
   intakes: `key: 0123456789abcdef0123456789abcdef, ${ROUTES}`,
+  teams: 'people: [people-1], groups: [sre]',
 };
 
 const NAMED = REFERRED_KINDS.flatMap((kind) => [1, 2].map((n) => ({ kind, name: `${kind}-${n}` })));
@@ -45,7 +47,8 @@ function scalarsOf(value: unknown, keys: readonly string[]): (readonly [string, 
 }
 
 test.each(DEFINITION_KINDS)('the references of %s are what `usesOf` finds', (kind) => {
-  const item: unknown = parse(`{name: own, ${ITEMS[kind]}}`);
+  const team = isOwnable(kind) ? 'team: teams-1, ' : '';
+  const item: unknown = parse(`{name: own, ${team}${ITEMS[kind]}}`);
   const applied = { origin: 'tocsin.yml', config: config({}) };
   const context = { applied, classicNames: false, coming: comingOf(NAMED) };
   const read = readDefinition(kind, 'own', JSON.stringify(item), context);

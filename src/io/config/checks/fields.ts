@@ -25,6 +25,7 @@ import {
 import { jsonSchemaOf, matching, writtenAs } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { childRoutes } from '../sections/routes.ts';
+import { teamKey } from '../sections/teams.ts';
 
 /**
  * A series pattern. `pattern-syntax.ts` validates its syntax, because the hint for a mistake depends on the other keys
@@ -91,6 +92,7 @@ const bounds = list(number);
 export function checkFields(labels: LabelFields) {
   return fields({
     name: name(LIMITS.labelValue),
+    team: teamKey,
     series: mapOr(pairs(series), series),
     exclude: maybe(list(series)),
     value: maybe(name(EXPRESSION_LENGTH_MAX)),

@@ -56,6 +56,7 @@ import { warnOfSkippedPerson, warnOfSteps } from '../warnings/escalations.ts';
 import { warnOfCopiedPeople } from '../warnings/receivers.ts';
 import { withHashedKey } from './stored-keys.ts';
 import { formsBelow, faultOfJson, formsOf, treeOf } from './tree.ts';
+import { readOwnerships, readTeams } from '../sections/teams.ts';
 
 export interface DefinitionContext {
   /** The applied configuration: `state.config.command`, or the command that a file was read into. */
@@ -153,8 +154,15 @@ export function readDefinition(
     : subscriptions.map(({ route }) => route);
   checkMatchingCost(reader, routes, model, [kind, 0, hasRoutes ? 'routes' : 'matchers']);
   const texts = readReceiverTexts(reader);
+  const [owned] = readOwnerships(reader, names, applied.config).ownerships ?? [];
   if (reader.problems.length > 0) return refusedDefinition(kind, reader.problems);
-  const definition = { text: stored, attachment: '', model, routes };
+  const definition = {
+    text: stored,
+    attachment: '',
+    model,
+    routes,
+    ...(owned && { team: owned.team }),
+  };
   const unfit = whyUnstorable(kind, name, definition);
   if (unfit !== null) return refuse([], unfit);
   return { ok: true, definition, warnings: reader.warnings.map(withinItem), texts };
@@ -280,6 +288,10 @@ const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model
     if (subscription === undefined || reader.problems.length > 0) return {};
     warnOfSubscriptions(reader, context.applied.config, subscriptions);
     return { subscriptions: { name: subscription.name } };
+  },
+  teams: ({ names, reader }) => {
+    const [teams] = readTeams(reader, names).teams ?? [];
+    return { ...(teams && { teams }) };
   },
 };
 

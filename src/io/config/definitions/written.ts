@@ -73,6 +73,7 @@ export function hasSecrets(kind: DefinitionKind): boolean {
 /** Keys whose values are never masked, because other definitions or alerts show them anyway. */
 const PUBLIC_KEYS: readonly unknown[] = [
   'name',
+  'team',
   'fallback',
   'routes',
   'labels',

@@ -45,6 +45,11 @@ const DELIVERY: Readonly<Record<string, Hint | null>> = {
   },
 };
 
+const TEAM: Hint = {
+  title: 'Team',
+  help: 'Only members of the team and admins can change this.',
+  placeholder: 'no team',
+};
 const INTERVAL: Hint = { noun: 'time interval', isFolded: true };
 const LIKE_ROOT: Hint = { placeholder: 'as the root route', isFolded: true };
 const ZONE: Hint = { title: 'Time zone', type: 'zone', placeholder: 'UTC' };
@@ -106,6 +111,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         placeholder: 'e.g. nightly-backup',
         help: 'Letters, digits, _ and -. It is also the name of the alert.',
       },
+      team: TEAM,
       interval: { title: 'The job pings every', proposal: '1d' },
       cron: { title: 'Cron line', proposal: '0 3 * * *', help: 'The five fields of the crontab.' },
       location: ZONE,
@@ -132,6 +138,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         placeholder: 'e.g. zabbix',
         help: 'Letters, digits, _ and -. Its alerts have the name as the label intake.',
       },
+      team: TEAM,
       key: {
         title: 'Key',
         help: 'The tool needs no other credentials. You can also paste the key that the tool has today.',
@@ -193,6 +200,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
   schedules: {
     keys: {
       name: { title: 'Name', placeholder: 'e.g. primary', help: UNIQUE },
+      team: TEAM,
       location: ZONE,
       rotations: {
         title: 'Rotations',
@@ -236,6 +244,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
   escalations: {
     keys: {
       name: { title: 'Name', placeholder: 'e.g. ops' },
+      team: TEAM,
       steps: {
         title: 'Steps',
         noun: 'step',
@@ -280,6 +289,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         help: "For example, the team's chat. Choose a policy, a receiver, or both.",
       },
       name: { title: 'Name', placeholder: 'e.g. production' },
+      team: TEAM,
       group_by: {
         title: 'Group by',
         noun: 'label',
@@ -294,9 +304,26 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       mute_time_intervals: { ...INTERVAL, title: 'Not during' },
     },
   },
+  teams: {
+    keys: {
+      name: { title: 'Name', placeholder: 'e.g. payments' },
+      people: {
+        title: 'Members',
+        noun: 'person',
+        help: 'Only members and admins can change what the team owns. To change it, a member also needs the scope define.',
+      },
+      groups: {
+        title: 'Groups of the sign-in',
+        noun: 'group',
+        help: 'Whoever signs in with one of these groups is a member too.',
+        placeholder: 'e.g. payments-sre',
+      },
+    },
+  },
   time_intervals: {
     keys: {
       name: { title: 'Name', placeholder: 'e.g. office-hours' },
+      team: TEAM,
       time_intervals: {
         title: 'Periods',
         noun: 'period',

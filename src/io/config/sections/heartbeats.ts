@@ -29,6 +29,7 @@ import { uniqueNames } from './names.ts';
 import type { AlertSource } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
 import { checkAnnotations } from './templates.ts';
+import { teamKey } from './teams.ts';
 
 const heartbeatName = leaf((value) => {
   if (value.length > HEARTBEAT_NAME_MAX) return bad(`has over ${HEARTBEAT_NAME_MAX} characters`);
@@ -53,6 +54,7 @@ const cron = leaf((value) =>
 export function heartbeatFields(labels: LabelFields, localZone?: string) {
   return fields({
     name: heartbeatName,
+    team: teamKey,
     interval: maybe(spanFrom(SECOND_MS)),
     cron: maybe(cron),
     location: maybe(zoneField(localZone)),

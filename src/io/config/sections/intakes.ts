@@ -24,6 +24,7 @@ import { uniqueNames } from './names.ts';
 import type { IntakeRoutes } from './own-routes.ts';
 import { childRoutes } from './routes.ts';
 import { checkBodyTemplate } from './templates.ts';
+import { teamKey } from './teams.ts';
 
 const DEFAULTS = { severity: 'critical', closeAfterMs: 30 * DAY_MS, maxOpen: 10_000 } as const;
 
@@ -40,6 +41,7 @@ export function intakeFields(labels: LabelFields) {
   const template = maybe(templated);
   return fields({
     name: intakeName,
+    team: teamKey,
     key: secret(maybe(text(LIMITS.labelValue))),
     key_file: maybe(name(LIMITS.seriesName)),
     severity: maybe(name(LIMITS.matchedText)),

@@ -14,6 +14,7 @@ import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import type { Reader } from '../reader.ts';
 import { zoneField } from './location.ts';
 import { uniqueNames } from './names.ts';
+import { teamKey } from './teams.ts';
 
 type IntervalRange = IntervalPart['times'][number];
 
@@ -132,6 +133,7 @@ const ALWAYS: IntervalPart = {
 export function intervalFields(localZone?: string) {
   return fields({
     name: name(LIMITS.name),
+    team: teamKey,
     time_intervals: maybe(list(partFields(localZone), ALWAYS)),
   });
 }

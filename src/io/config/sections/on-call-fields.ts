@@ -27,6 +27,7 @@ import {
 import { matching, TEXT } from '../../schema/json-schema.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { zoneField } from './location.ts';
+import { teamKey } from './teams.ts';
 
 const NAMES_PER_ROTATION_MAX = 4_096;
 /** How far ahead a shift notice or the alert for a gap can look. The leader searches this far at every review. */
@@ -156,6 +157,7 @@ const rotationList = oneTo(ROTATIONS_MAX, rotationFields).superRefine((rotations
 export function scheduleFields(localZone?: string) {
   return fields({
     name: anyName,
+    team: teamKey,
     location: maybe(zoneField(localZone)),
     gaps: maybe(fields({ warn_before: periodUpTo(LOOK_AHEAD_DAYS_MAX) })),
     announce: maybe(fields({ people: maybe(flag), receiver: maybe(anyName) })),
@@ -165,6 +167,7 @@ export function scheduleFields(localZone?: string) {
 
 export const escalationFields = fields({
   name: anyName,
+  team: teamKey,
   urgency: urgencyField,
   ack_hold: maybe(periodOrZero('write for example 1h, or 0s to hold no alerts')),
   ack_timeout: maybe(period),

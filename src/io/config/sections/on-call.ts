@@ -112,6 +112,7 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
       ack_timeout: ackTimeoutMs,
       name,
       resume_within: resumeWithinMs,
+      team: _team,
       urgency,
       ...unread
     } = keys;

@@ -11,10 +11,12 @@ import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 import { checkRouteSettings, settingFields, writtenRouteOf } from './routes.ts';
+import { teamKey } from './teams.ts';
 
 export function subscriptionFields(labels: LabelFields) {
   return fields({
     name: name(SUBSCRIPTION_NAME_MAX),
+    team: teamKey,
     matchers: labels.matchers,
     ...settingFields(labels),
   });

@@ -97,7 +97,7 @@ export function readOwnPart(
   const shardPart = (placed: readonly PlacedCheck[]): Fields => ({
     ...own,
     ...asObject(Object.entries(shared).filter(([key]) => SHARED_SECTIONS.includes(key))),
-    checks: placed.map(({ check }) => withoutKey(check, 'routes')),
+    checks: placed.map(({ check }) => withoutKey(withoutKey(check, 'routes'), 'team')),
   });
   // First validate the files as the user wrote them, with all checks, so that problems get their real line numbers.
   let validated: ReadConfig;

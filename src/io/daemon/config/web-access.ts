@@ -286,15 +286,15 @@ async function tokenTable(
   tokens: readonly WebToken[],
   files: SourceFiles,
 ): Promise<WebSettings['tokens']> {
-  const table = new Map<string, Pick<WebToken, 'name' | 'scopes'>>();
-  for (const { name, scopes, secret } of tokens) {
+  const table = new Map<string, Omit<WebToken, 'secret'>>();
+  for (const { secret, ...token } of tokens) {
     const digest = 'sha256' in secret ? secret.sha256 : await digestOf(secret, files);
     if (digest === null) continue;
     const other = table.get(digest);
     if (other !== undefined) {
-      files.problem(secret, `${name} and ${other.name} are the same token`);
+      files.problem(secret, `${token.name} and ${other.name} are the same token`);
     }
-    table.set(digest, { name, scopes });
+    table.set(digest, token);
   }
   return table;
 }

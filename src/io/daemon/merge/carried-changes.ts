@@ -69,13 +69,14 @@ export function carriedDefinition(
   [key, row, model]: OldDefinition,
   states: MergeStates,
 ): Carried<DefinitionChange> {
-  const { at, attachment, kind, name, routes } = row;
+  const { at, attachment, kind, name, routes, team } = row;
   const hashed = withHashedKey(kind, row.text);
   const known = get(states.present.definitions, key);
   if (known !== undefined && withHashedKey(kind, known.text) === hashed) return 'known';
   if (known === undefined && mayBeRemoved([key], at, states)) return 'stale';
   const text = hasRule(states.present, 'hashedKeys') ? hashed : row.text;
-  return { kind, name, expected: 0, definition: { text, attachment, model, routes } };
+  const definition = { text, attachment, model, routes, ...(team !== undefined && { team }) };
+  return { kind, name, expected: 0, definition };
 }
 
 export function carriedOverride(

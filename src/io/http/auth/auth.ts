@@ -45,6 +45,7 @@ interface Caller {
   readonly signedIn?: SignedIn;
   /** The user's name in `basic_auth_users`, if the caller has given a password. */
   readonly login?: string;
+  readonly tokenTeams?: readonly string[] | undefined;
 }
 
 type Identified =
@@ -160,7 +161,7 @@ export class Access {
         return next();
       }
       const needed = scope === 'page' ? 'read' : scope;
-      const { actor, login, scopes, signedIn } = identified.caller;
+      const { actor, login, scopes, signedIn, tokenTeams } = identified.caller;
       const known = scopes();
       // A reload has removed the credentials while the password was being checked.
       if (known === null) return this.#refuse(c, 'wrong', takesKey);
@@ -169,6 +170,7 @@ export class Access {
       c.set('mayStay', () => scopes()?.join() === known.join());
       c.set('scopes', known);
       if (login !== undefined) c.set('login', login);
+      if (tokenTeams !== undefined) c.set('tokenTeams', tokenTeams);
       if (signedIn !== undefined) {
         c.set('signedIn', signedIn);
         // A browser adds the cookie to the requests of other sites too. A ping is a change, whatever its method.
@@ -255,7 +257,8 @@ export class Access {
     const known = this.#settings.tokens.get(digest);
     if (known !== undefined) {
       const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
-      return { ok: true, caller: { actor: actorOf('token', known.name), scopes } };
+      const actor = actorOf('token', known.name);
+      return { ok: true, caller: { actor, scopes, tokenTeams: known.teams } };
     }
     // As with passwords, repeating a token that is known to be wrong does not count as another guess.
     if (this.#wrongTokens.has(digest)) return { ok: false, why: 'wrong' };

@@ -20,7 +20,7 @@ export interface WebSettings {
   /** The tokens, by their SHA-256 hash in hex. */
   readonly tokens: ReadonlyMap<
     string,
-    { readonly name: string; readonly scopes: readonly Scope[] }
+    { readonly name: string; readonly scopes: readonly Scope[]; readonly teams?: readonly string[] }
   >;
   readonly oidc: OidcSettings | null;
   readonly proxyAuth: ProxyAuthSettings | null;

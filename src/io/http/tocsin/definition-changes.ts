@@ -100,8 +100,8 @@ async function put(
   const key = definitionKey(kind, name);
   const row = get(state.definitions, key);
   // Show the definition as this request stored it, even if a later change has already been applied.
-  const { text } = changed.definitions[0] ?? row ?? { text: '{}' };
-  const item = definedItem({ kind, name, text, version }, modules);
+  const stored = changed.definitions[0] ?? row ?? { text: '{}' };
+  const item = definedItem({ ...stored, kind, name, version }, modules);
   const itemText = await c.get('work').steps(oneItemText(state, kind, item, modules));
   c.header('ETag', entityTag(version));
   c.status(get(before.definitions, key) === undefined ? 201 : 200);

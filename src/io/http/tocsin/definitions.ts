@@ -33,11 +33,13 @@ import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { monitorStatuses } from './monitor-status.ts';
 import { peopleOf, unreachableOf } from './schedules.ts';
+import { teamInFile } from '../../../projections/definitions/teams.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
 
 interface Item extends WrittenDefinition {
   readonly owner: 'file' | 'api';
+  readonly team: string | undefined;
   readonly version: number;
 }
 
@@ -67,6 +69,7 @@ const STATUS_OF: Readonly<
   schedules: () => byName(() => null),
   escalations: () => byName(() => null),
   subscriptions: () => byName(() => null),
+  teams: () => byName(() => null),
 };
 
 function* recipientStatuses(_state: State, modules: HttpModules): Steps<StatusOf> {
@@ -96,7 +99,7 @@ export function definitionRoutes(
       const { state } = modules.node.view();
       const ofFile = (await definitionsOf(state))[kind];
       function* items(): Generator<Item> {
-        for (const written of ofFile) yield fileItem(state, written);
+        for (const written of ofFile) yield fileItem(state, kind, written);
         for (const row of definedRows(state, kind)) yield definedItem(row, modules);
       }
       return jsonText(c, listText(items(), STATUS_OF[kind](state, modules)));
@@ -150,19 +153,27 @@ export async function itemsNamed(
   const all = (await definitionsOf(state))[kind];
   const index = indexes.get(all) ?? groupBy(all, (each) => each.name);
   indexes.set(all, index);
-  return (index.get(name) ?? []).map((written) => fileItem(state, written));
+  return (index.get(name) ?? []).map((written) => fileItem(state, kind, written));
 }
 
-function fileItem({ config }: State, written: WrittenDefinition): Item {
-  return { ...written, owner: 'file', version: config?.index ?? 0 };
+function fileItem({ config }: State, kind: DefinitionKind, written: WrittenDefinition): Item {
+  const team = config === null ? undefined : teamInFile(config.command.config, kind, written.name);
+  return { ...written, owner: 'file', team, version: config?.index ?? 0 };
 }
 
 export function definedItem(
-  { kind, name, text, version }: Pick<DefinitionRow, 'kind' | 'name' | 'text' | 'version'>,
+  {
+    kind,
+    name,
+    team,
+    text,
+    version,
+  }: Pick<DefinitionRow, 'kind' | 'name' | 'team' | 'text' | 'version'>,
   { shownDefinition }: HttpModules,
   tagKey?: string,
 ): Item {
-  return { name, json: shownDefinition(kind, text, tagKey), plainKey: null, owner: 'api', version };
+  const json = shownDefinition(kind, text, tagKey);
+  return { name, json, plainKey: null, owner: 'api', team, version };
 }
 
 /** Returns the definitions of this kind that the API owns, sorted by name so that two exports can be compared. */
@@ -203,8 +214,8 @@ export function* oneItemText(
   return itemText(item, pings.length === 0 ? status : { ...status, pings });
 }
 
-function itemText({ json, name, owner, version }: Item, status: object): string {
-  const head = JSON.stringify({ name, owner, version });
+function itemText({ json, name, owner, team, version }: Item, status: object): string {
+  const head = JSON.stringify({ name, owner, team, version });
   return `${head.slice(0, -1)},"definition":${json},"status":${JSON.stringify(status)}}`;
 }
 

@@ -33,8 +33,10 @@ const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> =
   people: { bundle: 'bundles', login: 'logins', urgency: 'urgency' },
 };
 
+/** Omits the keys that the cluster would refuse. The key `team` is refused as long as no team exists. */
 function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {
   const fields = form.fields?.filter(({ key = '' }) => {
+    if (key === 'team') return state.config?.command.config.teams !== undefined;
     const rule = RULES_OF_KEYS[kind]?.[key];
     return rule === undefined || hasRule(state, rule);
   });

@@ -12,19 +12,30 @@ import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { personOf, personWithLogin } from '../sign-in/users.ts';
+import { teamsOfPrincipal } from '../../actions/ownership.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 
 export function identityRoutes(serve: Serve, modules: Modules): void {
   serve(API.administration.me, (c) => {
     const person = signedInPerson(c, modules);
-    return c.json({ name: c.get('actor').name, scopes: scopesOf(c), person } satisfies MeAnswer);
+    return c.json({
+      name: c.get('actor').name,
+      scopes: scopesOf(c),
+      person,
+      teams: teamsOf(c, modules),
+    } satisfies MeAnswer);
   });
   serve(API.administration.access, (c) => {
     const person = signedInPerson(c, modules);
     const by = c.get('signedIn')?.by ?? (person === null ? undefined : 'password');
     const signedIn = by && ({ by, person } as const);
-    const answer: AccessAnswer = { actor: c.get('actor'), scopes: scopesOf(c), signedIn };
+    const answer: AccessAnswer = {
+      actor: c.get('actor'),
+      scopes: scopesOf(c),
+      teams: teamsOf(c, modules),
+      signedIn,
+    };
     return c.json(answer);
   });
 }
@@ -36,7 +47,14 @@ export function identityRoutes(serve: Serve, modules: Modules): void {
 export function principalOf(c: Context<HttpEnv>, modules: Modules, author = ''): Principal {
   const person = signedInPerson(c, modules);
   const signedInName = person ?? c.get('signedIn')?.user.name;
-  return { actor: c.get('actor'), author: signedInName ?? author, person, scopes: c.get('scopes') };
+  return {
+    actor: c.get('actor'),
+    author: signedInName ?? author,
+    person,
+    scopes: c.get('scopes'),
+    groups: c.get('signedIn')?.user.groups,
+    tokenTeams: c.get('tokenTeams'),
+  };
 }
 
 /** Asks `mayAct` about the client. Returns null if the client may take the action, or else the response with 403. */
@@ -64,6 +82,13 @@ function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {
   const [user, login] = [c.get('signedIn')?.user, c.get('login')];
   if (user !== undefined) return personOf(node.view().state, user);
   return login === undefined ? null : personWithLogin(node.view().state, login);
+}
+
+/** Returns the client's teams, or undefined if the cluster has no teams. */
+function teamsOf(c: Context<HttpEnv>, modules: Modules): readonly string[] | undefined {
+  const { state } = modules.node.view();
+  if (state.config?.command.config.teams === undefined) return undefined;
+  return teamsOfPrincipal(state, principalOf(c, modules));
 }
 
 /** Returns the client's scopes, including the scopes that `admin` implies. */

@@ -49,6 +49,7 @@ import type { Serve } from '../serve.ts';
 import { calendarText } from './calendar.ts';
 import { forbidden } from './identity.ts';
 import { readInstant, readPostedOverride } from './posted-override.ts';
+import { teamOf } from '../../../projections/definitions/teams.ts';
 
 export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.schedules.list, (c) => {
@@ -104,7 +105,8 @@ function* scheduleRows(
     const unreachable = all.filter(({ schedules }) =>
       schedules.some(({ name }) => name === roster.schedule.name),
     );
-    yield { ...row, ...(unreachable.length > 0 && { unreachable }) };
+    const team = teamOf(modules.node.view().state, 'schedules', roster.schedule.name);
+    yield { ...row, team, ...(unreachable.length > 0 && { unreachable }) };
   }
 }
 

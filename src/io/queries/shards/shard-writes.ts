@@ -123,6 +123,7 @@ const BELONGS_THERE: Readonly<Record<DefinitionKind, string>> = {
   schedules: 'Define schedules there, because that cluster escalates the forwarded alerts',
   subscriptions: 'Define subscriptions there, because that cluster routes the forwarded alerts',
   escalations: 'Define policies there, because that cluster escalates the forwarded alerts',
+  teams: 'Define teams there, because a shard ignores the key team',
 };
 
 /** Returns whether the route sends notifications that a silence can stop. */

@@ -27,8 +27,9 @@ export function definitionIn(
     const item = itemNamed(config.command.config, list, name);
     return item === undefined ? [] : [[list, item]];
   });
-  const { attachment, routes, text } = row;
-  return { text, attachment, routes, model: Object.fromEntries(pairs) as Model };
+  const { attachment, routes, team, text } = row;
+  const model = Object.fromEntries(pairs) as Model;
+  return { text, attachment, routes, model, ...(team !== undefined && { team }) };
 }
 
 /** A change that creates or replaces a definition. */

@@ -17,7 +17,12 @@ import {
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matcherText } from '../../../commands/matchers.ts';
-import { fileConfigOf, isOfKind, itemsIn } from '../../../projections/definitions/lists.ts';
+import {
+  fileConfigOf,
+  hasItem,
+  isOfKind,
+  itemsIn,
+} from '../../../projections/definitions/lists.ts';
 import { indexRules, type ConfiguredRule } from '../../../projections/prometheus/definitions.ts';
 import { shardText } from '../../../projections/match/ownership.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
@@ -33,6 +38,7 @@ import {
   levelsOf,
   type AnyCheck,
 } from '../../../projections/conditions/check-of-alert.ts';
+import { teamInFile } from '../../../projections/definitions/teams.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];
@@ -74,6 +80,8 @@ export function* changesInSteps(before: Applied, after: Applied): Sentences {
     receivers: [...(yield* changesIn('receivers')), ...(yield* changesIn('people'))],
     schedules: yield* changesIn('schedules'),
     escalations: yield* changesIn('escalations', 'escalation'),
+    teams: yield* changesIn('teams'),
+    ownerships: yield* ownershipChanges(a, b),
     ackTimeoutMs: fieldChanges('acknowledgements', ackTimeoutOf(a), ackTimeoutOf(b)),
     timeIntervals: yield* changesIn('time_intervals'),
     inhibitRules: yield* countedChanges('inhibition rule', a.inhibitRules, b.inhibitRules),
@@ -106,11 +114,13 @@ export function definitionChanges(
   after: Definition,
 ): readonly string[] {
   const what = `${singular(kind)} ${name}`;
+  const ofTeam = fieldChanges(what, { team: before.team }, { team: after.team });
   if (kind === 'subscriptions') {
     const [old, now] = [before, after].map(({ routes }) => routes.map(readableRoute)[0] ?? {});
-    return fieldChanges(what, old ?? {}, now ?? {});
+    return [...ofTeam, ...fieldChanges(what, old ?? {}, now ?? {})];
   }
   return [
+    ...ofTeam,
     ...fieldChanges(what, mapModel(before.model, COMPARED), mapModel(after.model, COMPARED)),
     ...runToCompletion(childChanges(`${what}: route `, before.routes, after.routes)),
   ];
@@ -157,6 +167,7 @@ const COMPARED: ByList = {
   },
   timeIntervals: (interval) => interval,
   subscriptions: (subscription) => subscription,
+  teams: (team) => team,
 };
 
 /** Returns a step of a policy as text, such as `ana, ben, wait 5m`. */
@@ -165,6 +176,19 @@ function stepText({ notify, ...others }: { readonly notify: readonly string[] })
   return [...notify, ...settings.map(([key, value]) => `${key} ${valueText(key, value)}`)].join(
     ', ',
   );
+}
+
+/** Describes the changes of `team` in the definitions that both files have. */
+function* ownershipChanges(before: Config, after: Config): Sentences {
+  const changes = new Set<string>();
+  for (const { kind, name } of [...(before.ownerships ?? []), ...(after.ownerships ?? [])]) {
+    yield;
+    if (!hasItem(before, kind, name) || !hasItem(after, kind, name)) continue;
+    const keysIn = (config: Config): object => ({ team: teamInFile(config, kind, name) });
+    for (const each of fieldChanges(`${singular(kind)} ${name}`, keysIn(before), keysIn(after)))
+      changes.add(each);
+  }
+  return [...changes];
 }
 
 function ackTimeoutOf({ ackTimeoutMs }: Config): object {

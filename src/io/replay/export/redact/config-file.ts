@@ -71,6 +71,8 @@ export function configFileOf(config: Config, context: Context): string {
     },
     // Left out, because the fold does not read these settings.
     hostedGraphite: {},
+    teams: {},
+    ownerships: {},
     // Left out, because the pseudonym of a series hashes to a different shard than its real name.
     shard: {},
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },

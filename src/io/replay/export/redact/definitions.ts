@@ -2,7 +2,7 @@
  * Redacts the definitions that the API owns, both in commands and in the state.
  *
  * Each definition is written anew from its model, like an item of a redacted file. Its original text and attachment are
- * never copied. Monitors are left out.
+ * never copied. Monitors and teams are left out, because they do not decide what is notified.
  */
 
 import { stringify } from 'yaml';
@@ -40,18 +40,20 @@ import { policyOf, scheduleOf } from './on-call.ts';
 import { each, emptyList, keep, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
 
+function isExported({ kind }: Pick<DefinitionChange, 'kind'>): boolean {
+  return kind !== 'monitors' && kind !== 'teams';
+}
+
 export function redactChanges(
   changes: readonly DefinitionChange[],
   context: Context,
 ): readonly DefinitionChange[] {
-  return changes
-    .filter(({ kind }) => kind !== 'monitors')
-    .map(({ definition, expected, kind, name }) => ({
-      kind,
-      name: nameIn(kind, name, context),
-      expected,
-      definition: definition && definitionWith(kind, definition, context),
-    }));
+  return changes.filter(isExported).map(({ definition, expected, kind, name }) => ({
+    kind,
+    name: nameIn(kind, name, context),
+    expected,
+    definition: definition && definitionWith(kind, definition, context),
+  }));
 }
 
 /**
@@ -67,7 +69,7 @@ export function redactDefinitions(
   if (defined === undefined) return { config: file, definitions: emptyTable() };
   const puts: Put[] = [];
   const rows: (readonly [string, DefinitionRow])[] = [];
-  for (const old of definitionsIn(state).filter(({ kind }) => kind !== 'monitors')) {
+  for (const old of definitionsIn(state).filter(isExported)) {
     const { kind } = old;
     const name = nameIn(kind, old.name, context);
     const definition = definitionWith(kind, old.definition, context);
@@ -112,9 +114,10 @@ function definitionWith(kind: DefinitionKind, old: Definition, context: Context)
     schedules: (model) => scheduleOf(model, context),
     escalations: (model) => policyOf(model, context),
     timeIntervals: (model) => intervalOf(model, context),
-    // The keys of a subscription are in its route, and monitors are left out.
+    // The keys of a subscription are in its route, and monitors and teams are left out.
     subscriptions: () => ({}),
     monitors: () => ({}),
+    teams: () => ({}),
   });
   if (old.model.subscriptions !== undefined) {
     const name = nameIn(kind, old.model.subscriptions.name, context);

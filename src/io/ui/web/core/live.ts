@@ -8,7 +8,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import type { AppliedEvent, Changed } from '../../../api/events.ts';
 import { withQuery } from './address.ts';
-import { access, loadAccess } from './access.ts';
+import { loadAccess } from './access.ts';
 import { credentials } from './credentials.ts';
 import { readEvents, type ServerEvent } from './event-stream.ts';
 import { EVENTS_PATH, fetchResponse, hasAnswered } from './request.ts';
@@ -136,8 +136,8 @@ function onApplied(next: AppliedEvent): void {
   // Reload everything after the first event too. Data that was loaded before this stream opened may be outdated, and no
   // event would say so.
   announce(isOther || isFirst ? null : next.changed);
-  // The configuration says which person has the user's e-mail address.
-  if (next.changed.config && access.peek()?.signedIn !== undefined) void loadAccess();
+  // The configuration says which person the user is, and which teams the user belongs to.
+  if (next.changed.config) void loadAccess();
 }
 
 function announce(changed: Changed | null): void {

@@ -14,6 +14,7 @@ const VIEW_OF_KIND: Readonly<Record<DefinitionKind, string>> = {
   schedules: 'on-call',
   escalations: 'on-call',
   subscriptions: 'on-call',
+  teams: 'on-call',
 };
 
 export const ALL_KINDS = Object.keys(VIEW_OF_KIND) as readonly DefinitionKind[];

@@ -14,6 +14,7 @@ import { go, linkTo } from '../../core/router.ts';
 import { editLink, isKind, KINDS } from './kinds.ts';
 import './list/list.css';
 import { TABS } from './tabs.ts';
+import { access } from '../../core/access.ts';
 
 const Editor = lazy(async () => (await import('./editor/editor.tsx')).Editor);
 
@@ -34,6 +35,8 @@ interface SectionHeadProps {
 export function SectionHead({ children, tab, view }: SectionHeadProps) {
   const current = TABS[view].find(({ name }) => name === tab);
   const heading = current?.heading ?? current?.title ?? view;
+  const hasTeams = access.value?.teams !== undefined;
+  const tabs = TABS[view].filter(({ name }) => name !== 'teams' || hasTeams || tab === name);
   useEffect(() => {
     document.title = `${heading} · Tocsin`;
   }, [heading]);
@@ -44,7 +47,7 @@ export function SectionHead({ children, tab, view }: SectionHeadProps) {
         {children}
       </div>
       <nav class="kinds" aria-label={view}>
-        {TABS[view].map(({ link, name, title }) => (
+        {tabs.map(({ link, name, title }) => (
           <a
             key={name}
             href={link}

@@ -35,6 +35,7 @@ import { Policies } from './policies.tsx';
 import { Schedules } from './schedules.tsx';
 import { useShowMore } from './show-more.tsx';
 import { Subscriptions } from './subscriptions.tsx';
+import { Teams } from './teams.tsx';
 
 /** The search field appears once there are at least this many schedules or escalations. */
 const SEARCHED_FROM = 6;
@@ -45,6 +46,7 @@ const LISTS = [
   { kind: 'schedules', List: Schedules },
   { kind: 'escalations', List: Policies },
   { kind: 'subscriptions', List: Subscriptions },
+  { kind: 'teams', List: Teams },
 ] as const;
 
 export function OnCall({ path, query }: Route) {

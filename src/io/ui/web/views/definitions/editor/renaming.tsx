@@ -21,6 +21,8 @@ const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
   escalations: 'Everything that leads to it follows the new name, and running escalations go on.',
   subscriptions:
     'Running escalations go on, but holds end: an alert that an acknowledgement only holds pages at once.',
+  teams:
+    'Everything that it owns follows the new name. If a token is a member, change its teams in the web configuration file too.',
   time_intervals: 'Everything that uses it follows the new name.',
 };
 

@@ -226,6 +226,7 @@ function useNames(form: FormField): Draft['names'] {
     schedules: useNamesOf('schedules', wanted),
     escalations: useNamesOf('escalations', wanted),
     time_intervals: useNamesOf('time_intervals', wanted),
+    teams: useNamesOf('teams', wanted),
   };
   return Object.assign({}, ...Object.values(byKind)) as Draft['names'];
 }
