@@ -17,6 +17,7 @@ import { HOUR_MS } from '../lib/time/durations.ts';
 import { labelsInKey } from './recording/recorded-lookup.ts';
 import { checkOfAlert, isPlain } from '../../projections/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
+import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
 import { receiverOf } from '../queries/wording/names.ts';
@@ -252,8 +253,8 @@ export class Noise {
   }
 
   /** Returns true unless another integration of the person has already delivered the same decision. */
-  #isNewPage({ group, notification }: EventOf<'outcome'>, person: string): boolean {
-    const key = JSON.stringify([person, group, Number.parseInt(notification, 10)]);
+  #isNewPage(event: EventOf<'outcome'>, person: string): boolean {
+    const key = pageKey(event, person);
     if (this.#paged.has(key)) return false;
     if (this.#paged.size >= PAGED_MAX) this.#paged.clear();
     this.#paged.add(key);

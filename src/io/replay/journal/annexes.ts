@@ -15,6 +15,8 @@ import type { StateView } from '../../../projections/sources/source.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
+import { matchingSilences } from '../../../projections/suppressors/silence.ts';
+import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Story } from '../../api/stories.ts';
 import { evaluationOfAlert } from '../../queries/checks/evaluations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
@@ -31,6 +33,8 @@ export interface Annex {
   readonly isAfterDip?: true;
   /** For an acknowledgement or a resolution: when the alert had started. */
   readonly startsAt?: number;
+  /** For the acknowledgement of a hold: present if a silence mutes the alert, which would then have paged nobody. */
+  readonly isSilenced?: true;
   readonly page?: Page;
   /** For a reload or a changed definition: what it has renamed or removed. Masked settings may not show that. */
   readonly renames?: StoredRenames;
@@ -86,7 +90,9 @@ export function* annexOf(
     case 'ack':
     case 'resolved': {
       const alert = get(state.alerts, event.fingerprint);
-      return alert && { startsAt: alert.startsAt };
+      const isSilenced =
+        event.what === 'ack' && event.isHeld && (yield* hasSilence(state, event.labels, event.at));
+      return alert && { startsAt: alert.startsAt, ...(isSilenced && { isSilenced }) };
     }
     case 'accepted':
     case 'outcome': {
@@ -99,6 +105,12 @@ export function* annexOf(
     default:
       return undefined;
   }
+}
+
+function* hasSilence({ silences }: State, labels: Labels, at: number): Steps<boolean> {
+  const matching = yield* matchingSilences(silences, at);
+  yield* matching.lookInto(labels);
+  return matching.of(labels).some(([, silence]) => silenceStatus(silence, at) === 'active');
 }
 
 /** For each configuration, the event that has its renames. One entry may change a thousand definitions. */

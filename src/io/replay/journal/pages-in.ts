@@ -1,5 +1,6 @@
 /** Lists the pages of a range, newest first. It reads only the journal's section `pages`. */
 
+import { resultOfPage } from '../messages/pages.ts';
 import { newestIn, type Newest } from '../reader/newest.ts';
 import type { Question } from '../reader/question.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -34,8 +35,7 @@ export async function pagesIn(
     const page = reader.annexOf(event)?.page;
     if (page === undefined || page.person !== (person ?? page.person)) return undefined;
     const { at, firing, index, integration, notification } = event;
-    const outcome = 'result' in event ? event.result : undefined;
-    const result = outcome === 'delivered' || outcome === 'rejected' ? outcome : 'unconfirmed';
+    const result = resultOfPage(event);
     return { ...page, index, at, notification, integration, result, alertCount: firing.length };
   });
   const seen = new Set<string>();

@@ -109,7 +109,8 @@ export class FromJournal implements EntryLookup {
     const isAtEdge = first === null || isLast;
     // Without a selected alert, only reloads matter, and these only once an alert has a history.
     const isSkipped = isIdle && alertFilter?.size === 0 && !isLost && !isAtEdge;
-    const tables = question.tables.filter((name) => {
+    const startTables = first === null || isLost ? (question.startTables ?? []) : [];
+    const tables = [...question.tables, ...startTables].filter((name) => {
       if (isSkipped) return false;
       return (
         (!isTooThin(file, question) && (!isIdle || isLast)) ||

@@ -38,6 +38,8 @@ export interface Question {
   readonly range: Range;
   /** The tables that the tool reads. Other tables may be empty. */
   readonly tables: readonly JournalTable[];
+  /** Further tables that the tool reads only in `onStart`. The journal loads them from few files. */
+  readonly startTables?: readonly JournalTable[];
   /** The sections with the events that the tool needs: see {@link sectionsOf}. It may get other events too. */
   readonly sections: ReadonlySet<Section>;
   /** Selects the alerts whose events are yielded. Null selects all events. */

@@ -1,0 +1,73 @@
+/** Defines an incident: one firing of an alert, dips included, with what people did about it. Times are epoch milliseconds. */
+
+import type { Labels } from '../../../commands/labels.ts';
+import type { ResolvedCause } from '../../../projections/transitions.ts';
+import type { AlertTexts } from '../../../projections/views.ts';
+import { alertTitle } from '../../lib/text/alert-title.ts';
+import { alertTexts } from '../../template/alert-texts.ts';
+import type { SentPage } from './sent-pages.ts';
+
+export interface Incident {
+  /** If an edit has replaced the alert, the incident goes on with the fingerprint and the labels of the successor. */
+  fingerprint: string;
+  labels: Labels;
+  /** The annotations at the last firing. They may be templates, which {@link textsOf} renders. */
+  source: Pick<AlertTexts, 'annotations' | 'value'>;
+  /** When the alert fired. For a carried incident, it is the earliest firing that is known. */
+  readonly startedAt: number;
+  /**
+   * Whether the incident began before the range or in an unknown part, or continues another alert that is not listed.
+   * Pages and notes from before are then missing.
+   */
+  readonly isCarried: boolean;
+  /** Null while the alert fires. The cause `unknown` means that the record is lost; `at` is then the last known time. */
+  end: { readonly at: number; readonly cause: ResolvedCause | 'unknown' } | null;
+  /** How often the alert has resolved briefly and returned. */
+  dips: number;
+  /** The names of the policies on the alert's routes when it fired, followed by the policies to which it was reassigned. */
+  readonly policies: string[];
+  /**
+   * Whether the firing began or joined an escalation of high urgency, or a hold of such a policy took it. The review
+   * counts exactly these incidents. It is false for a carried incident.
+   */
+  isUrgent: boolean;
+  /** Whether a hold took the alert before any person had acknowledged it. */
+  isHeld: boolean;
+  /** The first acknowledgement by a person; null if there was none. */
+  acknowledged: { readonly at: number; readonly by: string } | null;
+  /** The author of the last acknowledgement, also of a hold; null if there was none. */
+  lastOwner: string | null;
+  /** The pages that listed the alert and were not rejected, oldest first. Several incidents may share a page. */
+  pages: SentPage[];
+  /** The notes and the comments of answers, oldest first. */
+  readonly notes: IncidentNote[];
+}
+
+interface IncidentNote {
+  readonly at: number;
+  readonly author: string;
+  readonly text: string;
+}
+
+export const INCIDENT_ANSWERS = ['acknowledged', 'held', 'unanswered'] as const;
+
+/** Returns how an incident was first answered. */
+export function answerOf({ acknowledged, isHeld }: Incident): (typeof INCIDENT_ANSWERS)[number] {
+  if (isHeld) return 'held';
+  return acknowledged === null ? 'unanswered' : 'acknowledged';
+}
+
+/** Returns the time from the firing to the end, or null if the alert still fires or its end is unknown. */
+export function durationMsOf({ end, startedAt }: Incident): number | null {
+  return end === null || end.cause === 'unknown' ? null : Math.max(0, end.at - startedAt);
+}
+
+/** Renders the texts of an incident. That is slow for templates, so call it only for incidents that are shown or searched. */
+export function textsOf({
+  labels,
+  source,
+}: Incident): Readonly<Record<'title' | 'summary' | 'description', string>> {
+  const texts = alertTexts({ ...source, labels });
+  const { description = '', summary = '' } = texts;
+  return { title: alertTitle(labels, texts), summary, description };
+}

@@ -1,0 +1,84 @@
+/** Reads the incidents and the pages of a range in one pass over a few small sections of the journal. */
+
+import { sectionsOf, type Question } from '../reader/question.ts';
+import { HistoryReader } from '../reader/reader.ts';
+import type { Range } from '../recording/point.ts';
+import type { Recording } from '../recording/recording.ts';
+import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { IncidentFollower, type IncidentListeners } from './follower.ts';
+
+const SECTIONS = sectionsOf(
+  ['firing', 'resolved', 'ack', 'step', 'paused', 'stopped', 'outcome'],
+  ['events.outcome'],
+);
+
+/** `tables` and `sections` name what the caller's own listeners need in addition. */
+export interface IncidentsQuestion
+  extends
+    IncidentListeners,
+    Pick<Question, 'isQuick' | 'journal' | 'onEntry' | 'onProgress' | 'onStart' | 'range'>,
+    Partial<Pick<Question, 'sections' | 'tables'>> {
+  /** Called with each event that is read in the range, including the events that report unknown parts. */
+  readonly onEvent?: (event: TimelineEvent, reader: HistoryReader) => void;
+}
+
+/**
+ * Passes the incidents and pages of a range to the listeners. It reads on beyond the range until these incidents have
+ * ended, so an incident is open only if it still fires today. Returns the reader of the range, which has its `unknown`
+ * parts and its end, `endsAt`.
+ */
+export async function readIncidents(
+  recording: Recording,
+  question: IncidentsQuestion,
+): Promise<HistoryReader> {
+  const { alertFilter, isQuick, onEvent, onProgress, onStart, range } = question;
+  const follower = new IncidentFollower(question);
+  const reader = new HistoryReader(recording, {
+    ...question,
+    tables: question.tables ?? [],
+    startTables: question.wantsCarried === true ? ['config', 'alerts', 'acks'] : ['alerts'],
+    sections: new Set([...SECTIONS, ...(question.sections ?? [])]),
+    onStart(before, entry) {
+      follower.begin(before.state, entry.at);
+      onStart?.(before, entry);
+    },
+  });
+  await reader.read((event) => {
+    follower.take(event, reader.annexOf(event));
+    onEvent?.(event, reader);
+  });
+  // A range without any entry has no start, but alerts may fire throughout it.
+  if (reader.cursor.first === null && reader.state !== null)
+    follower.begin(reader.state, reader.endsAt);
+  const rest = rangeAfter(reader, range);
+  if (rest !== null) {
+    follower.endRange(reader.endsAt);
+    const later = new HistoryReader(recording, {
+      range: rest,
+      tables: [],
+      startTables: ['alerts'],
+      sections: SECTIONS,
+      alertFilter,
+      isQuick,
+      onProgress,
+      onStart: ({ state }, { at }) => follower.begin(state, at),
+    });
+    for await (const events of later.runs()) {
+      for (const event of events) {
+        // The end of the history is no unknown part of an incident.
+        if (event.what !== 'gap' || event.cause !== 'after the log')
+          follower.take(event, later.annexOf(event));
+      }
+      if (follower.isDone) break;
+    }
+  }
+  follower.finish();
+  return reader;
+}
+
+/** Returns the history after a range, or null if the range reaches the end of the history. */
+function rangeAfter({ recording }: HistoryReader, { to }: Range): Range | null {
+  if (to === null || (to.kind === 'index' && to.index >= recording.lastIndex)) return null;
+  const from = to.kind === 'time' ? { ...to, at: to.at + 1 } : { ...to, index: to.index + 1 };
+  return { from, to: null };
+}

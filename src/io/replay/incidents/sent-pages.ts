@@ -1,0 +1,60 @@
+/**
+ * Joins the results of a person's channels into pages, as `noise` counts them: a decision is one page, however many
+ * channels deliver it, and so is a bundle.
+ */
+
+import type { Page } from '../journal/annexes.ts';
+import { pageKey, resultOfPage } from '../messages/pages.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
+
+/** A page to one person. For a bundle, `alerts`, `policy` and `schedule` describe its first notification. */
+export interface SentPage extends Page {
+  /** When the first channel accepted the page, in epoch milliseconds. */
+  readonly at: number;
+  /** The best result of the person's channels. */
+  result: ReturnType<typeof resultOfPage>;
+  /** The names of the policies whose escalations have sent the page. Only a bundle can have several. */
+  readonly policies: string[];
+}
+
+interface OpenPage {
+  readonly page: SentPage;
+  /** The ids of the notifications that may have arrived. */
+  readonly unconfirmed: Set<string>;
+}
+
+export class SentPages {
+  /** The pages whose result may still change, oldest first. */
+  readonly #open = new Set<OpenPage>();
+  /** The same pages, by the keys of their decisions and by the ids of their bundles. */
+  readonly #byKey = new Map<string, OpenPage>();
+
+  /** Takes the result of one channel. Returns its page, or undefined if all channels so far have rejected the page. */
+  take(event: EventOf<'accepted' | 'outcome'>, about: Page): SentPage | undefined {
+    const { at, bundle, notification } = event;
+    const [key, result] = [pageKey(event, about.person), resultOfPage(event)];
+    let open = this.#byKey.get(key) ?? this.#byKey.get(bundle ?? key);
+    if (open === undefined) {
+      if (result === 'rejected') return undefined;
+      open = { page: { ...about, at, result, policies: [] }, unconfirmed: new Set() };
+      this.#open.add(open);
+    }
+    this.#byKey.set(key, open).set(bundle ?? key, open);
+    const { page, unconfirmed } = open;
+    if (about.policy !== undefined && !page.policies.includes(about.policy))
+      page.policies.push(about.policy);
+    if (result === 'unconfirmed') unconfirmed.add(notification);
+    else unconfirmed.delete(notification);
+    if (page.result !== 'delivered')
+      page.result = result === 'rejected' && unconfirmed.size > 0 ? 'unconfirmed' : result;
+    return page.result === 'rejected' ? undefined : page;
+  }
+
+  /** Forgets the pages from before `at`. Returns these pages, oldest first, except for the rejected pages. */
+  closeBefore(at: number): readonly SentPage[] {
+    const closed = [...this.#open].filter(({ page }) => page.at < at);
+    for (const each of closed) this.#open.delete(each);
+    for (const [key, { page }] of this.#byKey) if (page.at < at) this.#byKey.delete(key);
+    return closed.map(({ page }) => page).filter(({ result }) => result !== 'rejected');
+  }
+}
