@@ -22,13 +22,13 @@ const stamp = path.join(webFolder, '.built-from');
 const COMPRESSED_MIN_BYTES = 512;
 
 /**
- * Puts the libraries and the shared modules that every visit loads into one file. The bundler would otherwise split them
+ * Puts the libraries, the frame and the shared modules that every visit loads into one file. The bundler would otherwise split them
  * into several small files, which compress worse. `list/rows.ts` is shared by the list of alerts and its actions.
  */
 const SHARED_CHUNK = {
   debugName: 'shared',
   name: (id, modules) => (isInFirstVisit(id, modules) ? 'shared' : null),
-  test: /node_modules|[\\/]web[\\/](?:core|components)[\\/]|[\\/]list[\\/]rows\.ts$/,
+  test: /node_modules|[\\/]web[\\/](?:core|components)[\\/]|[\\/](?:list[\\/]rows\.ts|web[\\/]app\.tsx)$/,
 };
 
 /**
@@ -50,6 +50,14 @@ function isInFirstVisit(id, modules) {
     for (const importer of modules.getModuleInfo(each)?.importers ?? []) reached.add(importer);
   }
   return false;
+}
+
+/**
+ * Returns the scripts that the browser fetches together with a file that is loaded on demand. The file that asks for them
+ * must list their names, so the first load asks for none. The browser finds them one round trip later.
+ */
+function preloadsOf(_file, scripts, { hostId, hostType }) {
+  return hostType === 'js' && /\b(?:shared|alerts)-/.test(hostId) ? [] : scripts;
 }
 
 /** Resolves once `dist/ui` is what the sources say. */
@@ -74,7 +82,7 @@ export async function buildWeb() {
       cssTarget: ['chrome123', 'firefox120', 'safari17.5'],
       // The policy of the page allows no data: URL.
       assetsInlineLimit: 0,
-      modulePreload: { polyfill: false },
+      modulePreload: { polyfill: false, resolveDependencies: preloadsOf },
       reportCompressedSize: false,
       rolldownOptions: { output: { codeSplitting: { groups: [SHARED_CHUNK, HELPERS_CHUNK] } } },
     },

@@ -53,8 +53,8 @@ describe('the web interface', () => {
   it(`costs a first visit at most ${FIRST_LOAD_MAX} bytes`, async () => {
     const desk = await openDesk();
     const files = ['/', ...(await loadedBy(desk, '/'))];
-    // The view that is shown first is loaded by the script.
-    const script = (await desk.get(files.find((file) => /index-.*\.js$/.test(file)) ?? '')).text;
+    // The view that is shown first is loaded by the shared script.
+    const script = (await desk.get(files.find((file) => /shared-.*\.js$/.test(file)) ?? '')).text;
     const views = new Set(script.match(/alerts-[\w-]+\.(?:js|css)/g));
     expect(views.size).toBe(2);
     let bytes = 0;
@@ -109,7 +109,7 @@ describe('the web interface', () => {
 
   it('is sent compressed to clients that accept it', async () => {
     const desk = await openDesk();
-    const script = (await loadedBy(desk, '/')).find((file) => file.endsWith('.js')) ?? '';
+    const script = (await loadedBy(desk, '/')).find((file) => file.includes('shared-')) ?? '';
     const plain = await fetch(desk.url + script, { headers: { 'Accept-Encoding': 'identity' } });
     expect(plain.headers.get('content-encoding')).toBeNull();
     const text = await plain.text();
