@@ -9,12 +9,16 @@
 import {
   ackSchema,
   escalateSchema,
+  noteSchema,
+  reassignSchema,
   answerSchema,
   type TakeAnswer,
   linkKeySchema,
   unackSchema,
   type Acknowledge,
+  type AddNote,
   type Escalate,
+  type Reassign,
   type SetLinkKey,
   type Unacknowledge,
 } from './on-call/acks.ts';
@@ -121,6 +125,8 @@ export type Command =
   | Lost
   | Acknowledge
   | Escalate
+  | AddNote
+  | Reassign
   | OpenPage
   | ClosePage
   | Unacknowledge
@@ -241,6 +247,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   calendarLink: { tag: 35, version: 1, schema: calendarLinkSchema, upcasters: [] },
   revokeCalendarLink: { tag: 36, version: 1, schema: revokeCalendarLinkSchema, upcasters: [] },
   escalate: { tag: 37, version: 1, schema: escalateSchema, upcasters: [] },
+  note: { tag: 55, version: 1, schema: noteSchema, upcasters: [] },
+  reassign: { tag: 56, version: 1, schema: reassignSchema, upcasters: [] },
   scheduleReview: { tag: 38, version: 1, schema: scheduleReviewSchema, upcasters: [] },
   page: { tag: 39, version: 1, schema: pageSchema, upcasters: [] },
   intake: { tag: 54, version: 1, schema: intakeRequestSchema, upcasters: [] },

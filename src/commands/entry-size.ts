@@ -139,6 +139,8 @@ function estimatedBytes(command: Command): number {
     case 'ack':
     case 'unack':
     case 'escalate':
+    case 'note':
+    case 'reassign':
       return 18 * command.alerts.length + 8_192;
     case 'page':
       return 512 + maxBytes([...command.labels, command.to, command.summary, command.author]);
@@ -177,8 +179,8 @@ function estimatedBytes(command: Command): number {
       return 4 * command.ids.length + (command.byHand === undefined ? 512 : 4_096);
     case 'intake':
       return command.events.reduce(
-        (sum, { annotations, id, labels, url, user }) =>
-          sum + 32 + maxBytes([id, url, user]) + maxBytes(labels) + maxBytes(annotations),
+        (sum, { annotations, id, labels, note = '', url, user }) =>
+          sum + 32 + maxBytes([id, url, user, note]) + maxBytes(labels) + maxBytes(annotations),
         256 + maxBytes([command.refusal ?? '']),
       );
     case 'closePage':

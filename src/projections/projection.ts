@@ -43,6 +43,9 @@ import { ackDue, postponeAcks, setLinkKey } from './on-call/acks.ts';
 import { reviewAllHeld } from './on-call/held-alerts.ts';
 import { closePage, openPage } from './on-call/pages.ts';
 import { requestNextStep, requestStepsOfReturns } from './on-call/requested-steps.ts';
+import { addNote } from './on-call/work/note-commands.ts';
+import { trimNotes } from './on-call/work/notes.ts';
+import { reassign, reviewReassignments } from './on-call/work/reassignments.ts';
 import { createCalendarLink, revokeCalendarLink } from './on-call/schedules/calendar-links.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
@@ -211,6 +214,8 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
   if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
   if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
+  if (tx.config !== tx.base.config) yield* reviewReassignments(tx);
+  if (tx.facts.notesSize !== tx.base.facts.notesSize) yield* trimNotes(tx);
   if (tx.config !== tx.base.config || tx.hasReplacedAlerts) yield* reviewAllHeld(tx);
   if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
   if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
@@ -383,6 +388,12 @@ function* reduce(
       return;
     case 'escalate':
       yield* requestNextStep(tx, command);
+      return;
+    case 'note':
+      yield* addNote(tx, command);
+      return;
+    case 'reassign':
+      yield* reassign(tx, command);
       return;
     case 'edited':
       recordEdits(tx, command);

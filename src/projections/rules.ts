@@ -81,6 +81,10 @@ export const RULES = {
     usedBy: ({ config }) =>
       config.schedules?.some(({ announce }) => announce !== undefined) === true,
   },
+  /** People can write notes on alerts, and the comment of an acknowledgement is a note too. */
+  notes: { since: 11, kind: 'note' },
+  /** People can give an alert to another escalation policy. */
+  reassignments: { since: 11, kind: 'reassign' },
   /** An alert counts how often it has returned since a person acknowledged it. */
   returnCounts: { since: 11 },
   /** An acknowledgement by the sender of an intake begins no hold. */

@@ -28,6 +28,7 @@ import { MEMBERS } from './tables/members.ts';
 import { NOTIFICATIONS } from './tables/notifications.ts';
 import { ALERTING_RULES, LABEL_SETS, RULE_GROUPS } from './tables/prometheus.ts';
 import { ALLOWANCES } from './tables/on-call/allowances.ts';
+import { NOTES } from './tables/on-call/notes.ts';
 import { OBSTACLE_ROWS } from './tables/on-call/obstacles.ts';
 import { OVERRIDES } from './tables/on-call/overrides.ts';
 import { POLLS } from './tables/polls.ts';
@@ -78,6 +79,7 @@ export const TABLES = {
   polls: POLLS,
   alerts: ALERTS,
   acks: ACKS,
+  notes: NOTES,
   overrides: OVERRIDES,
   calendarLinks: CALENDAR_LINKS,
   scheduleWatches: SCHEDULE_WATCHES,

@@ -53,6 +53,8 @@ export type Transition =
   | AlertDropped
   | AckChanged
   | StepRequested
+  | Noted
+  | ReassignmentChanged
   | PageChanged
   | OverrideChanged
   | CalendarLinkChanged
@@ -359,6 +361,7 @@ type AckChanged = {
 export type AckEndCause =
   | 'by hand'
   | 'escalated'
+  | 'reassigned'
   | 'expired'
   | 'hold ended'
   | 'resolved'
@@ -379,6 +382,18 @@ interface StepRequested {
   readonly author: string;
   readonly actor: Actor | null;
 }
+
+/** A person has written a note on an alert. The comment of an acknowledgement is reported by `acknowledged` alone. */
+type Noted = Omit<StepRequested, 'kind'> & { readonly kind: 'noted'; readonly text: string };
+
+/** A person has given an alert to `policy`, or the routes of the alert apply again. `author` has reassigned the alert. */
+type ReassignmentChanged = Omit<StepRequested, 'kind'> & { readonly policy: string } & (
+    | { readonly kind: 'reassigned' }
+    | { readonly kind: 'reassignmentEnded'; readonly cause: ReassignmentEndCause }
+  );
+
+/** What is wrong with the policy to which an alert was reassigned. */
+export type ReassignmentEndCause = 'deleted' | 'lowered' | 'unstaffed';
 
 type OverrideChanged = {
   readonly schedule: string;
@@ -408,10 +423,10 @@ type EscalationChanged = {
   );
 
 /**
- * Why an escalation ended: its last open alert was acknowledged, resolved or muted, or a reload removed its policy or
- * its group.
+ * Why an escalation ended: its last open alert was acknowledged, resolved or muted, a reassignment began or ended, or a
+ * reload removed its policy or its group.
  */
-export type EscalationEndCause = 'acknowledged' | 'resolved' | 'muted' | 'reload';
+export type EscalationEndCause = 'acknowledged' | 'resolved' | 'muted' | 'reload' | 'reassigned';
 
 /** The decision about one integration of a group. */
 interface Decided {

@@ -5,6 +5,7 @@
  */
 
 import { annotationsSchema, labelsSchema } from '../labels.ts';
+import { ACK_COMMENT_MAX } from '../on-call/acks.ts';
 import { LIMITS } from '../limits.ts';
 import {
   hexText,
@@ -107,7 +108,7 @@ const eventSchema = record(
     url: text(LIMITS.labelValue),
     /** By the sender's clock, when the problem began (for a trigger) or ended (for a close). 0 if the sender does not say. */
     senderAt: time,
-    /** For an acknowledgement, the user whom the sender names. Otherwise empty. */
+    /** For an acknowledgement or a note, the user whom the sender names. Otherwise empty. */
     user: text(LIMITS.name),
   },
   {
@@ -115,6 +116,8 @@ const eventSchema = record(
     hasNewId: mark,
     /** For a trigger, the rank of a severity that the sender gives, but that is no label. A higher rank pages again. */
     senderRank: whole(1, 255),
+    /** A note that `user` has sent with an action. An update may have nothing else. */
+    note: text(ACK_COMMENT_MAX),
   },
 );
 
@@ -134,9 +137,11 @@ export const intakeRequestSchema = record(
 
 /** Returns a request without the fields of its events that need reducer version 11, or the same object if it has none. */
 export function withoutSenderFields(request: IntakeRequest): IntakeRequest {
-  if (request.events.every((each) => (each.hasNewId ?? each.senderRank) === undefined))
+  if (request.events.every((each) => (each.hasNewId ?? each.senderRank ?? each.note) === undefined))
     return request;
-  const events = request.events.map(({ hasNewId: _hasNewId, senderRank: _rank, ...rest }) => rest);
+  const events = request.events.map(
+    ({ hasNewId: _hasNewId, note: _note, senderRank: _rank, ...rest }) => rest,
+  );
   return { ...request, events };
 }
 

@@ -1,6 +1,6 @@
 /**
- * The commands `ack`, `unack` and `escalate`, by which a person acknowledges firing alerts, withdraws the
- * acknowledgement, or asks for the next escalation step. The member that receives the request appends the command.
+ * The commands by which a person works on firing alerts: `ack`, `unack`, `escalate`, `note` and `reassign`. The member
+ * that receives the request appends the command.
  */
 
 import { actorField } from '../actor.ts';
@@ -19,7 +19,7 @@ import {
   type TypeOf,
 } from '../schema.ts';
 
-/** The maximum number of alerts in one `ack`, `unack` or `escalate` command. */
+/** The maximum number of alerts in one of these commands. */
 export const ACKS_PER_COMMAND = 4_096;
 export const ACK_COMMENT_MAX = 1_024;
 
@@ -60,6 +60,31 @@ export const escalateSchema = record({
 });
 
 export type Escalate = { readonly kind: 'escalate' } & WithOptional<typeof escalateSchema, 'actor'>;
+
+export const noteSchema = record({
+  alerts: fingerprints,
+  /** A log index. Only alerts that began to fire before this index get the note. */
+  before: time,
+  text: text(ACK_COMMENT_MAX),
+  author: text(LIMITS.name),
+  actor: actorField,
+});
+
+/** The command `note` adds a person's text to alerts. It notifies nobody. The comment of an `ack` needs no such command. */
+export type AddNote = { readonly kind: 'note' } & WithOptional<typeof noteSchema, 'actor'>;
+
+export const reassignSchema = record({
+  alerts: fingerprints,
+  /** A log index. Only alerts that began to fire before this index are reassigned. */
+  before: time,
+  /** The name of the escalation policy. */
+  to: text(LIMITS.name),
+  author: text(LIMITS.name),
+  actor: actorField,
+});
+
+/** The command `reassign` gives firing alerts to one escalation policy, in place of the policies of their routes. */
+export type Reassign = { readonly kind: 'reassign' } & WithOptional<typeof reassignSchema, 'actor'>;
 
 /**
  * The command `linkKey` stores the secret key that signs the links in notifications. A leader appends the command once,

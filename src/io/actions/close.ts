@@ -10,6 +10,7 @@ import type { Principal } from '../ports/principal.ts';
 import { canClose, whyNotClosed } from '../queries/alerts/closing.ts';
 import { refusal, type Planned, type Refusal, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
+import { commentCommands } from './note.ts';
 
 /** The most alerts that one request closes. Each alert adds a record to the audit trail, which has a limited length. */
 export const CLOSED_MAX = 10_000;
@@ -21,6 +22,7 @@ type TooMany = Refusal & { readonly count: number };
 export function* close(
   principal: Principal,
   target: SelectedAlerts,
+  comment = '',
 ): Steps<Planned<{ readonly answer: CloseAnswer }> | TooMany> {
   const denied = mayAct(principal, 'close', target);
   if (denied !== null) return denied;
@@ -40,7 +42,9 @@ export function* close(
   }
   const closed = commands.map(({ fingerprint }) => fingerprint);
   const answer = { closed, notClosed, notClosedCount: target.alerts.length - count };
-  return count === 0 ? refusal('conflict', nothingToClose(answer)) : { ok: true, commands, answer };
+  if (count === 0) return refusal('conflict', nothingToClose(answer));
+  const notes = commentCommands(principal, { ...target, alerts: closed }, comment);
+  return { ok: true, commands: [...notes, ...commands], answer };
 }
 
 function closeCommand(fingerprint: string, alert: Alert, { actor, author }: Principal): ClosePage {

@@ -5,10 +5,12 @@ import type { Principal } from '../ports/principal.ts';
 import { nextSteps, type NextSteps } from '../queries/on-call/next-steps.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
+import { commentCommands } from './note.ts';
 
 export function* escalate(
   principal: Principal,
   target: SelectedAlerts,
+  comment = '',
 ): Steps<Planned<Extract<NextSteps, { readonly canEscalate: true }>>> {
   const denied = mayAct(principal, 'escalate', target);
   if (denied !== null) return denied;
@@ -19,5 +21,9 @@ export function* escalate(
   }
   const fields = { before: target.before, author: principal.author, actor: principal.actor };
   const commands = commandsFor(next.alerts, (alerts) => ({ kind: 'escalate', alerts, ...fields }));
-  return { ok: true, commands, ...next };
+  return {
+    ok: true,
+    commands: [...commentCommands(principal, target, comment), ...commands],
+    ...next,
+  };
 }

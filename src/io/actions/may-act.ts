@@ -19,6 +19,8 @@ const SCOPE_OF_ACTION = {
   take: 'silence',
   unacknowledge: 'silence',
   escalate: 'silence',
+  note: 'silence',
+  reassign: 'silence',
   close: 'silence',
   page: 'silence',
   silence: 'silence',

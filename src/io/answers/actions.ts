@@ -18,6 +18,7 @@ import { acknowledge, type AckTerms } from '../actions/acknowledge.ts';
 import type { Refusal, SelectedAlerts } from '../actions/action.ts';
 import { close, CLOSED_MAX } from '../actions/close.ts';
 import { escalate } from '../actions/escalate.ts';
+import { commentCommands } from '../actions/note.ts';
 import { unacknowledge } from '../actions/unacknowledge.ts';
 import type { AckLink } from '../lib/ack-links.ts';
 import { counted } from '../lib/text/counted.ts';
@@ -26,7 +27,7 @@ import type { AnswerAction } from '../ports/answers.ts';
 import type { Principal } from '../ports/principal.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
-import { endingText, HELD_RETURN, namesText } from './wording.ts';
+import { endingText, HELD_RETURN, namesText, reassignedText } from './wording.ts';
 
 /** The most alerts that one answer silences. Each gets a silence of its own. */
 const SILENCES_MAX = 100;
@@ -43,8 +44,8 @@ const TAKE_OVER_HINTS: Readonly<Record<AnswerChannel, string>> = {
   pushover: 'To take over, use the link or the web interface.',
 };
 
-/** Only the page of a link offers Close, because that page lists the alerts that it would close. */
-export type PlannedAction = AnswerAction | 'close';
+/** Only the page of a link offers Close and notes, because that page lists the alerts that they apply to. */
+export type PlannedAction = AnswerAction | 'close' | 'note';
 
 export interface Situation extends StateAtTime {
   /** How far the cluster's wall clock is ahead of log time. */
@@ -64,10 +65,34 @@ export interface Plan {
   readonly reply: (after: State, now: number) => Steps<string>;
 }
 
+/** The comment of any answer becomes a note, even if the answer itself changes nothing. */
 export function* planOf(action: PlannedAction, situation: Situation): Steps<Plan> {
-  const { alerts, ending, hasFiredAgain, hasReplaced } = situation.coverage;
+  const { coverage, principal, terms } = situation;
+  const plan = yield* planOfAction(action, situation);
+  const noted = select(situation, [
+    ...coverage.alerts,
+    ...coverage.resolved,
+    ...coverage.reassigned,
+  ]);
+  // The fold makes a note of the comment of an acknowledgement.
+  if (plan.commands.some(({ kind }) => kind === 'ack')) return plan;
+  const notes = commentCommands(principal, noted, terms.comment);
+  if (action !== 'note') return { ...plan, commands: [...notes, ...plan.commands] };
+  if (notes.length > 0) return withText(notes, 'The note is saved. It pages nobody.');
+  const why =
+    terms.comment.trim() === '' ? 'write a note first' : 'this link has no alerts any more';
+  return nothing(ruleRefusal(situation.state, 'notes', 'Not saved') ?? `Not saved: ${why}.`);
+}
+
+function* planOfAction(action: PlannedAction, situation: Situation): Steps<Plan> {
+  const { alerts, ending, hasFiredAgain, hasReplaced, reassigned } = situation.coverage;
+  if (action === 'note') return nothing('');
   if (alerts.length > 0 || (yield* affectsReturn(action, situation)))
     return yield* PLANS[action](situation);
+  if (reassigned.length > 0)
+    return nothing(
+      `${reassignedText(situation.state, reassigned)} This message no longer answers for it.`,
+    );
   if (hasFiredAgain)
     return nothing(
       'This alert has resolved and fired again. If you have no newer message to answer, use the web interface.',
@@ -93,7 +118,9 @@ function* affectsReturn(
   return false;
 }
 
-const PLANS: Readonly<Record<PlannedAction, (situation: Situation) => Steps<Plan>>> = {
+const PLANS: Readonly<
+  Record<Exclude<PlannedAction, 'note'>, (situation: Situation) => Steps<Plan>>
+> = {
   acknowledge: planAcknowledge,
   take: planTake,
   unacknowledge: planUnacknowledge,

@@ -1,7 +1,7 @@
 /** Selects the alerts of a bundle that an answer is about. */
 
 import { BUNDLE } from '../../commands/notifications/decisions.ts';
-import { policyOfGroup } from '../../projections/on-call/directory.ts';
+import { escalatesIn, policyOfGroup } from '../../projections/on-call/directory.ts';
 import { likenessKey, likenessOf } from '../../projections/on-call/held-alerts.ts';
 import { isSilent } from '../../projections/on-call/urgency.ts';
 import type { Notification, State } from '../../projections/state.ts';
@@ -66,11 +66,13 @@ function* unansweredBefore(
     const policy = last && policyOfGroup(state, group);
     if (last === undefined || policy === undefined || policy.urgency === 'low') continue;
     for (const key of last.firing) {
-      const { firedIndex = 0, resolved = true } = get(state.alerts, key) ?? {};
+      const alert = get(state.alerts, key);
+      const { firedIndex = 0, resolved = true } = alert ?? {};
       const ack = get(state.acks, key);
       const isUnanswered =
         ack === undefined ? group.escalation !== undefined : ack.at >= bundle.decidedAt;
-      if (isUnanswered && !resolved && firedIndex < index) found.push(key);
+      if (isUnanswered && !resolved && firedIndex < index && escalatesIn(alert, group))
+        found.push(key);
       yield;
     }
   }

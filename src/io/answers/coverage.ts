@@ -8,6 +8,7 @@
 
 import { canAcknowledgeInDip } from '../../projections/on-call/acks.ts';
 import { suspendedAck } from '../../projections/on-call/dips.ts';
+import { escalatesIn, policyOfGroup } from '../../projections/on-call/directory.ts';
 import { areAlike, endOfHold, likenessOf } from '../../projections/on-call/held-alerts.ts';
 import { mutedAmong } from '../../projections/on-call/pauses.ts';
 import type { Group, State } from '../../projections/state.ts';
@@ -36,6 +37,8 @@ export interface Coverage extends Addressee {
    * and Silence 1h cover them too.
    */
   readonly resolved: readonly string[];
+  /** The notification's alerts that a person has reassigned to another policy. No other list has them. */
+  readonly reassigned: readonly string[];
   /** How the notification's alerts have ended, if none of them fires. One alert that has not recovered decides. */
   readonly ending: Ending;
   /** The person who has ended that alert, if anybody has. */
@@ -126,6 +129,8 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     yield;
   }
   const alerts = new Set([...own, ...successors.firing, ...announced]);
+  const reassigned = yield* reassignedAmong(state, [...alerts, ...resolved], link, groups);
+  for (const key of reassigned) yield void (alerts.delete(key) || resolved.delete(key));
   const inDip: string[] = [];
   const paused = new Set(
     groups.flatMap(({ escalation }) =>
@@ -136,7 +141,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   for (const key of notified) {
     const alert = get(state.alerts, key);
     waitingAck ??= suspendedAck(alert?.dip, now);
-    if (canAcknowledgeInDip(alert, link.index, now)) inDip.push(key);
+    if (canAcknowledgeInDip(alert, link.index, now) && !reassigned.has(key)) inDip.push(key);
     yield;
   }
   const uncovered = new Set<string>();
@@ -146,11 +151,11 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   let [newer, othersInBundle] = [0, 0];
   for (const key of yield* firingAmong(state, now, members.concat([...inBundle]))) {
     yield;
-    if (alerts.has(key)) continue;
+    if (alerts.has(key) || reassigned.has(key)) continue;
     uncovered.add(key);
     if (ackInForce(state, now, key) !== undefined || silenced.has(key)) continue;
     if (inBundle.has(key)) othersInBundle++;
-    else newer++;
+    else if (groups.some((group) => escalatesIn(get(state.alerts, key), group))) newer++;
   }
   const [reached, tried] = [new Set<string>(), new Set<string>()];
   for (const group of groups) {
@@ -164,6 +169,7 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     tried: [...tried].filter((name) => !reached.has(name)),
     inDip,
     resolved: [...resolved],
+    reassigned: [...reassigned],
     ...(yield* endingAmong(state, notified)),
     waitingAck,
     isPaused: inDip.some((key) => paused.has(key)),
@@ -179,6 +185,29 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
     before,
     hasReplaced: successors.hasReplaced,
   };
+}
+
+/**
+ * Returns the alerts that were reassigned away from the link's message. A message of a route without a policy still
+ * covers such an alert. Of all other messages, only the pages of the new policy do.
+ */
+function* reassignedAmong(
+  state: State,
+  fingerprints: readonly string[],
+  { index }: AckLink,
+  groups: readonly Group[],
+): Steps<ReadonlySet<string>> {
+  const found = new Set<string>();
+  const hasPolicy = (group: Group): boolean =>
+    group.isReassignment === true || policyOfGroup(state, group) !== undefined;
+  if (groups.length > 0 && !groups.some(hasPolicy)) return found;
+  const isOfNewPolicy = groups.length === 0 || groups.some(({ isReassignment }) => isReassignment);
+  for (const key of fingerprints) {
+    const { reassigned } = get(state.alerts, key) ?? {};
+    if (reassigned !== undefined && (index <= reassigned.index || !isOfNewPolicy)) found.add(key);
+    yield;
+  }
+  return found;
 }
 
 function* endingAmong(

@@ -1,5 +1,7 @@
 /** Words that the replies to answers and the status lines of messages share. */
 
+import type { State } from '../../projections/state.ts';
+import { get } from '../../projections/store/table.ts';
 import { listText } from '../lib/text/message-words.ts';
 import type { Coverage } from './coverage.ts';
 
@@ -40,4 +42,10 @@ export function endingText({
 }: Pick<Coverage, 'endedBy' | 'ending'>): string {
   if (ending !== 'closed') return ENDING_TEXTS[ending];
   return `${namesText([endedBy])} has closed an alert of this message. The problem may remain.`;
+}
+
+/** Says who has reassigned the first of these alerts, and to which policy. */
+export function reassignedText(state: State, [first = '']: readonly string[]): string {
+  const { author = '', to = '' } = get(state.alerts, first)?.reassigned ?? {};
+  return `${namesText([author])} has reassigned this to ${namesText([to])}.`;
 }

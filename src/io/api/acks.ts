@@ -1,4 +1,4 @@
-/** The API schemas for acknowledgements of alerts, and for running escalations. */
+/** The API schemas for acknowledgements, notes and reassignments of alerts, and for running escalations. */
 
 import { z } from 'zod';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
@@ -6,6 +6,9 @@ import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-s
 
 /** The maximum number of alerts that one request may acknowledge. */
 export const ACKS_PER_REQUEST = 100_000;
+
+/** The maximum number of alerts that get a note in one request. */
+export const NOTED_PER_REQUEST = 10_000;
 
 export const ackSchema = z.object({
   fingerprint: z.string(),
@@ -36,7 +39,7 @@ export const ackRequestSchema = z.object({
     .string()
     .optional()
     .describe('Required, except from a signed-in user, who is always the author.'),
-  comment: z.string().optional(),
+  comment: z.string().optional().describe('It becomes a note of each alert.'),
   duration: z
     .string()
     .optional()
@@ -64,9 +67,48 @@ export const escalateRequestSchema = z.object({
       'Matchers such as {a="b"}. They select among the alerts that fire now or have just resolved.',
     ),
   author: ackRequestSchema.shape.author,
+  comment: ackRequestSchema.shape.comment,
 });
 
 export type EscalateRequest = z.infer<typeof escalateRequestSchema>;
+
+export const noteSchema = z.object({ at: time, author: z.string(), text: z.string() });
+
+const SELECTION = {
+  alerts: stringList
+    .optional()
+    .describe('The fingerprints of the alerts. Give either this or `filter`.'),
+  author: ackRequestSchema.shape.author,
+};
+
+export const noteRequestSchema = z.object({
+  ...SELECTION,
+  filter: escalateRequestSchema.shape.filter,
+  text: z.string().describe('At most 1,024 characters.'),
+});
+
+export type NoteRequest = z.infer<typeof noteRequestSchema>;
+
+export const noteAnswerSchema = z.object({
+  noted: stringList.describe('The fingerprints of the alerts that have the note.'),
+});
+
+export const reassignRequestSchema = z.object({
+  ...SELECTION,
+  filter: ackRequestSchema.shape.filter,
+  to: z.string().describe('The name of a policy.'),
+  comment: ackRequestSchema.shape.comment,
+});
+
+export type ReassignRequest = z.infer<typeof reassignRequestSchema>;
+
+export const reassignAnswerSchema = z.object({
+  reassigned: stringList.describe('The fingerprints of the alerts.'),
+  to: z.string(),
+  notifies: stringList.describe('The people and receivers that the first step notifies.'),
+});
+
+export type ReassignAnswer = z.infer<typeof reassignAnswerSchema>;
 
 export const escalationSchema = z.object({
   group: z.string().describe('The group key, as in a webhook.'),
@@ -149,5 +191,22 @@ export const ACK_OPERATIONS = {
       'Takes the next escalation step of firing alerts now, ends their acknowledgements, and returns their escalations. An alert that has just resolved takes the step if it fires again.',
     body: json(escalateRequestSchema),
     answer: json(z.array(escalationSchema)),
+  },
+  note: {
+    method: 'POST',
+    path: '/alerts/notes',
+    scope: 'silence',
+    summary: 'Adds a note to alerts that fire or have just resolved. A note pages nobody.',
+    body: json(noteRequestSchema),
+    answer: json(noteAnswerSchema),
+  },
+  reassign: {
+    method: 'POST',
+    path: '/alerts/reassign',
+    scope: 'silence',
+    summary:
+      'Gives firing alerts to another policy, and takes its first step now. The status is 409 if an alert is silenced or inhibited, or if the policy reaches nobody or has a lower urgency.',
+    body: json(reassignRequestSchema),
+    answer: json(reassignAnswerSchema),
   },
 } satisfies Operations;

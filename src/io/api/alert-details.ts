@@ -1,6 +1,7 @@
 /** The API schema for what API v2 cannot say about a firing alert: its value, its failing deliveries, its escalation. */
 
 import { z } from 'zod';
+import { noteSchema } from './acks.ts';
 import { ALERTS_ASKED_MAX } from './alertmanager.ts';
 import { stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
@@ -123,6 +124,15 @@ export const alertDetailsSchema = z.object({
       'Present if the alert is not muted, and no channel and no policy will notify it on any of its routes.',
     ),
   acknowledgedBy: z.string().nullable(),
+  notes: z
+    .array(noteSchema)
+    .readonly()
+    .optional()
+    .describe('The newest 20 notes of this firing, the oldest first. Absent if there are none.'),
+  reassigned: z
+    .object({ to: z.string(), author: z.string(), at: time })
+    .optional()
+    .describe('Present while the policy `to` replaces the policies of the routes.'),
 });
 
 export type AlertDetails = z.infer<typeof alertDetailsSchema>;

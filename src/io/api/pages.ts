@@ -56,6 +56,7 @@ export const closeRequestSchema = z.object({
     .describe('The fingerprints of the alerts to close. Give either this or `filter`.'),
   filter: ackRequestSchema.shape.filter,
   author: ackRequestSchema.shape.author,
+  comment: ackRequestSchema.shape.comment,
 });
 
 export type CloseRequest = z.infer<typeof closeRequestSchema>;

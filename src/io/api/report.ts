@@ -154,6 +154,9 @@ export const reportSchema = z.object({
           'escalate',
           'page',
           'close',
+          'noted',
+          'reassigned',
+          'rerouted',
         ]),
         people: stringList.describe(
           'The author, or the people and receivers that a step has tried.',

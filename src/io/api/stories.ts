@@ -73,6 +73,7 @@ export const STORY_EVENTS = [
   'escalation',
   'held',
   'intake',
+  'note',
 ] as const;
 
 const storyLineSchema = z.object({

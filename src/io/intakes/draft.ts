@@ -38,6 +38,7 @@ export interface Draft {
   /** When the problem began or ended, in epoch milliseconds. Never the time at which a trigger was repeated. */
   readonly senderAt?: number;
   readonly user?: string;
+  readonly note?: string;
 }
 
 /** The drafts of a body, or the reason to refuse the body. The reason never quotes the body. */

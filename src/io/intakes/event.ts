@@ -18,6 +18,7 @@ import {
   textLengthOf,
   type Labels,
 } from '../../commands/labels.ts';
+import { ACK_COMMENT_MAX } from '../../commands/on-call/acks.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { rankOfSeverity } from '../../projections/intakes/severities.ts';
 import { cutText, fewerPairs, valueLengthFor } from '../lib/text/cut-labels.ts';
@@ -40,7 +41,7 @@ export function eventOf(
   render: Render,
   rules: EventRules,
 ): IntakeEvent {
-  const { action, senderAt = 0, user = '' } = draft;
+  const { action, note = '', senderAt = 0, user = '' } = draft;
   // A long id ends in a hash of the whole id. So a trigger and its close get the same id, and two ids stay different.
   const id = storable(draft.id, INTAKE_ID_MAX, rules);
   const isTrigger = action === 'trigger';
@@ -54,6 +55,7 @@ export function eventOf(
     url,
     senderAt,
     user: storable(user, LIMITS.actorName, rules),
+    ...(note !== '' && { note: storable(note, ACK_COMMENT_MAX, rules) }),
   };
   return senderRank === 0 ? event : { ...event, senderRank };
 }

@@ -72,12 +72,13 @@ function teamOf(body: Fields): string {
 export function readOpsgenieAction(data: Fields, { action, alias }: OpsgenieAction): Read {
   const id = alias.trim();
   if (id === '') return { refusal: 'the path has no alias: write /v2/alerts/ALIAS/ACTION' };
+  const [note, user] = [textOf(data['note']).trim(), wordOf(data['user'])];
   switch (action) {
     case 'close':
-      return [{ action, id, data }];
+      return [{ action, id, data, ...(note !== '' && { note, user }) }];
     case 'acknowledge':
     case 'unacknowledge':
-      return [{ action, id, data, user: wordOf(data['user']) }];
+      return [{ action, id, data, note, user }];
     case 'message':
       return [{ action: 'update', id, data, summary: wordOf(data['message']) }];
     case 'description':
@@ -90,7 +91,7 @@ export function readOpsgenieAction(data: Fields, { action, alias }: OpsgenieActi
       return [{ action: 'update', id, data, labels: Object.entries({ priority, severity }) }];
     }
     case 'notes':
-      return [];
+      return note === '' ? [] : [{ action: 'update', id, data, note, user }];
     default:
       return {
         refusal:

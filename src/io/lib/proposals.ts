@@ -40,8 +40,7 @@ export async function proposeInTurn<Each extends Command>(
 
 /** Describes a command in the client's terms, such as a number of alerts or readings. */
 function itemsOf(command: Command): readonly [noun: string, count: number] {
-  if (command.kind === 'alerts' || command.kind === 'ack' || command.kind === 'escalate')
-    return ['alert', command.alerts.length];
+  if (command.kind === 'alerts' || 'before' in command) return ['alert', command.alerts.length];
   if (command.kind === 'intake') return ['event', command.events.length];
   if (command.kind === 'observe') return ['reading', command.ids.length];
   return [command.kind === 'imported' ? 'notified group' : command.kind, 1];

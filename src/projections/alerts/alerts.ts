@@ -33,6 +33,8 @@ import { endAck, withAckEndOwed } from '../on-call/acks.ts';
 import { dipEndOf, withDip } from '../on-call/dips.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { afterFiring } from '../on-call/returns.ts';
+import { withWorkContinued, withWorkSuspended } from '../on-call/work/continuation.ts';
+import { removeNotes } from '../on-call/work/notes.ts';
 import { alertsPerYield } from '../match/routing.ts';
 import type { Alert } from '../state.ts';
 import type { Steps } from '../store/steps.ts';
@@ -188,7 +190,8 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
   const mark = ackEndOwedTo ?? expiredAck ?? hasPausedEscalation ?? hasReturned ?? returnsSinceAck;
-  if ((link ?? dip ?? mark) === undefined) return row;
+  const { continuesUntil, reassigned } = before;
+  if ((link ?? dip ?? mark ?? continuesUntil ?? reassigned) === undefined) return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
@@ -203,6 +206,8 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(returnsSinceAck !== undefined && { returnsSinceAck }),
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),
+    ...(reassigned !== undefined && { reassigned }),
+    ...(continuesUntil !== undefined && { continuesUntil }),
   };
 }
 
@@ -238,11 +243,12 @@ export function reuseIfEqual(before: Labels, pushed: Labels): Labels {
 type Source = Pick<Extract<Transition, { kind: 'firing' }>, 'check' | 'value' | 'pushedBy'>;
 
 /** Starts a new occurrence of an alert: stores it as firing, and adds it to the groups of its routes. */
-export function beginFiring(tx: Transaction, key: string, alert: Alert, source: Source): void {
+export function beginFiring(tx: Transaction, key: string, fired: Alert, source: Source): void {
   const { check, pushedBy, value } = source;
-  const { annotations, generatorUrl, labels, startsAt } = alert;
+  const { annotations, generatorUrl, labels, startsAt } = fired;
   const about = { fingerprint: key, labels, startsAt, annotations, generatorUrl };
   tx.note({ kind: 'firing', ...about, check, value, pushedBy });
+  const alert = withWorkContinued(tx, key, fired);
   const before = tx.get('alerts', key);
   const wakeAt = wakeUpAt(tx, key, alert);
   const row = { ...withPredecessors(tx, key, alert), wakeAt, groups: joinGroups(tx, key, alert) };
@@ -269,7 +275,7 @@ export function resolveAlert(
   cause: ResolvedCause,
   pushedBy: string | null = null,
 ): void {
-  const alert = withDip(tx, key, withContinuation(tx, key, ended));
+  const alert = withWorkSuspended(tx, key, withDip(tx, key, withContinuation(tx, key, ended)));
   const { closedBy, forgottenBy, labels, replacedBy } = alert;
   tx.note({
     kind: 'resolved',
@@ -346,6 +352,7 @@ export function alertDue(tx: Transaction, key: string): void {
     isOld(alert, tx.at)
   ) {
     tx.remove('alerts', key);
+    removeNotes(tx, key);
     if (alert.origin !== null) countCheckAlert(tx, -1);
   } else {
     tx.put('alerts', key, withWakeUp(tx, key, alert));
@@ -385,7 +392,9 @@ function resolveTimeoutMs(tx: Transaction): number {
 }
 
 function isOld(alert: Alert, now: number): boolean {
-  return Math.max(alert.updatedAt + RESOLVED_KEEP_MS, dipEndOf(alert)) <= now;
+  return (
+    Math.max(alert.updatedAt + RESOLVED_KEEP_MS, dipEndOf(alert), alert.continuesUntil ?? 0) <= now
+  );
 }
 
 function alertTimer(key: string): string {

@@ -40,6 +40,8 @@ import {
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { offTickAt } from '../on-call/off-ticks.ts';
 import { ESCALATION_ENDED, OFF_CALL } from '../on-call/owed-steps.ts';
+import { isUnstaffed } from '../on-call/pauses.ts';
+import { endUnstaffedReassignments } from '../on-call/work/reassignments.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
 import type { Alert, Group, LastNotified } from '../state.ts';
@@ -109,6 +111,8 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
     : foldTick(tx, escalated, command);
   if (group.ackHolds !== undefined && command.isOffTick !== true) yield* tickHolds(tx, command);
   if (group.departed !== undefined) yield* reviewDeparted(tx, key);
+  if (group.isReassignment === true && isUnstaffed(command.verdicts))
+    yield* endUnstaffedReassignments(tx, command);
 }
 
 /**

@@ -25,7 +25,7 @@ import {
   routingOf,
   type RouteNode,
 } from '../match/routing.ts';
-import { PAGE_ROUTE } from '../match/page-routes.ts';
+import { PAGE_ROUTE, pageFieldsOf } from '../match/page-routes.ts';
 import {
   announcedTo,
   withLeftUntold,
@@ -149,8 +149,7 @@ export function joinGroup(
       last: null,
     };
     tx.added.groups++;
-    const pageTo = node.index === PAGE_ROUTE ? node.route.escalation : undefined;
-    const row = pageTo === undefined ? created : { ...created, pageTo };
+    const row = node.index === PAGE_ROUTE ? { ...created, ...pageFieldsOf(node) } : created;
     tx.put('groups', key, withImported(tx, row, [[fingerprint, alert]]));
     return key;
   }

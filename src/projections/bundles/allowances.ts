@@ -80,7 +80,9 @@ export function bundlingIntegration(tx: Transaction, content: Content): Integrat
   const { group, reason } = content;
   if (!hasRule(tx, 'bundles') || NEVER_BUNDLED.includes(reason)) return undefined;
   const integration = bundlingIntegrationAt(tx, content.integration);
-  if (integration === undefined || tx.get('groups', group)?.pageTo !== undefined) return undefined;
+  const { isReassignment, pageTo } = tx.get('groups', group) ?? {};
+  const isPageByHand = pageTo !== undefined && isReassignment !== true;
+  if (integration === undefined || isPageByHand) return undefined;
   // A quiet message places no call, so there is nothing to bundle.
   return isCall(integration) && isSilent(content) ? undefined : integration;
 }

@@ -9,6 +9,7 @@ import { BUNDLE } from '../../commands/notifications/decisions.ts';
 import { rankOfSeverity } from '../intakes/severities.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import type { NotificationContent } from '../notifications/creation.ts';
+import { escalatesIn } from '../on-call/directory.ts';
 import { likenessKey, likenessOf } from '../on-call/held-alerts.ts';
 import { isResolution } from '../on-call/urgency.ts';
 import type { Notification, NotifiedAlert } from '../state.ts';
@@ -38,6 +39,8 @@ export function* bundledAlertsOf(
   const isQuiet = allowanceKindOf(row) === 'quiet';
   // A page that was decided although all its alerts were acknowledged, as for a fallback, is still owed.
   const tellsOfAcks = isQuiet || row.onCall?.acknowledged?.length === row.firing.length;
+  const group = tx.get('groups', row.group);
+  const isOfPolicy = group !== undefined && row.receiver !== group.receiver;
   const [firing, ended]: [BundledAlert[], BundledAlert[]] = [[], []];
   for (const alert of row.alerts) {
     yield;
@@ -46,7 +49,11 @@ export function* bundledAlertsOf(
     if (now === undefined || isOver(now)) {
       const state = now?.unrecovered === undefined ? 'resolved' : 'ended';
       if (alert.resolved) ended.push({ alert, state });
-    } else if (alert.resolved || isResolution(row.reason)) {
+    } else if (
+      alert.resolved ||
+      isResolution(row.reason) ||
+      (isOfPolicy && !escalatesIn(now, group))
+    ) {
       continue;
     } else if (ack === undefined) {
       firing.push({ alert, state: 'open' });

@@ -114,7 +114,7 @@ function* endDepartures(tx: Transaction, fingerprint: string): Steps<void> {
  * Takes `alerts` out of group `key`. The group keeps as departed the alerts whose resolution it still owes, and is
  * removed if nothing is left.
  */
-function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
+export function* leave(tx: Transaction, key: string, alerts: readonly string[]): Steps<void> {
   yield;
   const stored = tx.get('groups', key);
   if (stored === undefined) return;

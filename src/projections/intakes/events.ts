@@ -22,6 +22,7 @@ import { reuseIfEqual } from '../alerts/alerts.ts';
 import { audit } from '../cluster/audit.ts';
 import { alertsPerYield } from '../match/routing.ts';
 import { acknowledge, unacknowledge } from '../on-call/ack-commands.ts';
+import { addNote } from '../on-call/work/note-commands.ts';
 import { hasRule } from '../rules.ts';
 import type { Steps } from '../store/steps.ts';
 import type { Origin } from '../tables/alerts.ts';
@@ -59,6 +60,7 @@ export function* takeEvents(tx: Transaction, command: IntakeRequest): Steps<void
       ...statusOf(tx, name),
       lastEvent: hasNewId ? { ...lastEvent, hasNewId } : lastEvent,
     });
+    if (row !== undefined && event.note !== undefined) yield* noteOf(tx, row, event, event.note);
     if (row === undefined) {
       if (effect === 'opened') openAlert(tx, intake, newRow(tx, name, event));
     } else if (effect === 'updated') updateAlert(tx, intake, changedRow(tx, row, event));
@@ -186,6 +188,18 @@ function withPairs(list: Labels, changed: Labels): Labels {
   for (const [name, value] of labelPairs(changed))
     if (pairs.has(name) || pairs.size < LIMITS.labelsPerAlert) pairs.set(name, value);
   return annotationsFrom(pairs);
+}
+
+/** Folds the sender's note like the note of a person. */
+function noteOf(tx: Transaction, row: OpenAlert, { user }: IntakeEvent, text: string): Steps<void> {
+  const about = { alerts: [fingerprint(row.labels)], actor: actorOf('intake', row.intake) };
+  return addNote(tx, {
+    kind: 'note',
+    ...about,
+    text,
+    author: user || row.intake,
+    before: tx.index + 1,
+  });
 }
 
 /** Folds the sender's acknowledgement, or its withdrawal, like the same command of a person, but without a hold. */

@@ -15,6 +15,7 @@ import type { Alert } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
+import { passNotes } from '../on-call/work/notes.ts';
 import type { Transaction } from '../transaction.ts';
 
 /** Whether the problem that an alert reported is over: the alert is resolved, and has no successor. */
@@ -40,6 +41,7 @@ export function linkSuccessor(tx: Transaction, oldKey: string, old: Alert, key: 
   replaces.push(oldKey);
   if (tx.config?.command.config.escalations !== undefined) tx.linkedAlerts.add(oldKey);
   const predecessors = tx.begunAlerts?.get(key) ?? null;
+  passNotes(tx, oldKey, key);
   // An alert that was already firing before the edit keeps its own start time and acknowledgement.
   if (predecessors === null) return tx.put('alerts', key, { ...alert, replaces });
   tx.begunAlerts?.set(key, predecessors + 1);

@@ -79,9 +79,13 @@ export function configOf({ config }: { readonly config: AppliedConfig | null }):
  */
 export function routeOfGroup(
   state: { readonly config: AppliedConfig | null },
-  { pageTo, route, text }: Pick<Group, 'pageTo' | 'route' | 'text'>,
+  group: Pick<Group, 'isReassignment' | 'pageTo' | 'route' | 'text'>,
 ): RouteNode {
+  const { pageTo, route, text } = group;
   const routing = routingOf(configOf(state).command.config);
+  // The time of a reassignment matters only for the key of a group, which this group has already.
+  if (group.isReassignment === true && route === PAGE_ROUTE)
+    return routing.pages.reassignment(pageTo, 0);
   const node =
     (pageTo === undefined ? undefined : routing.pages.to(pageTo)) ?? routeAt(routing, route);
   if (node === undefined) throw new Error(`group ${text} names route ${route}, which is not there`);
@@ -195,8 +199,16 @@ function isEndedByOwnRoute(node: RouteNode | null = null): boolean {
 /**
  * Returns the routes of an alert, combined over all sources that have fired its current occurrence. A page by hand has
  * its own route. If the paged name is no longer configured, the page takes the routing tree, so that it is not lost.
+ * A reassigned alert keeps these routes for their receivers, and has the route of its reassignment as the last route.
  */
 export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNode[] {
+  const [routes, { reassigned }] = [ownRoutesOf(routing, alert), alert];
+  if (reassigned === undefined) return routes;
+  return [...routes, routing.pages.reassignment(reassigned.to, reassigned.at)];
+}
+
+/** Returns the routes of an alert as if it were not reassigned. */
+export function ownRoutesOf(routing: Routing, alert: Alert): readonly RouteNode[] {
   const { formerOrigins, labels, origin, others, page } = alert;
   const ofPage = page === undefined ? undefined : routing.pages.to(page.to);
   if (ofPage !== undefined) return [ofPage];

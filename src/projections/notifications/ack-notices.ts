@@ -10,7 +10,7 @@ import { integrationKey, type Config, type Receiver } from '../../commands/confi
 import { labelsFrom } from '../../commands/labels.ts';
 import { routeOfGroup, routingOf } from '../match/routing.ts';
 import { recordedKeys } from '../on-call/announced.ts';
-import { directoryOf, policyOfGroup } from '../on-call/directory.ts';
+import { directoryOf, escalatesIn, policyOfGroup } from '../on-call/directory.ts';
 import { serves } from '../on-call/urgency.ts';
 import type { Group } from '../state.ts';
 import { addToList } from '../store/collections.ts';
@@ -82,6 +82,8 @@ export function* announceAcks(tx: Transaction): Steps<void> {
         const { author, takenFrom } = acks.get(fingerprint) ?? {};
         if (author === undefined || (receiver.isPerson === true && takenFrom === receiver.name))
           continue;
+        const isOfPolicy = receiver.name !== group.receiver;
+        if (isOfPolicy && !escalatesIn(tx.get('alerts', fingerprint), group)) continue;
         addAlert(
           tellingOf({ integration, receiver, author, reason: 'acknowledged' }),
           group,

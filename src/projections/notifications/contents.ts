@@ -15,8 +15,10 @@ import { isOver } from '../life-cycle/successors.ts';
 import { configOf } from '../match/routing.ts';
 import { selectionFor, type DecidedAlerts, type Selection } from '../on-call/announced.ts';
 import { recipientOf } from '../on-call/directory.ts';
+import { escalatingAmong } from '../on-call/escalations.ts';
 import { usesOnCall } from '../on-call/group-parts.ts';
 import { contextOf } from '../on-call/message-context.ts';
+import { isResolution } from '../on-call/urgency.ts';
 import { hasRule } from '../rules.ts';
 import { valueIn } from '../series/values.ts';
 import type { Alert, Group, NotifiedAlert } from '../state.ts';
@@ -48,7 +50,7 @@ export class Contents {
     const receiver = usesOnCall(config, group)
       ? recipientOf(config, integration)?.receiver
       : undefined;
-    const selection =
+    const all =
       receiver === undefined
         ? command
         : selectionFor(
@@ -58,6 +60,15 @@ export class Contents {
             (verdict.via ?? verdict.fallbackFor) !== undefined || verdict.reason === COVERED,
             (this.#decided ??= yield* this.#decidedAlerts()),
           );
+    // The pages of an escalation leave out the alerts that were reassigned to another policy.
+    const isOfPolicy =
+      (verdict.via !== undefined || verdict.reason === COVERED) &&
+      verdict.fallbackFor === undefined &&
+      receiver?.name !== group.receiver &&
+      !isResolution(verdict.reason);
+    const selection = isOfPolicy
+      ? { resolved: all.resolved, firing: yield* escalatingAmong(tx, group, all.firing) }
+      : all;
     const isAll =
       selection.firing === command.firing &&
       selection.resolved.length + command.resolved.length === 0;

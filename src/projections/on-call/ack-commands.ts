@@ -21,6 +21,7 @@ import {
   subjectOf,
 } from './acks.ts';
 import { lastStepsInDip, suspendedAck, withAckInDip } from './dips.ts';
+import { noteComment } from './work/note-commands.ts';
 import { beginHolds, endHoldsBegunBy } from './ack-holds.ts';
 
 /** The number of alerts to fold before yielding to the event loop. */
@@ -67,6 +68,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Steps<void>
     taken.push(alert);
     acks.set(fingerprint, ack);
   }
+  yield* noteComment(tx, command, acks);
   // A hold covers the alerts of other sources too, for which the key of an intake must not answer.
   if (actor?.kind !== 'intake' || !hasRule(tx, 'sendersBeginNoHolds')) yield* beginHolds(tx, acks);
   if (taken.some(({ resolved }) => resolved)) yield* reviewAcknowledgedDips(tx);

@@ -16,7 +16,13 @@ import type { AckHold } from '../tables/groups.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { directoryOf, escalatingRoutesOf, hasPerson, policyOfGroup } from './directory.ts';
+import {
+  directoryOf,
+  escalatesIn,
+  escalatingRoutesOf,
+  hasPerson,
+  policyOfGroup,
+} from './directory.ts';
 import { lastStepOf } from './escalations.ts';
 import { withPart } from './group-parts.ts';
 import {
@@ -198,7 +204,7 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
   for (const fingerprint of yield* sortInSteps(group.alerts, compareStrings)) {
     yield;
     const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
-    if (ack === undefined || alert === undefined) continue;
+    if (ack === undefined || alert === undefined || !escalatesIn(alert, group)) continue;
     if (ack.isHeld === true && silenced.has(fingerprint)) releaseAlert(tx, fingerprint);
     const hold = holdsByLikeness.get(likenessKey(likenessOf(tx, alert)));
     if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;

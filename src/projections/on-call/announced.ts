@@ -59,11 +59,15 @@ export function announcedTo({ doubts, told }: Group, key: string): ReadonlySet<s
  * routed to another group by then.
  */
 export function isGuaranteedResolutions(
-  { fallbacks, owesEnds }: Group,
+  { fallbacks, isReassignment, owesEnds }: Group,
   key: string,
   receiver: Receiver,
 ): boolean {
-  return receiver.resolvesAlways === true || owesEnds === true || fallbacks?.[key] !== undefined;
+  return (
+    receiver.resolvesAlways === true ||
+    (owesEnds ?? isReassignment) === true ||
+    fallbacks?.[key] !== undefined
+  );
 }
 
 /** Whether the integration gets the alerts of a decision unfiltered, as in Alertmanager. */

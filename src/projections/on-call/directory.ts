@@ -118,13 +118,22 @@ export function canEscalate({ config }: Pick<State, 'config'>): boolean {
   return config !== null && routingOf(config.command.config).pages.names.size > 0;
 }
 
-/** Returns the routes of an alert that have an escalation policy. An alert in a dip may have left their groups. */
+/** Whether the policy of a group applies to one of its alerts. A reassigned alert escalates only in the group of its reassignment. */
+export function escalatesIn(
+  alert: Pick<Alert, 'reassigned'> | undefined,
+  { isReassignment }: Pick<Group, 'isReassignment'>,
+): boolean {
+  return (alert?.reassigned !== undefined) === (isReassignment === true);
+}
+
+/** Returns the routes whose escalation policies apply to an alert. An alert in a dip may have left their groups. */
 export function escalatingRoutesOf(
   state: Pick<State, 'config'>,
   alert: Alert,
 ): readonly RouteNode[] {
   const routing = routingOf(configOf(state).command.config);
-  return routesOfAlert(routing, alert).filter(({ route }) => route.escalation !== undefined);
+  const routes = routesOfAlert(routing, alert).slice(alert.reassigned === undefined ? 0 : -1);
+  return routes.filter(({ route }) => route.escalation !== undefined);
 }
 
 /** Whether a step of one of the alert's policies names the schedule. */

@@ -14,8 +14,8 @@ import { isOccurrenceBefore } from './acks.ts';
 import { isExpectedToReturn } from './dips.ts';
 import { policyOfGroup } from './directory.ts';
 import { withoutOwedSteps, withPause } from './escalation-ends.ts';
-import { startToRecord, withoutEscalation } from './escalations.ts';
-import { mutedAmong, resumeWithinMsOf, type MutedAlerts } from './pauses.ts';
+import { escalatingAmong, startToRecord, withoutEscalation } from './escalations.ts';
+import { isUnstaffed, mutedAmong, resumeWithinMsOf, type MutedAlerts } from './pauses.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
@@ -29,13 +29,13 @@ export function* applyEscalationChange(
   group: Group,
   command: Flush,
 ): Steps<Group> {
-  const { escalation: change, firing, group: key, isOffTick } = command;
+  const { escalation: change, group: key, isOffTick } = command;
   if (change === undefined) return group;
   if (change.isPause === true) return yield* applyPause(tx, group, command);
   const before = group.escalation;
   const rest =
     change.isStart || change.next === null
-      ? withoutEscalation(tx, key, group, yield* causeOfEnd(before, command))
+      ? withoutEscalation(tx, key, group, yield* causeOfEnd(group, command))
       : group;
   if (change.next === null) return rest;
   const { name, nextAt, reached, reviewAt, round, step } = change.next;
@@ -46,7 +46,7 @@ export function* applyEscalationChange(
   const alerts =
     isSameAlerts && before !== undefined
       ? before.alerts
-      : yield* withAwaited(tx, before, command, firing);
+      : yield* withAwaited(tx, before, command, yield* escalatingAmong(tx, group, command.firing));
   const startedAt = change.isStart ? startToRecord(tx, group) : before?.startedAt;
   const isSameRound = !change.isStart && before?.round === round;
   const isStep = !isSameRound || before.step !== step;
@@ -95,10 +95,12 @@ function requestedStepOf(
 }
 
 /**
- * Returns why the leader's decision ends an escalation: its alerts are muted, or they resolved and did not fire again
- * in time.
+ * Returns why the leader's decision ends an escalation: its alerts are muted, they resolved and did not fire again in
+ * time, or the policy to which they were reassigned has nobody on call.
  */
-function* causeOfEnd(before: Escalation | undefined, { muted }: Flush): Steps<EscalationEndCause> {
+function* causeOfEnd(group: Group, { muted, verdicts }: Flush): Steps<EscalationEndCause> {
+  const before = group.escalation;
+  if (group.isReassignment === true && isUnstaffed(verdicts)) return 'reassigned';
   if (before?.pause?.cause !== 'resolved') return 'muted';
   return (yield* mutedAmong(before.alerts, muted)).silenced.size > 0 ? 'muted' : 'resolved';
 }

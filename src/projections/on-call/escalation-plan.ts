@@ -23,7 +23,7 @@ import { get } from '../store/table.ts';
 import type { Escalation } from '../tables/groups.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { alertsKnownTo, isNotifiedOfNewAlerts } from './announced.ts';
-import { policyOf, receiverOfKey, recipientOf } from './directory.ts';
+import { escalatesIn, policyOf, receiverOfKey, recipientOf } from './directory.ts';
 import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from './pauses.ts';
@@ -87,7 +87,9 @@ export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
   // Quiet messages have woken nobody. So if an edit has made the alerts urgent, they escalate from step 1.
   const continues = goesOn && (policy.urgency === 'low' || !hasRunQuietly(state, group));
   const planner = new Planner(each, policy, continues ? before : undefined);
-  if (!continues && !hasAnybody(each, policy)) return { ...stopped, unstaffed: policy.name };
+  // An escalation that has begun waits for somebody to come on call. Reassigned alerts have their routes to go back to.
+  const needsStaff = !continues || group.isReassignment === true;
+  if (needsStaff && !hasAnybody(each, policy)) return { ...stopped, unstaffed: policy.name };
   if (continues && before?.isStepRequested === true && before.reached.length === 0)
     yield* planner.restoreReached(open);
   if (continues && before?.pause?.hasTicked === true) yield* planner.announceReturn(open);
@@ -104,7 +106,7 @@ interface Fate {
    * the next tick.
    */
   readonly fate: 'continues' | 'pauses' | 'ends';
-  /** The firing alerts that are neither muted nor acknowledged. */
+  /** The firing alerts that are neither muted, nor acknowledged, nor reassigned to another group. */
   readonly open: readonly string[];
 }
 
@@ -117,9 +119,10 @@ function* fateOf({ firing, group, muted, now, state }: EscalationInput): Steps<F
   for (const [i, fingerprint] of firing.entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
     if (get(state.acks, fingerprint) !== undefined) continue;
+    const alert = get(state.alerts, fingerprint);
+    if (!escalatesIn(alert, group)) continue;
     open.push(fingerprint);
     if (before === undefined || hasNotifiedOpen) continue;
-    const alert = get(state.alerts, fingerprint);
     hasNotifiedOpen =
       before.pause === undefined
         ? notified.has(fingerprint) && isOccurrenceBefore(alert, before.index)

@@ -23,7 +23,7 @@ import {
   selectionFor,
   type CurrentAlerts,
 } from './announced.ts';
-import { receiverOfKey, recipientOf, type Recipient } from './directory.ts';
+import { escalatesIn, receiverOfKey, recipientOf, type Recipient } from './directory.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
 import { keepsResolvedAlerts } from './missed-resolutions.ts';
 
@@ -144,7 +144,7 @@ function hasNewAlert(
     const startsAt = alert === undefined ? 0 : logTimeOf(alert.startsAt, alert);
     const ack = get(state.acks, each);
     // A held alert pages nobody: see `hold-verdicts.ts`.
-    if (ack?.isHeld === true) return false;
+    if (ack?.isHeld === true || !escalatesIn(alert, group)) return false;
     // An alert that returns with its acknowledgement is news only to an integration that was sent its resolution.
     if ((ack?.at ?? Infinity) < startsAt) return sendResolved && !known.has(each);
     const isRenewed = (alert?.renewedAt ?? 0) > (last?.at ?? Infinity);

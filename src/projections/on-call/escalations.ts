@@ -15,10 +15,25 @@ import type { Escalation, LastStep } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { directoryOf } from './directory.ts';
+import { directoryOf, escalatesIn } from './directory.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
+
+/** Returns the alerts to which the policy of the group applies. That is the list `alerts` itself, unless one is reassigned. */
+export function* escalatingAmong(
+  tx: Transaction,
+  group: Group,
+  alerts: readonly string[],
+): Steps<readonly string[]> {
+  if (!hasRule(tx, 'reassignments')) return alerts;
+  const kept: string[] = [];
+  for (const [i, fingerprint] of alerts.entries()) {
+    if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;
+    if (escalatesIn(tx.get('alerts', fingerprint), group)) kept.push(fingerprint);
+  }
+  return kept.length === alerts.length ? alerts : kept;
+}
 
 /** Whether any of `alerts` is unacknowledged and has been firing since before log index `index`. */
 export function* hasOpenAlert(
@@ -43,14 +58,15 @@ export function* hasOpenAlert(
  */
 export function* isEscalationOutdated(
   tx: Transaction,
-  { escalation: running }: Group,
+  group: Group,
   { escalation, firing }: Flush,
 ): Steps<boolean> {
+  const running = group.escalation;
   if ((escalation?.basedOn ?? 0) !== (running?.index ?? 0)) return true;
   if (escalation === undefined || escalation.next === null) return false;
   const { alerts, index } =
     escalation.isStart || running === undefined || hasRule(tx, 'pauses')
-      ? { alerts: firing, index: tx.index }
+      ? { alerts: yield* escalatingAmong(tx, group, firing), index: tx.index }
       : running;
   return !(yield* hasOpenAlert(tx, alerts, index));
 }

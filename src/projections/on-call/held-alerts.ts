@@ -19,7 +19,7 @@ import type { AckHold } from '../tables/groups.ts';
 import type { Ack } from '../tables/on-call/acks.ts';
 import type { Transaction } from '../transaction.ts';
 import { endAck, putAck } from './acks.ts';
-import { policyOfGroup } from './directory.ts';
+import { escalatesIn, policyOfGroup } from './directory.ts';
 
 /** The labels that commonly tell staging from production, or one site from another. */
 const ENVIRONMENT_LABELS = ['cluster', 'env', 'environment', 'namespace', 'region', 'stage'];
@@ -80,6 +80,7 @@ function heldAckOf(tx: Transaction, alert: Alert): Ack | undefined {
   for (const key of alert.groups) {
     const group = tx.get('groups', key);
     if (group === undefined || policyOfGroup(tx, group) === undefined) continue;
+    if (!escalatesIn(alert, group)) continue;
     const hold = runningHolds(tx, group).find((each) => areAlike(each, likeness));
     if (hold === undefined) return undefined;
     holds.push(hold);

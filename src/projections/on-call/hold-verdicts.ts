@@ -8,7 +8,7 @@ import { quietIntegrations } from '../notifications/notices.ts';
 import type { Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import { alertsKnownTo } from './announced.ts';
-import { policyOfGroup } from './directory.ts';
+import { escalatesIn, policyOfGroup } from './directory.ts';
 import type { VerdictInput } from './escalation-verdicts.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { targetsOf } from './step-targets.ts';
@@ -32,7 +32,7 @@ export function* addHoldVerdicts(
   for (const fingerprint of alerts.triggering) {
     yield;
     const ack = get(state.acks, fingerprint);
-    if (ack?.isHeld !== true) continue;
+    if (ack?.isHeld !== true || !escalatesIn(get(state.alerts, fingerprint), group)) continue;
     if (heldByAuthor.get(ack.author)?.push(fingerprint) === undefined)
       heldByAuthor.set(ack.author, [fingerprint]);
   }

@@ -6,7 +6,7 @@
  */
 
 import { causeFrom } from '../../commands/notifications/causes.ts';
-import type { Muted } from '../../commands/notifications/decisions.ts';
+import type { Muted, Verdict } from '../../commands/notifications/decisions.ts';
 import { RESUME_WITHIN_MS_DEFAULT } from '../../commands/on-call/escalations.ts';
 import { configOf, routeOfGroup } from '../match/routing.ts';
 import { hasRule } from '../rules.ts';
@@ -129,6 +129,11 @@ export function* wakeAffected(tx: Transaction): Steps<void> {
     else if (escalation.pause === undefined) decideAgain(tx, key);
     else wake(tx, key);
   }
+}
+
+/** Whether a decision found nobody on call in any step of its group's policy. */
+export function isUnstaffed(verdicts: readonly Pick<Verdict, 'reason'>[]): boolean {
+  return verdicts.some(({ reason }) => reason === 'nobody is on call');
 }
 
 /** Returns the group's policy if its last decision found nobody on call in any step. Otherwise returns null. */

@@ -21,7 +21,7 @@ import type { Transaction } from '../transaction.ts';
 import { endHolds } from './ack-holds.ts';
 import { endAck, handBackInDip, isOccurrenceBefore, subjectOf } from './acks.ts';
 import { isExpectedToReturn, isInDip, lastStepsInDip } from './dips.ts';
-import { escalatingRoutesOf } from './directory.ts';
+import { escalatesIn, escalatingRoutesOf } from './directory.ts';
 import { lastStepOf, startToRecord, withoutEscalation } from './escalations.ts';
 import { wake } from './pauses.ts';
 
@@ -62,10 +62,10 @@ export class StepRequests {
    */
   add(
     fingerprint: string,
-    { groups }: Pick<Alert, 'groups'>,
+    alert: Pick<Alert, 'groups' | 'reassigned'>,
     recorded: readonly LastStep[] = [],
   ): boolean {
-    const requests = groups.flatMap((key) => this.#requestOf(key) ?? []);
+    const requests = alert.groups.flatMap((key) => this.#requestOf(key, alert) ?? []);
     // A reload may have renamed or replaced a policy since its step was recorded.
     const ofFormerPolicy = recorded.find(
       ({ name }) => !requests.some((each) => each.policy === name),
@@ -78,10 +78,10 @@ export class StepRequests {
     return requests.length > 0;
   }
 
-  #requestOf(key: string): StepRequest | undefined {
+  #requestOf(key: string, alert: Pick<Alert, 'reassigned'>): StepRequest | undefined {
     const group = this.#groupOf(key);
     const policy = group && routeOfGroup(this.#state, group).route.escalation;
-    if (group === undefined || policy === undefined) return undefined;
+    if (group === undefined || policy === undefined || !escalatesIn(alert, group)) return undefined;
     const request = this.byGroup.get(key) ?? { group, policy, alerts: [], lastStep: undefined };
     this.byGroup.set(key, request);
     return request;
@@ -162,7 +162,7 @@ function* requestStepsInDips(
     escalatingRoutesOf(tx, alert).map((node) => groupOf(node, alert.labels).key);
   for (const [fingerprint, alert] of alerts) {
     yield;
-    requests.add(fingerprint, { groups: groupsOf(alert) });
+    requests.add(fingerprint, { ...alert, groups: groupsOf(alert) });
   }
   const lastStepOfGroup = new Map<string, LastStep>();
   for (const [key, request] of requests.byGroup) {

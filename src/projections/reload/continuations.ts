@@ -27,6 +27,7 @@ import type { Transaction } from '../transaction.ts';
 import { mergeShares, RELOAD } from './merges.ts';
 import { groupsOf, movesOf } from './moves.ts';
 import { newName, type Pairing } from './pairing.ts';
+import { pageFieldsOf } from '../match/page-routes.ts';
 import type { Share } from './shares.ts';
 
 interface Reload {
@@ -192,6 +193,7 @@ export function ensureGroup(
     owed: {},
     leaving: [],
     last: null,
+    ...pageFieldsOf(node),
   });
   created.push(key);
   return key;

@@ -138,6 +138,8 @@ function bestOf(
   for (const key of keys) {
     const route = routeOfKey(tx, key);
     if (route === undefined || !required(route)) continue;
+    // The group of a reassignment continues no other group, even if it has the same policy.
+    if (key !== same && tx.get('groups', key)?.isReassignment === true) continue;
     if (key === same) return key;
     const rank = (wasIn(alert, key) ? 0 : 2) + (preferred(route) ? 1 : 0);
     if (rank > bestRank) [best, bestRank] = [key, rank];

@@ -1,4 +1,4 @@
-/** Keeps pages by hand on their way after a reload or a definition has renamed, removed or restored the paged name. */
+/** Keeps pages by hand and reassigned alerts on their way after an edit has renamed, removed or restored the paged name. */
 
 import type { Config } from '../../commands/config/config.ts';
 import { configOf, routingOf } from '../match/routing.ts';
@@ -22,22 +22,41 @@ export function* renamePages(tx: Transaction, before: Config, pairing: Pairing):
   const isUnchanged = (name: string): boolean => renamed(name) === name && names.has(name);
   if (formerNames.size === names.size && [...formerNames].every(isUnchanged)) return;
 
-  const pages = yield* tx.selected('alerts', ({ page }) => page !== undefined);
+  const pages = yield* tx.selected(
+    'alerts',
+    ({ page, reassigned }) => (page ?? reassigned) !== undefined,
+  );
   // Sort the keys, because members iterate over a table in different orders.
   for (const fingerprint of yield* sortInSteps([...pages.keys()], compareStrings)) {
     yield;
+    const stored = tx.get('alerts', fingerprint);
+    if (stored?.reassigned !== undefined) {
+      const reassigned = {
+        ...stored.reassigned,
+        to: newName(pairing.policies, stored.reassigned.to),
+      };
+      tx.put('alerts', fingerprint, { ...stored, reassigned });
+    }
     const alert = tx.get('alerts', fingerprint);
     if (alert?.page === undefined) continue;
     const to = renamed(alert.page.to);
     if (formerNames.has(alert.page.to) !== names.has(to)) tx.alertsToMove.add(fingerprint);
     if (to === alert.page.to) continue;
     tx.put('alerts', fingerprint, { ...alert, page: { ...alert.page, to } });
-    for (const key of alert.groups) {
-      const group = tx.get('groups', key);
-      if (group?.pageTo === undefined) continue;
-      // Changing `index` makes the fold ignore any decision that still uses the old name.
-      const escalation = group.escalation && { ...group.escalation, name: to, index: tx.index };
-      tx.put('groups', key, { ...group, pageTo: to, ...(escalation && { escalation }) });
-    }
+    for (const key of alert.groups)
+      if (tx.get('groups', key)?.isReassignment !== true) renameGroup(tx, key, to);
   }
+  if (pairing.policies.size === 0) return;
+  // The group of a reassignment may wait for an alert in a dip, which no longer lists the group.
+  const groups = yield* tx.selected('groups', ({ isReassignment }) => isReassignment === true);
+  for (const key of yield* sortInSteps([...groups.keys()], compareStrings))
+    yield renameGroup(tx, key, newName(pairing.policies, groups.get(key)?.pageTo ?? ''));
+}
+
+function renameGroup(tx: Transaction, key: string, to: string): void {
+  const group = tx.get('groups', key);
+  if (group?.pageTo === undefined || (group.isReassignment && group.pageTo === to)) return;
+  // Changing `index` makes the fold ignore any decision that still uses the old name.
+  const escalation = group.escalation && { ...group.escalation, name: to, index: tx.index };
+  tx.put('groups', key, { ...group, pageTo: to, ...(escalation && { escalation }) });
 }

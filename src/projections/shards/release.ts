@@ -23,6 +23,7 @@ import { LargeMap } from '../store/large-map.ts';
 import type { Steps } from '../store/steps.ts';
 import { integrationOfSeries } from '../tables/failures.ts';
 import { breachOf } from '../tables/series.ts';
+import { removeNotes } from '../on-call/work/notes.ts';
 import type { Transaction } from '../transaction.ts';
 import { isHomeOf } from '../conditions/check-placement.ts';
 import { owns, shardOf } from '../match/ownership.ts';
@@ -124,6 +125,7 @@ function* removeReleasedAlerts(tx: Transaction, first: number): Steps<void> {
       if (alert.replacedBy?.some((each) => released.get(each) !== true) === true) continue;
       tx.clearTimer('foldTimers', `alert:${key}`, alert.wakeAt);
       tx.remove('alerts', key);
+      removeNotes(tx, key);
       if (alert.origin !== null) countCheckAlert(tx, -1);
       released.set(key, true);
       for (const each of alert.replaces ?? []) {

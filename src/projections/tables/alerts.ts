@@ -20,6 +20,10 @@ export interface Alert extends ByClientClock {
   readonly origin: Origin | null;
   /** Present only on a page by hand. This field, not the labels, makes the alert go to the paged person. */
   readonly page?: PageByHand;
+  /** Present while a person's choice of a policy replaces the policies of the alert's routes. */
+  readonly reassigned?: Reassignment;
+  /** Present on a resolved alert that has notes or is reassigned. Both continue if the alert fires again before this time. */
+  readonly continuesUntil?: number;
   readonly startsAt: number;
   /**
    * When the alert resolved. For a firing pushed alert, when it expires unless it is pushed again. 0 if that is not
@@ -115,6 +119,18 @@ export interface PageByHand {
   /** The name of the paged policy, schedule or person. It follows renames, whereas the label `to` never changes. */
   readonly to: string;
   readonly author: string;
+}
+
+export interface Reassignment {
+  /** The name of the policy. It follows renames. */
+  readonly to: string;
+  readonly author: string;
+  /** When the alert was reassigned. This time also identifies the alert's route, so it may be a few milliseconds later. */
+  readonly at: number;
+  /** The log index of the command. An answer to an earlier page does not cover the alert. */
+  readonly index: number;
+  /** Whether the policy had high urgency at that time. */
+  readonly isUrgent: boolean;
 }
 
 /** What continues if a resolved alert fires again soon: see `on-call/dips.ts`. */

@@ -36,6 +36,8 @@ export type AuditAction =
   | 'acknowledge'
   | 'unacknowledge'
   | 'escalate'
+  | 'note'
+  | 'reassign'
   | 'page'
   | 'closePage'
   | 'closeAlert'

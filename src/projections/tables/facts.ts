@@ -37,6 +37,8 @@ export interface Facts {
   readonly room?: number;
   /** The number of alerts that checks have raised, including resolved alerts. Absent before reducer version 7. */
   readonly checkAlerts?: number;
+  /** The size of all notes together, in the unit of `NOTES_SIZE_MAX`. Absent if 0. */
+  readonly notesSize?: number;
   /** The number of deferred breaches. Absent if 0. */
   readonly deferred?: number;
   /**

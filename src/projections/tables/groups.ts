@@ -22,8 +22,10 @@ export interface Group {
   /** The index of the group's route in a depth-first walk of the routing tree. */
   readonly route: number;
   readonly receiver: string;
-  /** Present only in the group of a page by hand: the name of the paged policy, schedule or person. */
+  /** Present only in the group of a page by hand or a reassignment: the name of the paged policy, schedule or person. */
   readonly pageTo?: string;
+  /** Present in the group of a reassignment. Only this group escalates a reassigned alert. */
+  readonly isReassignment?: true;
   readonly labels: Labels;
   /** The fingerprints of the group's alerts, without duplicates and in no particular order. */
   readonly alerts: readonly string[];

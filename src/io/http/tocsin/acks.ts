@@ -50,7 +50,8 @@ const NAMED_MAX = 10_000;
 
 const FINGERPRINT = /^[0-9a-f]{16}$/;
 
-interface Asked {
+interface Asked<Body> {
+  readonly body: Body;
   readonly author: string;
   readonly terms: AckTerms;
   readonly selected:
@@ -58,7 +59,8 @@ interface Asked {
     | { readonly matchers: readonly Matcher[] };
 }
 
-interface AlertRequest {
+interface AlertRequest<Body> {
+  readonly body: Body;
   readonly principal: Principal;
   readonly target: SelectedAlerts;
   readonly terms: AckTerms;
@@ -99,17 +101,17 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
  * Reads a request that names alerts by their fingerprints or by a filter. A filter selects only among the alerts for
  * which `isEligible` holds.
  */
-export async function readAlertRequest(
+export async function readAlertRequest<Body extends AckRequest>(
   c: Context<HttpEnv>,
   modules: HttpModules,
-  schema: ZodType<AckRequest>,
+  schema: ZodType<Body>,
   isEligible: (alert: Alert, now: number) => boolean,
-): Promise<AlertRequest | Response> {
+): Promise<AlertRequest<Body> | Response> {
   const asked = await compileRegexesInTurn(c, () =>
     readBody(schema, withSignedInAuthor(c, modules, c.get('body')), modules),
   );
   if (!asked.ok) return problem(c, 400, asked.message);
-  const { author, selected, terms } = asked.value;
+  const { author, body, selected, terms } = asked.value;
   const target = selectNow(modules, []);
   const alerts =
     'fingerprints' in selected
@@ -121,7 +123,7 @@ export async function readAlertRequest(
     const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
     return problem(c, 400, message);
   }
-  return { principal: principalOf(c, modules, author), target: { ...target, alerts }, terms };
+  return { principal: principalOf(c, modules, author), target: { ...target, alerts }, terms, body };
 }
 
 /** Selects these alerts in the current state. */
@@ -150,7 +152,11 @@ async function deleteAck(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
 
 const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
 
-function readBody(schema: ZodType<AckRequest>, body: unknown, modules: HttpModules): Query<Asked> {
+function readBody<Body extends AckRequest>(
+  schema: ZodType<Body>,
+  body: unknown,
+  modules: HttpModules,
+): Query<Asked<Body>> {
   if (!isObject(body)) return bad(`the body is not an object: ${SHAPE}`);
   // Drop null values, which clients in Go and Python write for an absent field.
   const given = Object.fromEntries(Object.entries(body).filter(([, value]) => value !== null));
@@ -162,13 +168,16 @@ function readBody(schema: ZodType<AckRequest>, body: unknown, modules: HttpModul
   const { alerts, author = '', comment = '', duration, filter, take } = parsed.data;
   if (author.trim() === '') return bad('author is required: say who makes this request');
   if (author.length > LIMITS.name) return bad(`author is longer than ${LIMITS.name} characters`);
-  const terms = readTerms(comment, duration);
+  // An acknowledgement stores its comment whole. Any other comment is only a note, which may be cut.
+  const isAck = Object.is(schema, ackRequestSchema);
+  const terms = readTerms(isAck ? comment : comment.slice(0, ACK_COMMENT_MAX), duration);
   if (!terms.ok) return terms;
   const selected = readSelection(alerts, filter, modules);
   if (!selected.ok) return selected;
   return {
     ok: true,
     value: {
+      body: parsed.data,
       author,
       selected: selected.value,
       terms: { ...terms.value, ...(take === true && { take }) },
@@ -180,7 +189,7 @@ function readSelection(
   alerts: readonly string[] | undefined,
   filter: string | undefined,
   modules: HttpModules,
-): Query<Asked['selected']> {
+): Query<Asked<unknown>['selected']> {
   if ((alerts === undefined) === (filter === undefined)) {
     return bad(`give exactly one of alerts and filter: ${SHAPE}`);
   }

@@ -21,7 +21,9 @@ const STEP_WAIT_MS = 2_000;
 export async function postEscalate(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const request = await readAlertRequest(c, modules, escalateRequestSchema, isFiringOrInDip);
   if (request instanceof Response) return request;
-  const planned = await c.get('work').steps(escalate(request.principal, request.target));
+  const planned = await c
+    .get('work')
+    .steps(escalate(request.principal, request.target, request.terms.comment));
   if (!planned.ok) return refusedAction(c, planned);
   const proposed = await proposeInTurn(modules.node, planned.commands);
   if (proposed?.ok === false) return refusalResponse(c, proposed);

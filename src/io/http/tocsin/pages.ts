@@ -111,13 +111,15 @@ async function postClose(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
   const [{ principal, target }, work] = [request, c.get('work')];
   const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
   if (alerts.length === 0) return problem(c, 404, 'none of these alerts is firing');
-  const planned = await work.steps(close(principal, { ...target, alerts }));
+  const planned = await work.steps(close(principal, { ...target, alerts }, request.terms.comment));
   if (!planned.ok) return refusedAction(c, planned);
   const { answer, commands } = planned;
   for (let done = 0; done < commands.length; done += CLOSED_PER_ENTRY) {
     const proposed = await modules.node.propose(commands.slice(done, done + CLOSED_PER_ENTRY));
     if (proposed.ok) continue;
-    const before = done === 0 ? '' : ` (already closed: ${counted(done, 'alert')} of this request)`;
+    const closed = commands.slice(0, done).filter(({ kind }) => kind === 'closePage').length;
+    const before =
+      done === 0 ? '' : ` (already closed: ${counted(closed, 'alert')} of this request)`;
     return refusalResponse(c, { ...proposed, message: proposed.message + before });
   }
   return c.json(answer);

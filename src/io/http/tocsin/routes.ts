@@ -42,6 +42,7 @@ import { ALERTS_ASKED_MAX } from '../../api/alertmanager.ts';
 import { API, OPERATIONS, routerPath } from '../../api/operations.ts';
 import { activeCounts } from '../../queries/alerts/active-counts.ts';
 import { ackRoutes } from './acks.ts';
+import { noteRoutes } from './alerts/notes.ts';
 import { postEscalate } from './escalate.ts';
 import { pageByHandRoutes } from './pages.ts';
 import { getAudit } from './audit.ts';
@@ -132,6 +133,7 @@ export function tocsinRoutes(
   calendarLinkRoutes(serve, modules);
   senderRoutes(serve, modules);
   ackRoutes(serve, modules);
+  noteRoutes(serve);
   serve(API.acks.escalate, postEscalate);
   pageByHandRoutes(serve, modules);
   serve(API.notifications.list, getNotifications);

@@ -18,6 +18,7 @@ import {
 import { keepsReturning } from '../../../projections/on-call/dips.ts';
 import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
 import {
+  escalatesIn,
   policyOf,
   policyOfGroup,
   receiverOfKey,
@@ -26,6 +27,7 @@ import {
 import { unstaffedPolicyOf } from '../../../projections/on-call/pauses.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { hasAnybody, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { notesOf } from '../../../projections/on-call/work/notes.ts';
 import { isAlertStale } from '../../../projections/prometheus/stale.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import type { Alert, Group, Notification, State } from '../../../projections/state.ts';
@@ -226,7 +228,8 @@ class DetailsFinder {
         details.escalated.has(fingerprint) &&
         isOccurrenceBefore(alert, group.escalation?.index ?? 0) &&
         acknowledgedBy === null;
-      if (acknowledgedBy === null) unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
+      if (acknowledgedBy === null && escalatesIn(alert, group))
+        unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
       if (isOpen && details.escalation !== null) escalations.push(details.escalation);
     }
     const breach = breachOfAlert(state, alert);
@@ -236,6 +239,7 @@ class DetailsFinder {
     const notifying = [...new Set(escalations.flatMap((each) => each.notifying ?? []))];
     const policies = policiesOf(state, alert);
     const receiversWithoutChannel = receiversWithoutChannelOf(state, alert);
+    const [notes, { reassigned }] = [notesOf(state, fingerprint), alert];
     const intake = intakeOriginOf(alert)?.check;
     const ofRule = alert.origin?.kind === 'rule' ? alert.origin.value : null;
     return {
@@ -257,6 +261,12 @@ class DetailsFinder {
       ...(receiversWithoutChannel.length > 0 && { receiversWithoutChannel }),
       ...(unreached !== null && { reachesNobody: findingJson(unreached) }),
       acknowledgedBy,
+      ...(notes.length > 0 && {
+        notes: notes.map(({ at, author, text }) => ({ at: timeText(at), author, text })),
+      }),
+      ...(reassigned && {
+        reassigned: { to: reassigned.to, author: reassigned.author, at: timeText(reassigned.at) },
+      }),
     };
   }
 
@@ -298,7 +308,7 @@ class DetailsFinder {
 function policiesOf(state: State, alert: Alert): readonly string[] {
   const names = alert.groups.flatMap((key) => {
     const group = get(state.groups, key);
-    return (group && policyOfGroup(state, group)?.name) ?? [];
+    return group && escalatesIn(alert, group) ? (policyOfGroup(state, group)?.name ?? []) : [];
   });
   return [...new Set(names)];
 }
@@ -306,7 +316,7 @@ function policiesOf(state: State, alert: Alert): readonly string[] {
 function receiversWithoutChannelOf(state: State, alert: Alert): readonly string[] {
   const names = alert.groups.flatMap((key) => {
     const group = get(state.groups, key);
-    if (group === undefined) return [];
+    if (group === undefined || group.isReassignment) return [];
     const { receiver } = routeOfGroup(state, group).route;
     const routing = routingOf(configOf(state).command.config);
     return integrationsOf(routing, receiver).length === 0 ? receiver : [];

@@ -100,5 +100,6 @@ export const ALERT_SECTIONS: ReadonlySet<Section> = new Set([
   ...NOTIFICATION_SECTIONS,
   ...sectionsOf(['breach', 'recovered', 'deferred', 'firing', 'resolved', 'dropped']),
   ...sectionsOf(['ping', 'overdue', 'intakeEvent', 'ack', 'unack', 'escalate']),
+  ...sectionsOf(['noted', 'reassigned', 'rerouted']),
   ...sectionsOf(['step', 'paused', 'resumed', 'moved', 'stopped']),
 ]);

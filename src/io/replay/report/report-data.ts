@@ -175,6 +175,9 @@ export class ReportData {
       case 'ack':
       case 'unack':
       case 'escalate':
+      case 'noted':
+      case 'reassigned':
+      case 'rerouted':
       case 'page':
       case 'close':
       case 'step':

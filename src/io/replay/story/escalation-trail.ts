@@ -15,8 +15,16 @@ import {
   stepText,
   stoppedText,
 } from '../timeline/events/escalations.ts';
-import { ackText, escalateText, pageText, unackText } from '../timeline/events/on-call.ts';
+import {
+  ackText,
+  escalateText,
+  noteText,
+  reassignmentText,
+  pageText,
+  unackText,
+} from '../timeline/events/on-call.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
+import { escalatesIn } from '../../../projections/on-call/directory.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
 import {
   reachedOf,
@@ -32,6 +40,9 @@ export type OnCallEvent = EventOf<
   | 'ack'
   | 'unack'
   | 'escalate'
+  | 'noted'
+  | 'reassigned'
+  | 'rerouted'
   | 'page'
   | 'close'
   | 'step'
@@ -49,6 +60,11 @@ export function onCallText(event: OnCallEvent): string {
       return unackText(event);
     case 'escalate':
       return escalateText(event);
+    case 'noted':
+      return noteText(event);
+    case 'reassigned':
+    case 'rerouted':
+      return reassignmentText(event);
     case 'page':
     case 'close':
       return pageText(event);
@@ -91,7 +107,8 @@ export class EscalationTrail {
     const alert = state === null ? undefined : get(state.alerts, fingerprint);
     if (state === null || alert?.resolved !== false) return;
     const running = alert.groups
-      .flatMap((key) => get(state.groups, key)?.escalation ?? [])
+      .flatMap((key) => get(state.groups, key) ?? [])
+      .flatMap((group) => (escalatesIn(alert, group) ? (group.escalation ?? []) : []))
       .filter(({ pause }) => pause === undefined);
     if (running.length === 0) return;
     this.#last = running[0] ?? null;
@@ -126,12 +143,16 @@ export class EscalationTrail {
       else if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
       return { what: 'acknowledged', text: onCallText(event) };
     }
+    if (event.what === 'noted') return { what: 'note', text: onCallText(event) };
     if (event.what === 'step') {
       this.#last = event;
       this.#note(event.reached);
     } else if (event.what === 'resumed') {
       this.#last = event;
-    } else if ('cause' in event && ['inhibited', 'muted', 'reload'].includes(event.cause)) {
+    } else if (
+      'cause' in event &&
+      ['inhibited', 'muted', 'reassigned', 'reload'].includes(event.cause ?? '')
+    ) {
       this.#last = null;
     }
     return { what: 'escalation', text: onCallText(event) };

@@ -139,6 +139,9 @@ export class StoryCollector {
       case 'ack':
       case 'unack':
       case 'escalate':
+      case 'noted':
+      case 'reassigned':
+      case 'rerouted':
       case 'page':
       case 'close':
       case 'step':

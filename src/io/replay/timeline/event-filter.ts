@@ -82,6 +82,7 @@ const CAUSES = Object.keys({
   'entries missing': true,
   'entry unreadable': true,
   'after the log': true,
+  reassigned: true,
   'before the journal': true,
   'journal thinned': true,
   restored: true,
@@ -120,6 +121,7 @@ function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'step') return event.reached.some(({ name }) => name === receiver);
   if (event.what === 'ack' || event.what === 'unack' || event.what === 'escalate')
     return event.author === receiver;
+  if (event.what === 'noted' || event.what === 'reassigned') return event.author === receiver;
   if (event.what === 'page' || event.what === 'close') return event.to === receiver;
   if (event.what === 'override' || event.what === 'cancel') return event.people.includes(receiver);
   if (!('integration' in event)) return false;
@@ -129,7 +131,7 @@ function concerns(event: TimelineEvent, receiver: string): boolean {
 function causesOf(event: TimelineEvent): readonly string[] {
   if ('muted' in event) return event.muted.flatMap(({ by }) => by);
   if (event.what === 'silence' || event.what === 'expired') return [`silence:${event.id}`];
-  return 'cause' in event ? [event.cause] : [];
+  return 'cause' in event && event.cause !== undefined ? [event.cause] : [];
 }
 
 /**

@@ -344,6 +344,7 @@ export class WhatIf {
         'ack',
         'unack',
         'escalate',
+        'reassign',
         'page',
         'closePage',
       ].includes(command.kind);

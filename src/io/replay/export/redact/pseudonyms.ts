@@ -21,7 +21,7 @@ import {
   subscriptionOfReceiver,
 } from '../../../../commands/config/subscriptions.ts';
 import { SEVERITY_WORDS } from '../../../../projections/intakes/severities.ts';
-import { PAGE_RECEIVER } from '../../../../projections/match/page-routes.ts';
+import { PAGE_RECEIVER, REASSIGNED_RECEIVER } from '../../../../projections/match/page-routes.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
 import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
@@ -38,6 +38,7 @@ const KEPT = new Set([
   SCHEDULE_GAP,
   PAGE_ALERT_NAME,
   PAGE_RECEIVER,
+  REASSIGNED_RECEIVER,
 ]);
 
 export class Pseudonyms {

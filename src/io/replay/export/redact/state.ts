@@ -60,6 +60,7 @@ import {
   type Redactor,
   type Redactors,
 } from './redactors.ts';
+import { sizeOf } from '../../../../projections/on-call/work/notes.ts';
 import type { Context, RedactConfig } from './context.ts';
 
 interface StateContext extends Context {
@@ -81,10 +82,11 @@ export function redactState(state: State, context: Context, redactConfig: Redact
   const configured = redactConfigTables(state, context, redactConfig);
   const config = configured.config?.command.config ?? null;
   const groups = groupNames(state, config, context);
-  return {
-    ...redact<Tables, StateContext>(state, TABLES, { ...context, state, config, groups }),
-    ...configured,
-  };
+  const tables = redact<Tables, StateContext>(state, TABLES, { ...context, state, config, groups });
+  // Pseudonyms have other lengths than the notes that they replace.
+  const notesSize = sizeOf([...entries(tables.notes)].flatMap(([, { notes }]) => notes));
+  const facts = notesSize === 0 ? tables.facts : { ...tables.facts, notesSize };
+  return { ...tables, facts, ...configured };
 }
 
 function redactConfigTables(
@@ -119,6 +121,7 @@ const ALERT: Redactors<Alert, RowContext> = {
   generatorUrl,
   origin: ORIGIN,
   page: field.PAGE,
+  reassigned: { to: field.escalation, author: field.person },
   forgottenBy: { author: field.person, actor: field.ACTOR },
   closedBy: { author: field.person, actor: field.ACTOR },
   groups: each(groupKey),
@@ -250,6 +253,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   }),
   alerts: tableOf(fingerprint, ALERT),
   acks: tableOf(fingerprint, field.ACK),
+  notes: tableOf(fingerprint, { notes: { author: field.person, text: field.ACK.comment } }),
   overrides: tableOf(field.schedule, { list: field.OVERRIDE }),
   calendarLinks: tableOf(keep, field.CALENDAR_LINK),
   scheduleWatches: tableOf(field.schedule, {
@@ -379,7 +383,11 @@ export function groupNames(state: State, config: Config | null, { names }: Conte
     }
     const node =
       config === null || row === undefined ? undefined : routeAt(routingOf(config), row.route);
-    if (row !== undefined && node !== undefined) return groupOf(node, names.labels(row.labels));
+    if (row !== undefined && node !== undefined) {
+      // The key of a reassignment's route has only a time.
+      const key = row.isReassignment ? row.text.slice(0, row.text.indexOf(':')) : node.key;
+      return groupOf(key === node.key ? node : { ...node, key }, names.labels(row.labels));
+    }
     // The group no longer exists, and only its past notifications refer to it.
     const name = names.of('group', key);
     return { key: name, text: name };

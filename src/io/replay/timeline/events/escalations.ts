@@ -206,6 +206,7 @@ const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {
   resolved: 'its alerts have resolved',
   muted: 'its alerts are muted',
   reload: 'a change of the configuration has removed its policy or its group',
+  reassigned: 'its alerts have gone to another policy',
 };
 
 /** An escalation has ended; `step` is the last step that it took. */

@@ -1,9 +1,9 @@
-/** The timeline events of on-call: acknowledgements, requests for the next step, and pages by hand. */
+/** The timeline events of on-call: acknowledgements, requests for the next step, notes, reassignments, and pages by hand. */
 
 import { z } from 'zod';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { DIP_MS_MAX } from '../../../../projections/on-call/dips.ts';
-import type { AckEndCause } from '../../../../projections/transitions.ts';
+import type { AckEndCause, ReassignmentEndCause } from '../../../../projections/transitions.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName } from '../../../queries/wording/names.ts';
@@ -136,6 +136,7 @@ export function ackText(
 const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
   'by hand': 'was withdrawn',
   escalated: 'ended because the alert was escalated',
+  reassigned: 'ended because the alert was reassigned',
   expired: 'expired',
   'hold ended': 'ended',
   resolved: 'ended with the alert',
@@ -232,6 +233,77 @@ export function escalateText(event: {
   readonly actor: Actor | null;
 }): string {
   return `${event.author} asked for the next escalation step${channelSuffix(event.actor)}`;
+}
+
+/** A person has written a note on an alert. The comment of an `ack` event is a note too, and has no `noted` event. */
+export const noted = defineEvent(
+  'noted',
+  { ...ACK_FIELDS, text: z.string() },
+  {
+    ...ABOUT_ACK,
+    label: () => 'note',
+    text: (event) => noteText(event) + otherActorSuffix(event),
+    fromTransition: {
+      noted: ({ kind: _kind, ...fields }, position) => [{ ...position, what: 'noted', ...fields }],
+    },
+    fromCommand: {
+      note({ actor = null, alerts, author, text }, position) {
+        const fields = { what: 'noted', labels: [], author, text, actor } as const;
+        return alerts.map((fingerprint) => ({ ...position, ...fields, fingerprint }));
+      },
+    },
+  },
+);
+
+export function noteText(event: { readonly author: string; readonly text: string }): string {
+  return `${event.author} wrote: ${event.text}`;
+}
+
+/** `author` has given an alert to `policy` (`reassigned`), or that has ended and the alert's routes apply again (`rerouted`). */
+export const reassigned = defineEvent(
+  ['reassigned', 'rerouted'],
+  {
+    ...ACK_FIELDS,
+    policy: z.string(),
+    /** Only for `rerouted`: what is wrong with the policy. */
+    cause: openEnum<ReassignmentEndCause>().optional(),
+  },
+  {
+    ...ABOUT_ACK,
+    label: ({ what }) => (what === 'reassigned' ? what : 'back to its routes'),
+    text: (event) => reassignmentText(event) + otherActorSuffix(event),
+    fromTransition: {
+      reassigned: ({ kind, ...fields }, position) => [{ ...position, what: kind, ...fields }],
+      reassignmentEnded: ({ kind: _kind, ...fields }, position) => [
+        { ...position, what: 'rerouted', ...fields },
+      ],
+    },
+    fromCommand: {
+      reassign({ actor = null, alerts, author, to }, position) {
+        const fields = { what: 'reassigned', labels: [], author, policy: to, actor } as const;
+        return alerts.map((fingerprint) => ({ ...position, ...fields, fingerprint }));
+      },
+    },
+  },
+);
+
+const REASSIGNMENT_ENDS: Readonly<Record<ReassignmentEndCause, string>> = {
+  deleted: 'was deleted',
+  lowered: 'has only low urgency',
+  unstaffed: 'has nobody on call',
+};
+
+export function reassignmentText({
+  author,
+  cause,
+  policy,
+}: {
+  readonly author: string;
+  readonly policy: string;
+  readonly cause?: ReassignmentEndCause | undefined;
+}): string {
+  if (cause === undefined) return `${author} reassigned the alert to ${policy}`;
+  return `the alert went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
 }
 
 /**

@@ -3,7 +3,7 @@
  * have begun to fire at a different time.
  */
 
-import type { Acknowledge, Escalate } from '../../../../commands/on-call/acks.ts';
+import type { Acknowledge, Escalate, Reassign } from '../../../../commands/on-call/acks.ts';
 import { isOccurrenceBefore } from '../../../../projections/on-call/acks.ts';
 import type { State } from '../../../../projections/state.ts';
 import { get } from '../../../../projections/store/table.ts';
@@ -28,13 +28,13 @@ export function ackInB(
 }
 
 /**
- * Returns the request for the next step for B. An alert that the request covered in the record is also escalated in B
+ * Returns the request for the next step, or a reassignment, for B. An alert that the request covered in the record is also escalated in B
  * if it fires there, even if it began later. `a` is the recorded state before the command.
  */
-export function escalateInB(
-  command: Escalate,
+export function escalateInB<Request extends Escalate | Reassign>(
+  command: Request,
   { a, b }: { readonly a: State; readonly b: State },
-): Escalate {
+): Request {
   const covers = ({ alerts }: State, key: string, index = command.before): boolean =>
     isOccurrenceBefore(get(alerts, key), index);
   const isLater = (key: string): boolean =>

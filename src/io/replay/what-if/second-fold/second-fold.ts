@@ -322,8 +322,10 @@ export class SecondFold {
       case 'ack':
         return ackInB(withAlertsInB(command, states), { after, b: this.state });
       case 'unack':
+      case 'note':
         return withAlertsInB(command, states);
       case 'escalate':
+      case 'reassign':
         return escalateInB(withAlertsInB(command, states), states);
       case 'intake':
         return requestInB(command, states);

@@ -9,6 +9,9 @@ export function objectText({ action, detail, subject }: Event): string {
   switch (action) {
     case 'acknowledge':
       return detail === '' ? subject : `${subject}, with the comment "${detail}"`;
+    case 'reassign':
+      return `${subject} to ${detail}`;
+    case 'note':
     case 'page':
       return `${subject}, with the text "${detail}"`;
     case 'escalate':

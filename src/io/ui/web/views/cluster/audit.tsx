@@ -16,6 +16,8 @@ const WORDS: Readonly<Record<string, string>> = {
   acknowledge: 'acknowledged',
   unacknowledge: 'ended the acknowledgement of',
   escalate: 'escalated',
+  note: 'wrote a note on',
+  reassign: 'reassigned',
   page: 'paged',
   closePage: 'closed the page to',
   closeAlert: 'closed the alert',

@@ -1,0 +1,65 @@
+/** Gives firing alerts to another escalation policy. If one alert cannot go there, no alert goes. */
+
+import { labelsText } from '../../commands/labels.ts';
+import { directoryOf } from '../../projections/on-call/directory.ts';
+import { OnCallNow } from '../../projections/on-call/schedules/on-call-now.ts';
+import { stepAfter } from '../../projections/on-call/step-targets.ts';
+import { wouldLowerUrgency } from '../../projections/on-call/work/reassignments.ts';
+import { PAGE_ROUTE } from '../../projections/match/page-routes.ts';
+import { ruleRefusal } from '../../projections/rules.ts';
+import type { Steps } from '../../projections/store/steps.ts';
+import { existing } from '../../projections/store/table.ts';
+import { Suppressions } from '../../projections/suppressors/suppressions.ts';
+import type { ReassignAnswer } from '../api/acks.ts';
+import type { Principal } from '../ports/principal.ts';
+import { firingAmong } from '../queries/on-call/acks.ts';
+import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import { mayAct } from './may-act.ts';
+import { commentCommands } from './note.ts';
+
+export function* reassign(
+  principal: Principal,
+  target: SelectedAlerts,
+  to: string,
+  comment: string,
+): Steps<Planned<{ readonly answer: ReassignAnswer }>> {
+  const denied = mayAct(principal, 'reassign', target);
+  if (denied !== null) return denied;
+  const { before, localTimeIn, now, state } = target;
+  const tooEarly = ruleRefusal(state, 'reassignments', 'reassigning');
+  if (tooEarly !== null) return refusal('conflict', tooEarly);
+  const policy = state.config && directoryOf(state.config.command.config).policies.get(to);
+  if (!policy) return refusal('conflict', `not reassigned: there is no policy ${to}`);
+  const alerts = yield* firingAmong(state, now, [...new Set(target.alerts)], before);
+  if (alerts.length === 0) return refusal('not-found', 'none of these alerts is firing');
+  const staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
+  const { targets } = stepAfter(staff, policy, { round: 1, step: 0 }, false);
+  if (targets.length === 0) {
+    const why = `the policy ${to} reaches nobody now. Choose another policy, or put somebody on call`;
+    return refusal('conflict', `not reassigned: ${why}`);
+  }
+  const suppressions = yield* Suppressions.at(target);
+  for (const fingerprint of alerts) {
+    yield;
+    const alert = existing(state.alerts, fingerprint);
+    const because = (why: string): ReturnType<typeof refusal> =>
+      refusal('conflict', `not reassigned: the alert ${labelsText(alert.labels)} ${why}`);
+    if (wouldLowerUrgency(state, alert, policy))
+      return because(`pages somebody, and ${to} has low urgency. Choose a policy of high urgency`);
+    yield* suppressions.lookInto(alert.labels);
+    const [cause] = suppressions.inRoute(fingerprint, alert.labels, PAGE_ROUTE);
+    if (cause?.kind === 'silence')
+      return because(`is silenced, so ${to} would not hear of it. End the silence first`);
+    if (cause !== undefined)
+      return because(
+        `is inhibited, so ${to} would not hear of it. Reassign the alert that inhibits it`,
+      );
+  }
+  const fields = { before, to, author: principal.author.toWellFormed(), actor: principal.actor };
+  const commands = [
+    ...commentCommands(principal, { ...target, alerts }, comment),
+    ...commandsFor(alerts, (each) => ({ kind: 'reassign', alerts: each, ...fields })),
+  ];
+  const notifies = targets.map(([{ name }]) => name);
+  return { ok: true, commands, answer: { reassigned: alerts, to, notifies } };
+}

@@ -1,0 +1,76 @@
+/** Folds the command `note`, and turns the comment of an acknowledgement into a note. */
+
+import type { Acknowledge, AddNote } from '../../../commands/on-call/acks.ts';
+import { audit } from '../../cluster/audit.ts';
+import { hasRule } from '../../rules.ts';
+import type { Alert } from '../../state.ts';
+import type { Steps } from '../../store/steps.ts';
+import type { Transaction } from '../../transaction.ts';
+import { subjectOf } from '../acks.ts';
+import { withWorkSuspended } from './continuation.ts';
+import { notesIn, putNotes } from './notes.ts';
+
+/** Whether an alert can get a note from a person who saw log index `before`. It can also if it has just resolved. */
+export function canGetNote(alert: Alert | undefined, before: number): alert is Alert {
+  return alert !== undefined && (alert.firedIndex ?? 0) < before;
+}
+
+export function* addNote(tx: Transaction, command: AddNote): Steps<void> {
+  const { actor, alerts, author, text } = command;
+  const noted = yield* writeNotes(tx, command, new Map());
+  if (noted.length > 0)
+    audit(tx, {
+      action: 'note',
+      subject: subjectOf(noted),
+      detail: text,
+      actor,
+      createdBy: author,
+    });
+  else {
+    const why = 'its alerts are gone, or have this note already';
+    tx.note({ kind: 'ignored', command: 'note', subject: alerts[0] ?? '', why });
+  }
+}
+
+/**
+ * Keeps the comment of an acknowledgement as a note, also on an alert that somebody else has acknowledged first.
+ * `acknowledged` has the alerts for which a transition reports the comment already.
+ */
+export function* noteComment(
+  tx: Transaction,
+  { actor, alerts, author, before, comment }: Acknowledge,
+  acknowledged: ReadonlyMap<string, unknown>,
+): Steps<void> {
+  if (comment === '' || !hasRule(tx, 'notes')) return;
+  yield* writeNotes(tx, { actor, alerts, author, before, text: comment }, acknowledged);
+}
+
+/** Returns the alerts that have got the note. A request that is sent again, such as for a longer acknowledgement, adds none. */
+function* writeNotes(
+  tx: Transaction,
+  { actor, alerts, author, before, text }: Omit<AddNote, 'kind'>,
+  reported: ReadonlyMap<string, unknown>,
+): Steps<readonly Alert[]> {
+  const note = { at: tx.at, author, text, copies: alerts.length };
+  const noted: Alert[] = [];
+  for (const fingerprint of alerts) {
+    yield;
+    const [alert, notes] = [tx.get('alerts', fingerprint), notesIn(tx, fingerprint)];
+    const isRepeated = notes.at(-1)?.text === text && notes.at(-1)?.author === author;
+    if (!canGetNote(alert, before) || isRepeated) continue;
+    putNotes(tx, fingerprint, [...notes, note]);
+    if (alert.resolved && alert.continuesUntil === undefined)
+      tx.put('alerts', fingerprint, withWorkSuspended(tx, fingerprint, alert));
+    noted.push(alert);
+    if (reported.has(fingerprint)) continue;
+    tx.note({
+      kind: 'noted',
+      fingerprint,
+      labels: alert.labels,
+      author,
+      text,
+      actor: actor ?? null,
+    });
+  }
+  return noted;
+}

@@ -1,0 +1,33 @@
+/** The table of notes, keyed by the fingerprint of their alert. A row never outlasts the row of its alert. */
+
+import { entries, type Table } from '../../store/table.ts';
+import { keyed, section } from '../layout.ts';
+
+export interface Note {
+  readonly at: number;
+  readonly author: string;
+  readonly text: string;
+  /** How many alerts got the note in one command. */
+  readonly copies: number;
+}
+
+export interface AlertNotes {
+  /** The oldest first. The list is never empty. */
+  readonly notes: readonly Note[];
+}
+
+export const NOTES = {
+  ...keyed<AlertNotes>(),
+  counted: 'with rows',
+  section: section('NOTES', allNotes, [
+    { title: 'FINGERPRINT', cell: ([fingerprint]) => fingerprint },
+    { title: 'AT', cell: ([, { at }], timeText) => timeText(at) },
+    { title: 'AUTHOR', cell: ([, { author }]) => author },
+    { title: 'TEXT', cell: ([, { text }]) => text },
+  ]),
+} as const;
+
+function* allNotes(state: { readonly notes: Table<AlertNotes> }): Iterable<[string, Note]> {
+  for (const [fingerprint, { notes }] of entries(state.notes))
+    for (const note of notes) yield [fingerprint, note];
+}
