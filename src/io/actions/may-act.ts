@@ -1,9 +1,6 @@
 /**
  * Decides whether a principal may take an action. Every action and every change of a definition asks here first,
  * whether it comes from an API or from the answer to a notification. So a rule about who may do what belongs here.
- *
- * There are two exceptions, which only their routes' scopes guard: `POST /import`, and the mutes that Hosted Graphite's API
- * moves or ends when it changes an alert.
  */
 
 import { actorText, type AnswerChannel } from '../../commands/actor.ts';
@@ -12,6 +9,7 @@ import type { WantedChange } from '../ports/definitions.ts';
 import { hasScope, type Principal } from '../ports/principal.ts';
 import type { Scope } from '../ports/sign-in.ts';
 import { refusal, type Refusal } from './action.ts';
+import { whyNotOwner } from './ownership.ts';
 
 /** All actions, each with the scope that it needs. The route of an action may need more, such as `admin` for a receiver. */
 const SCOPE_OF_ACTION = {
@@ -30,7 +28,9 @@ const SCOPE_OF_ACTION = {
   createCalendarLink: 'silence',
   revokeCalendarLink: 'silence',
   forgetSeries: 'silence',
+  /** Also covers the mutes that Hosted Graphite's API moves or ends when it changes an alert. */
   define: 'define',
+  import: 'admin',
 } as const satisfies Record<string, Scope>;
 
 export type Action = keyof typeof SCOPE_OF_ACTION;
@@ -59,7 +59,9 @@ export const RECIPIENT_HAS_LEFT = 'the recipient of this message is no longer in
 
 /** Returns null if the principal may take the action, or else the refusal. */
 export function mayAct(principal: Principal, action: Action, target: Target): Refusal | null {
-  const reason = whyNot(principal, action, target);
+  const reason =
+    whyNot(principal, action, target) ??
+    whyNotOwner(target.state, principal, target.definitions ?? []);
   return reason === null ? null : refusal('forbidden', reason);
 }
 

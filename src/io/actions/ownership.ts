@@ -1,10 +1,22 @@
-/** Decides which teams a principal belongs to. */
+/**
+ * Decides which teams a principal belongs to, and whether a team's ownership forbids a change of definitions. Teams guard
+ * only definitions: they never limit who reads, answers, silences, overrides or pages.
+ */
 
+import { actorText } from '../../commands/actor.ts';
+import { isOwnable } from '../../commands/config/kinds.ts';
 import { hasItem } from '../../projections/definitions/lists.ts';
-import { teamsByGroup, teamsOfPerson } from '../../projections/definitions/teams.ts';
+import { titleOf } from '../../projections/definitions/references.ts';
+import { teamOf, teamsByGroup, teamsOfPerson } from '../../projections/definitions/teams.ts';
 import type { State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
-import type { Principal } from '../ports/principal.ts';
+import { isObject } from '../lib/text/json-values.ts';
+import { listText } from '../lib/text/message-words.ts';
+import type { WantedChange } from '../ports/definitions.ts';
+import { hasScope, type Principal } from '../ports/principal.ts';
+
+/** The most teams of the principal that a refusal names. */
+const TEAMS_NAMED_MAX = 5;
 
 /** Returns the sorted names of the teams that a principal is a member of: as a person, by a group, or as a token. */
 export function teamsOfPrincipal(
@@ -17,6 +29,51 @@ export function teamsOfPrincipal(
     ...tokenTeams.filter((team) => isTeam(state, team)),
   ]);
   return [...teams].sort(compareStrings);
+}
+
+/**
+ * Returns why ownership forbids `changes`, or null if it allows them. A principal who is not an admin must be a member of
+ * the team that a definition has in `state`, and of the team that the change gives it.
+ */
+export function whyNotOwner(
+  state: State,
+  principal: Principal,
+  changes: readonly WantedChange[],
+): string | null {
+  const config = state.config?.command.config;
+  const isIgnored = config?.teams === undefined || config.shard !== undefined;
+  if (isIgnored || changes.length === 0 || hasScope(principal.scopes, 'admin')) return null;
+  const own = teamsOfPrincipal(state, principal);
+  const refuse = (reason: string): string => {
+    const named = own.slice(0, TEAMS_NAMED_MAX).map((team) => JSON.stringify(team));
+    const teams = own.length === 0 ? 'no team' : listText(named, own.length);
+    return `${reason}; ${actorText(principal.actor ?? null)} is a member of ${teams}`;
+  };
+  // Check all stored teams first. A rename is a creation and a deletion, and its refusal should be about the old name.
+  const checked = changes.filter(({ followsRename, kind }) => !followsRename && isOwnable(kind));
+  for (const { kind, name } of checked) {
+    const team = teamOf(state, kind, name);
+    if (team === undefined || own.includes(team)) continue;
+    return refuse(
+      `${titleOf(kind, name)} belongs to ${titleOf('teams', team)}, so only members of that team and admins can change it`,
+    );
+  }
+  for (const { kind, name, value } of checked) {
+    const team = writtenTeam(value);
+    // The reader of the definition refuses a team that does not exist, and suggests a similar name.
+    if (team === undefined || own.includes(team) || !isTeam(state, team)) continue;
+    return refuse(
+      `team: only members of ${titleOf('teams', team)} and admins can give ${titleOf(kind, name)} to that team`,
+    );
+  }
+  return null;
+}
+
+/** Returns the key `team` of a definition's JSON as the reader will understand it. A name such as 2024 may be a number. */
+function writtenTeam(value: unknown): string | undefined {
+  const team = isObject(value) ? value['team'] : undefined;
+  if (typeof team === 'string') return team;
+  return typeof team === 'number' || typeof team === 'boolean' ? JSON.stringify(team) : undefined;
 }
 
 function isTeam({ config }: Pick<State, 'config'>, name: string): boolean {

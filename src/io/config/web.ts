@@ -233,7 +233,7 @@ export interface WebToken {
   readonly secret: WebSource | { readonly sha256: string; readonly at: Problem };
 }
 
-export interface WebOidc extends Omit<OidcSettings, 'clientSecret'> {
+export interface WebOidc extends Omit<OidcSettings, 'clientSecret' | 'teamGroups'> {
   readonly clientSecret: WebSource;
 }
 

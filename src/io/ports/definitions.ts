@@ -35,6 +35,8 @@ export interface WantedChange {
   readonly expected?: number;
   /** If true, the change is skipped when it equals the stored definition. */
   readonly onlyIfChanged?: boolean;
+  /** If true, the change only updates a reference to a renamed definition. It is then allowed whichever team owns it. */
+  readonly followsRename?: boolean;
 }
 
 export type DefinitionsChanged =

@@ -23,6 +23,8 @@ export interface OidcSettings {
   /** The OAuth scopes to ask the provider for, or null if Tocsin chooses them. */
   readonly scopes: readonly string[] | null;
   readonly grants: readonly Grant[];
+  /** The groups that teams list. They come from the state and not from the file, so each sign-in adds them. */
+  readonly teamGroups?: readonly string[];
 }
 
 export interface ProxyAuthSettings {

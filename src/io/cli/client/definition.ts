@@ -102,8 +102,9 @@ export function definitionCommand(io: CommandIo): Command {
 
 const HELP = `
 A definition is one check, heartbeat, intake, monitor, receiver, time interval, person, schedule,
-escalation policy or subscription. Its owner is either the configuration file or the API. These
-commands change only definitions that the API owns; change the others in the file.
+escalation policy, subscription or team. Its owner is either the configuration file or the API.
+These commands change only definitions that the API owns; change the others in the file. If a
+definition has the key team, only members of that team and admins can change it.
 
 In the output of ls, a state in capitals needs attention:
   MATCHES NOTHING  no series matches the check
@@ -159,7 +160,9 @@ async function listDefinitions(
     if (!asked.ok) return printFailure(asked, io);
     rows = [...rows, ...asked.value.map((item) => ({ kind, ...item }))];
   }
-  await new Output(io.stdout).lines(listLines('definitions', COLUMNS, rows, flags.output));
+  const hasTeams = rows.some(({ team }) => team !== undefined);
+  const columns = COLUMNS.filter(({ title }) => title !== 'TEAM' || hasTeams);
+  await new Output(io.stdout).lines(listLines('definitions', columns, rows, flags.output));
   return EXIT.ok;
 }
 
@@ -170,6 +173,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'VERSION', text: ({ version }) => String(version) },
   { title: 'STATE', text: (row) => wordsOf(row)[0] },
   { title: 'DETAIL', text: (row) => wordsOf(row)[1] },
+  { title: 'TEAM', text: ({ team = '' }) => team },
 ];
 
 type Words = readonly [state: string, detail: string];

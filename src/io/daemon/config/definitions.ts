@@ -2,8 +2,9 @@
  * Changes the definitions that the API owns: runs the caller's plan, validates the result and commits a `define`
  * command.
  *
- * The command carries the versions that the plan saw, so it never overwrites a concurrent change. The plan runs on this
- * node's state, so the node must be the leader or have caught up with the leader.
+ * The command carries the versions that the plan saw, so it never overwrites a concurrent change. If a definition goes
+ * to another team meanwhile, the fold ignores the command, and the next attempt asks `mayAct` again. The plan runs on
+ * this node's state, so the node must be the leader or have caught up with the leader.
  */
 
 import type { Receiver } from '../../../commands/config/config.ts';
@@ -296,7 +297,9 @@ function* readChanges(
       const which = wanted.length === 1 ? '' : `${singular(kind)} ${JSON.stringify(name)}: `;
       return { ok: false, code: 'invalid', message: which + read.message };
     }
-    const definition = { ...read.definition, attachment: each.attachment ?? '' };
+    // Only Tocsin's own API can change `team`. That edit must not take the definition away from Hosted Graphite's API.
+    const kept = row?.team === read.definition.team ? '' : (row?.attachment ?? '');
+    const definition = { ...read.definition, attachment: each.attachment ?? kept };
     warnings.push(...read.warnings.map((warning) => warningSentenceOf(kind, warning)));
     texts.push(...read.texts);
     const contentOf = (text: string): string => jsonOf(JSON.parse(withHashedKey(kind, text)));

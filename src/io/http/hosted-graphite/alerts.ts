@@ -3,12 +3,14 @@
 import type { Context, Hono } from 'hono';
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import { checksByName } from '../../../projections/census/checks.ts';
+import { teamOf } from '../../../projections/definitions/teams.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { WantedChange } from '../../ports/definitions.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
+import { forbidden } from '../tocsin/identity.ts';
 import {
   definitionsOf,
   failureCheckName,
@@ -33,7 +35,7 @@ import { triggeredMetrics, unknownAlerts } from './alert-status.ts';
 import { commit, createdResponse } from './changes.ts';
 import { CHANNELS } from './channels.ts';
 import { bodyOf, invalid, nameOf, textsOf, type Form } from './form.ts';
-import { removal, type Collection } from './items.ts';
+import { removal, withTeam, type Collection } from './items.ts';
 import { matchingAny, pageOf, valuesOf } from './lists.ts';
 import { checkNamesOf, Mutes } from './mutes.ts';
 import { SCHEDULES } from './schedules.ts';
@@ -99,7 +101,11 @@ async function update(c: Context<HttpEnv>, modules: HttpModules, id: string): Pr
   const alert = ALERTS.withId(state, id);
   const leftMs = mutes.leftMs(alert.name);
   if (leftMs === 0) return (await commit(c, modules, plan)) ?? c.json({});
-  const checks = plan(state).filter(({ kind }) => kind === 'checks');
+  const definitions = plan(state);
+  // Ask before the first silence is made, so that a refused request changes nothing.
+  const denied = forbidden(c, modules, 'define', { definitions });
+  if (denied !== null) return denied;
+  const checks = definitions.filter(({ kind }) => kind === 'checks');
   const gone = checks.filter(({ value }) => value === null).map(({ name }) => name);
   const added = checks.map(({ name }) => name).filter((name) => !checksByName(state).has(name));
   const triggered = await c.get('work').steps(triggeredMetrics(state, mutes.at, [alert]));
@@ -173,9 +179,14 @@ function changesOf(
   }
   const { check, failureCheck, monitors } = definitionsOf(state, { id, name, request }, to);
   const old = before === null ? [] : partsOf(state, before);
+  // The check for failed queries keeps its own team. If it has none, it gets the team of the alert.
+  const teams = old.map((part) => teamOf(state, part.kind, part.name));
+  const team = teams.find((each) => each !== undefined) ?? before?.row.team;
   const parts = [
     ...monitors.map((value) => ({ kind: 'monitors', value }) as const),
-    ...(failureCheck === null ? [] : [{ kind: 'checks', value: failureCheck } as const]),
+    ...(failureCheck === null
+      ? []
+      : [{ kind: 'checks', value: withTeam(failureCheck, team) } as const]),
   ].map((part): WantedChange => {
     const change = { ...part, name: part.value.name, onlyIfChanged: true };
     return old.some((each) => isSame(each, change)) ? change : { ...change, expected: 0 };

@@ -79,7 +79,7 @@ export function renamedInUsers(state: State, { row: old }: Item, name: string): 
       const message = `over ${RENAMED_USERS_MAX} definitions use it: create one with the new name, and move them to that`;
       throw new Refusal(409, `${JSON.stringify(old.name)} cannot be renamed, because ${message}`);
     }
-    changes.push(rewritten(row, renamed(JSON.parse(row.text) as Form)));
+    changes.push({ ...rewritten(row, renamed(JSON.parse(row.text) as Form)), followsRename: true });
   }
   return changes;
 }

@@ -2,7 +2,8 @@
  * Finds the "items" of the Hosted Graphite API: the definitions that it has created, by their ids.
  *
  * A definition stops being an item if it is edited through another API, or if the configuration file claims its name.
- * So this API never describes a definition wrongly, and never overwrites somebody else's change.
+ * So this API never describes a definition wrongly, and never overwrites somebody else's change. The exception is the key
+ * `team`: this API does not show it, and keeps it in every change.
  */
 
 import { definitionKey, type DefinitionKind } from '../../../commands/config/definitions.ts';
@@ -27,7 +28,7 @@ interface Attachment {
     readonly id: string;
     readonly request: unknown;
     /**
-     * The hash of the definition's text as this API stored it. A mismatch means that the definition was edited
+     * The hash of the definition's text as this API stored it, without `team`. A mismatch means that the definition was edited
      * elsewhere.
      */
     readonly hash: string;
@@ -70,14 +71,19 @@ export class Collection<Request> {
   stored(
     id: string,
     request: Request,
-    value: { readonly name: string },
+    translated: { readonly name: string },
     before: Item | null,
   ): readonly WantedChange[] {
     const { kind } = this;
+    const value = withTeam(translated, before?.row.team);
     const change = { kind, name: value.name, value, attachment: attachmentOf(id, request, value) };
     if (before?.name === value.name) return [{ ...change, onlyIfChanged: true }];
     return [{ ...change, expected: 0 }, ...(before === null ? [] : [removal(before.row)])];
   }
+}
+
+export function withTeam<Value extends object>(value: Value, team: string | undefined): Value {
+  return team === undefined ? value : { ...value, team };
 }
 
 export function removal({ kind, name }: Pick<DefinitionRow, 'kind' | 'name'>): WantedChange {
@@ -100,8 +106,12 @@ export function rewritten(row: DefinitionRow, value: object): WantedChange {
  * text, or the hash will not match.
  */
 function attachmentOf(id: string, request: unknown, value: object): string {
-  const hash = keyHashOf(JSON.stringify(value));
+  const hash = hashOf(value);
   return JSON.stringify({ hostedGraphite: { id, request, hash } } satisfies Attachment);
+}
+
+function hashOf(definition: object): string {
+  return keyHashOf(JSON.stringify({ ...definition, team: undefined }));
 }
 
 type Items = ReadonlyMap<DefinitionKind, ReadonlyMap<string, Item>>;
@@ -128,7 +138,7 @@ function itemOf(row: DefinitionRow): Item | null {
   const known = itemByRow.get(row);
   if (known !== undefined) return known;
   const { hostedGraphite: own } = JSON.parse(row.attachment) as Attachment;
-  const isOwn = own?.hash === keyHashOf(row.text);
+  const isOwn = own?.hash === hashOf(JSON.parse(row.text) as object);
   const item = isOwn ? { id: own.id, name: row.name, row, request: own.request } : null;
   itemByRow.set(row, item);
   return item;

@@ -138,10 +138,12 @@ function isStorable(value: unknown): value is string {
   );
 }
 
-/** Returns as many groups as a session can store. The groups that have a grant come first. */
-function storedGroups(groups: readonly string[], { grants }: OidcSettings): readonly string[] {
-  const granted = grantedGroups(grants);
-  const ordered = new Set([...groups.filter((group) => granted.has(group)), ...groups]);
+/** Returns as many groups as a session can store. The groups that have a grant come first, then the groups of teams. */
+function storedGroups(groups: readonly string[], settings: OidcSettings): readonly string[] {
+  const among = (wanted: ReadonlySet<string>): string[] =>
+    groups.filter((each) => wanted.has(each));
+  const [granted, ofTeams] = [grantedGroups(settings.grants), new Set(settings.teamGroups)];
+  const ordered = new Set([...among(granted), ...among(ofTeams), ...groups]);
   let characters = 0;
   return [...ordered]
     .slice(0, SESSION_GROUPS_MAX)

@@ -28,7 +28,7 @@ import {
   type SecretWay,
   type Tokens,
 } from './tokens.ts';
-import { grantedGroups } from './users.ts';
+import { needsGroups } from './users.ts';
 
 /** How long the provider's metadata is reused, so that `/login` rarely causes a request to the provider. */
 const METADATA_MS = 60_000;
@@ -199,7 +199,7 @@ function scopesOf({ metadata, settings }: Connection, refused: Attempt['refused'
     );
   }
   // Some providers reject a scope that they do not know, and the scope for groups is not standard.
-  const wanted = grantedGroups(settings.grants).size > 0 ? ['groups', settings.groupsClaim] : [];
+  const wanted = needsGroups(settings) ? ['groups', settings.groupsClaim] : [];
   return [...new Set([...STANDARD_SCOPES, ...wanted.filter((scope) => offered?.includes(scope))])];
 }
 
@@ -232,6 +232,6 @@ function rolesIn({ accessToken, claims }: Tokens): Claims {
 function needsUserInfo({ metadata, settings }: Connection, sources: readonly Claims[]): boolean {
   if (metadata.userinfo_endpoint === undefined) return false;
   const hasGroups = sources.some((claims) => groupsIn(claims, settings.groupsClaim).length > 0);
-  const lacksGroups = grantedGroups(settings.grants).size > 0 && !hasGroups;
+  const lacksGroups = needsGroups(settings) && !hasGroups;
   return lacksGroups || addressOf(sources, settings)?.verdict !== 'vouches';
 }

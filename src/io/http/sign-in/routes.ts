@@ -12,6 +12,7 @@ import { deleteCookie, setCookie } from 'hono/cookie';
 import type { CookieOptions } from 'hono/utils/cookie';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import { SESSION_MS, type SignOut } from '../../../commands/actor.ts';
+import { teamsByGroup } from '../../../projections/definitions/teams.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { SignInMethods } from '../../api/administration.ts';
@@ -41,7 +42,7 @@ import {
   type Refusal,
 } from './refusals.ts';
 import { SESSION_COOKIE, sessionCookies, sessionId, type SessionCookie } from './sessions.ts';
-import { grantedGroups, grantedScopes, type User } from './users.ts';
+import { grantedScopes, needsGroups, type User } from './users.ts';
 
 /** The most callbacks that wait for the provider at once. Further callbacks get 503. */
 const CALLBACKS_MAX = 32;
@@ -65,7 +66,8 @@ export function signInRoutes(
     (handle: (c: Context<HttpEnv>, oidc: OidcSettings) => Promise<Response>) =>
     async (c: Context<HttpEnv>): Promise<Response> => {
       const { oidc } = settings();
-      if (oidc !== null) return handle(c, oidc);
+      const teamGroups = [...teamsByGroup(modules.node.view().state).keys()];
+      if (oidc !== null) return handle(c, { ...oidc, teamGroups });
       return problem(c, 404, 'signing in is not set up: add oidc to the file of --web-config');
     };
   for (const path of Object.keys(METHODS)) {
@@ -189,8 +191,7 @@ class SignInFlow {
       void this.#limitedLog.warn(`sign-in without ${lack}`, { user: name, reason }, name);
     if (identity.userInfoProblem !== null) warn('the user info', identity.userInfoProblem);
     if (email === null) warn('a verified address', addressAdvice(identity, oidc));
-    const needsGroups = grantedGroups(oidc.grants).size > 0;
-    if (needsGroups && hasTooManyGroups(identity, oidc.groupsClaim))
+    if (needsGroups(oidc) && hasTooManyGroups(identity, oidc.groupsClaim))
       warn('groups', TOO_MANY_GROUPS);
   }
 

@@ -2,7 +2,7 @@
 
 import type { State } from '../../../projections/state.ts';
 import { lowerAscii } from '../../../projections/store/lower-ascii.ts';
-import { SCOPES, type Grant, type Scope } from '../../ports/sign-in.ts';
+import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../ports/sign-in.ts';
 
 export interface User {
   /** The name under which the audit records the user. */
@@ -39,6 +39,11 @@ export function personWithLogin({ config }: State, login: string): string | null
 /** Returns the groups that have a grant. */
 export function grantedGroups(grants: readonly Grant[]): ReadonlySet<string> {
   return new Set(grants.filter(({ by }) => by === 'group').map(({ value }) => value));
+}
+
+/** Whether a user's groups matter, because a grant or a team names a group. */
+export function needsGroups({ grants, teamGroups = [] }: OidcSettings): boolean {
+  return teamGroups.length > 0 || grantedGroups(grants).size > 0;
 }
 
 export function domainOf(address: string): string {

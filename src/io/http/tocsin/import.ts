@@ -22,12 +22,15 @@ import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
 import { proposeInTurn } from '../../lib/proposals.ts';
 import { refusedSilences } from '../shard-hints.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
+import { forbidden } from './identity.ts';
 
 export async function postImport(
   c: Context<HttpEnv>,
   { classicNames }: Pick<HttpOptions, 'classicNames'>,
   { node }: HttpModules,
 ): Promise<Response> {
+  const denied = forbidden(c, { node }, 'import');
+  if (denied !== null) return denied;
   const body = await jsonBody(c, HTTP_LIMITS.importValues);
   if (!body.ok) return refusedBody(c, body);
   const work = c.get('work');

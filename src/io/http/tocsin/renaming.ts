@@ -92,7 +92,7 @@ export function* planRename(
     if (each === row)
       changes.unshift({ kind, name: to, value: { ...value, name: to }, attachment });
     else if (JSON.stringify(value) !== JSON.stringify(JSON.parse(each.text)))
-      changes.push({ kind: each.kind, name: each.name, value, attachment });
+      changes.push({ kind: each.kind, name: each.name, value, attachment, followsRename: true });
     if (changes.length > REFERRERS_MAX + 1) {
       const users = `more than ${REFERRERS_MAX} definitions`;
       return { declined: `${titleOf(kind, from)} is used by ${users}: rename it in the file` };
