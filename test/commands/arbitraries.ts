@@ -183,6 +183,7 @@ const definition = fc.record({
     fc.record({ checks }),
     fc.record({ escalations: policy }),
     fc.record({ subscriptions: fc.record({ name: text }) }),
+    fc.record({ teams: fc.record({ name: text, people: list(text), groups: fc.constant(['a']) }) }),
     fc.record({ timeIntervals: fc.record({ name: text, parts: fc.constant([]) }) }),
   ),
   routes: fc.array(writtenRoutes(1), { maxLength: 2 }),
