@@ -186,7 +186,7 @@ module.exports = {
       to: {
         path: '^src/io/',
         pathNot:
-          '^src/io/(pipeline-test|config|intakes|lib|queries|replay|schema)/|^src/io/monitors/series-name\\.ts$',
+          '^src/io/(pipeline-test|actions|config|intakes|lib|queries|replay|schema)/|^src/io/monitors/series-name\\.ts$',
       },
     },
     {

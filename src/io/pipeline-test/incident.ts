@@ -92,6 +92,8 @@ export interface RecordedAck {
   readonly labels: Labels;
   /** The acknowledgement; null if a user withdrew the acknowledgement at this time. */
   readonly ack: Ack | null;
+  /** Present if the user reassigned the alert at this time, which also ends an acknowledgement. */
+  readonly reassigned?: { readonly to: string; readonly author: string };
 }
 
 export interface RecordedOverride extends Override {
@@ -231,6 +233,8 @@ class IncidentNotes {
       if (!resolved)
         this.#remarks.add('alerts fired before the range began: they are notified anew');
     }
+    for (const [, { labels, reassigned }] of entries(begin.alerts))
+      if (reassigned !== undefined) this.#acks.push({ at: from, labels, ack: null, reassigned });
     for (const [fingerprint, ack] of entries(begin.acks)) {
       if (ack.isHeld === true) continue;
       this.#acks.push({ at: from, labels: get(begin.alerts, fingerprint)?.labels ?? [], ack });
@@ -318,6 +322,11 @@ class IncidentNotes {
         if (transition.cause === 'by hand' || transition.cause === 'escalated')
           this.#acks.push({ at, labels: transition.labels, ack: null });
         return;
+      case 'reassigned': {
+        const { author, labels, policy: to } = transition;
+        this.#acks.push({ at, labels, ack: null, reassigned: { to, author } });
+        return;
+      }
       case 'stepRequested':
         this.#remarks.add(
           'a person asked for the next escalation step: the test waits for that step',

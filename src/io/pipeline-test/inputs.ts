@@ -1,13 +1,16 @@
 /** Turns the inputs of a test into the commands that a node would append. */
 
-import { ACKS_PER_COMMAND } from '../../commands/on-call/acks.ts';
+import { runToCompletion } from '../../projections/store/steps.ts';
+import type { StateAtTime } from '../../projections/suppressors/suppressor.ts';
+import { commandsFor } from '../actions/action.ts';
+import { commentCommands } from '../actions/note.ts';
+import { reassign } from '../actions/reassign.ts';
 import type { PushAlerts } from '../../commands/input/alerts.ts';
 import type { Command } from '../../commands/command.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { POINT_TIME_MAX, timesField, type Observe } from '../../commands/input/observe.ts';
 import { OVERRIDE_KEEP_MS, overridePeopleFields } from '../../commands/on-call/overrides.ts';
 import { matchesAll } from '../../projections/match/matching.ts';
-import type { State } from '../../projections/state.ts';
 import { entries } from '../../projections/store/table.ts';
 import { matchersText } from './matchers-text.ts';
 import type {
@@ -186,10 +189,12 @@ function actionCommands(
 }
 
 /**
- * Returns the commands for an `ack`, `unack`, `escalate` or `close` of the matching alerts that fire in `state`. An
- * `unack` also covers the alerts whose acknowledgement is suspended. The list is empty if no alert matches.
+ * Returns the commands for a person's action on the matching alerts that fire in `state`. An `unack` also covers the alerts whose acknowledgement is suspended. The list is empty if no alert matches.
  */
-export function ackCommands(action: UserAction, state: State): readonly Command[] {
+export function ackCommands(
+  action: UserAction,
+  { localTimeIn, now, state }: StateAtTime,
+): readonly Command[] {
   const covered = [...entries(state.alerts)]
     .filter(
       ([, { dip, resolved }]) =>
@@ -197,16 +202,26 @@ export function ackCommands(action: UserAction, state: State): readonly Command[
     )
     .filter(([, { labels }]) => matchesAll(action.matchers, labels))
     .map(([fingerprint]) => fingerprint);
-  if (action.kind === 'close')
-    return covered.map((fingerprint) => ({ kind: 'closePage', fingerprint, closedBy: action.by }));
-  return Array.from({ length: Math.ceil(covered.length / ACKS_PER_COMMAND) }, (_, i): Command => {
-    const alerts = covered.slice(i * ACKS_PER_COMMAND, (i + 1) * ACKS_PER_COMMAND);
-    if (!('by' in action)) return { kind: 'unack', alerts };
-    const { by: author, forMs: durationMs, take } = action;
-    const request = { alerts, author, before: Number.MAX_SAFE_INTEGER };
-    if (action.kind === 'escalate') return { kind: 'escalate', ...request };
-    return { kind: 'ack', ...request, comment: '', durationMs, ...(take && { take }) };
-  });
+  if (!('by' in action)) return commandsFor(covered, (alerts) => ({ kind: 'unack', alerts }));
+  const { by: author, forMs: durationMs, kind, take, text = '', to = '' } = action;
+  const request = { author, before: Number.MAX_SAFE_INTEGER };
+  if (kind === 'ack') {
+    const terms = { comment: text, durationMs, ...(take && { take }) };
+    return commandsFor(covered, (alerts) => ({ kind, alerts, ...request, ...terms }));
+  }
+  const target = { state, alerts: covered, before: request.before };
+  const notes = commentCommands({ author, actor: undefined }, target, text);
+  if (kind === 'close')
+    return notes.concat(
+      covered.map((fingerprint) => ({ kind: 'closePage', fingerprint, closedBy: author })),
+    );
+  if (kind === 'escalate')
+    return notes.concat(commandsFor(covered, (alerts) => ({ kind, alerts, ...request })));
+  if (kind !== 'reassign') return notes;
+  // As in the API, a refused reassignment changes nothing.
+  const principal = { author, actor: undefined, person: null, scopes: ['silence'] } as const;
+  const planned = runToCompletion(reassign(principal, { ...target, now, localTimeIn }, to, text));
+  return planned.ok ? planned.commands : [];
 }
 
 /** Returns the id of a silence, which is its number in the list of user actions. */

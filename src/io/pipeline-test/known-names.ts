@@ -22,12 +22,13 @@ export function withKnownNames(
   const heartbeats = new Set(config.heartbeats?.map(({ name }) => name));
   const intakes = intakesIn(config);
   const receivers = new Set(receiverNamesIn(config));
-  const { schedules } = directoryOf(config);
+  const { policies, schedules } = directoryOf(config);
   const inputs = {
     ...recorded,
     pings: recorded.pings.filter(({ ping }) => heartbeats.has(ping.heartbeat)),
     intakes: recorded.intakes.filter(({ request }) => intakes.has(request.intake)),
     receivers: recorded.receivers.filter(({ name }) => receivers.has(name)),
+    people: recorded.people.filter((each) => !('to' in each) || policies.has(each.to ?? '')),
     overrides: recorded.overrides.flatMap((each) => {
       const stored = overridePeopleFields(each.people);
       if (!schedules.has(each.schedule) || !isOverrideInEffect(config, stored)) return [];
@@ -43,6 +44,7 @@ export function withKnownNames(
 const KINDS = [
   ['pings', 'pings', 'their heartbeat'],
   ['intakes', 'events', 'their intake'],
+  ['people', 'reassignments', 'their policy'],
   ['receivers', 'outages and delays', 'their channel'],
   ['overrides', 'overrides', 'their schedule or their person'],
 ] as const;

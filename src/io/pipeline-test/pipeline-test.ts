@@ -94,9 +94,9 @@ export type UserAction =
   | {
       /**
        * `ack` acknowledges the matching alerts that fire at `atMs`, and `escalate` takes their next step. `close` closes
-       * the matching alerts of intakes.
+       * the matching alerts of intakes. `note` writes `text` on the matching alerts, and `reassign` gives them to `to`.
        */
-      readonly kind: 'silence' | 'ack' | 'escalate' | 'close';
+      readonly kind: 'silence' | 'ack' | 'escalate' | 'close' | 'note' | 'reassign';
       readonly atMs: number;
       /**
        * The duration. If it is null, a silence lasts until the end of the test, and an acknowledgement has no duration
@@ -107,6 +107,9 @@ export type UserAction =
       readonly by: string;
       /** Present if an `ack` also takes over the alerts of other authors. */
       readonly take?: true;
+      /** The text of a note, or the comment of another action. */
+      readonly text?: string;
+      readonly to?: string;
     }
   /**
    * `expire` ends the silences that have these matchers. `unack` withdraws the acknowledgements of the matching alerts.

@@ -270,20 +270,22 @@ class TestReader {
   #people({ people = [] }: WrittenTest): readonly UserAction[] {
     const silenced = new Set<string>();
     return people.map((action, i) => {
-      const { ack, at: atMs, by = 'test', expire, for: forMs = null, silence = [], unack } = action;
-      if (ack !== undefined)
-        return {
-          kind: 'ack',
-          atMs,
-          forMs,
-          matchers: ack,
-          by,
-          ...(action.take === true && { take: true }),
-        };
-      if (action.escalate !== undefined)
-        return { kind: 'escalate', atMs, forMs, matchers: action.escalate, by };
-      if (action.close !== undefined)
-        return { kind: 'close', atMs, forMs, matchers: action.close, by };
+      const { at: atMs, by = 'test', expire, for: forMs = null, silence = [], unack } = action;
+      const { comment, take, text = comment, to } = action;
+      const policies = (this.#config.escalations ?? []).map(({ name }) => name);
+      if (to !== undefined && !policies.includes(to)) {
+        const { hint, message } = missingName('escalation', to, policies);
+        this.#problem(['people', i, 'to'], message, hint);
+      }
+      const terms = {
+        ...(take === true && { take }),
+        ...(text !== undefined && { text }),
+        ...(to !== undefined && { to }),
+      };
+      for (const kind of ['ack', 'escalate', 'close', 'note', 'reassign'] as const) {
+        const matchers = action[kind];
+        if (matchers !== undefined) return { kind, atMs, forMs, matchers, by, ...terms };
+      }
       if (unack !== undefined) return { kind: 'unack', atMs, matchers: unack };
       if (expire === undefined) {
         silenced.add(matchersText(silence));

@@ -133,7 +133,9 @@ export function runTest(
     log.append(startAt + atMs, commands);
     const durations = log.appendDurations(startAt + atMs, commands);
     expiring.note(startAt + atMs, [...commands, ...durations]);
-    for (const action of acks) log.append(startAt + atMs, ackCommands(action, log.state));
+    const now = startAt + atMs;
+    for (const action of acks)
+      log.append(now, ackCommands(action, { state: log.state, now, localTimeIn }));
   }
   advanceTo(endMs + 1);
   return log.run(endMs);

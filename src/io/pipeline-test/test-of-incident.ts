@@ -160,10 +160,19 @@ function placeReadings(
 }
 
 function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {
-  return acks.map(({ ack, at, labels }) => {
+  return acks.map(({ ack, at, labels, reassigned }) => {
     // Round the time up, so that the acknowledgement still follows the notification that it answers.
     const atMs = Math.ceil((at - startAt) / SECOND_MS) * SECOND_MS;
     const matchers = matchersOf(labels);
+    if (reassigned !== undefined)
+      return {
+        kind: 'reassign',
+        atMs,
+        forMs: null,
+        matchers,
+        by: reassigned.author,
+        to: reassigned.to,
+      };
     if (ack === null) return { kind: 'unack', atMs, matchers };
     const forMs =
       ack.expiresAt === 0 ? null : Math.max(SECOND_MS, wholeSeconds(ack.expiresAt - at));

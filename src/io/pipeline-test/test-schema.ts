@@ -9,6 +9,7 @@ import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../commands/notifications/d
 import { RUN_ID_LENGTH_MAX, signalOf } from '../../commands/input/heartbeats.ts';
 import { INTAKE_ID_MAX } from '../../commands/input/intakes.ts';
 import { labelsFrom, annotationsFrom } from '../../commands/labels.ts';
+import { ACK_COMMENT_MAX } from '../../commands/on-call/acks.ts';
 import { LIMITS } from '../../commands/limits.ts';
 import { PEOPLE_ON_CALL_MAX } from '../../commands/on-call/schedules.ts';
 import { parseDuration, SECOND_MS } from '../lib/time/durations.ts';
@@ -181,7 +182,16 @@ const result = fields({
   exclusive(context, given, ['error', 'value']);
 });
 
-const ACTIONS = ['silence', 'expire', 'ack', 'unack', 'escalate', 'close'] as const;
+const ACTIONS = [
+  'silence',
+  'expire',
+  'ack',
+  'unack',
+  'escalate',
+  'close',
+  'note',
+  'reassign',
+] as const;
 
 const action = fields({
   at: duration,
@@ -191,6 +201,11 @@ const action = fields({
   unack: maybe(matchers),
   escalate: maybe(matchers),
   close: maybe(matchers),
+  note: maybe(matchers),
+  reassign: maybe(matchers),
+  to: maybe(name(LIMITS.name)),
+  text: maybe(name(ACK_COMMENT_MAX)),
+  comment: maybe(name(ACK_COMMENT_MAX)),
   take: maybe(flag),
   for: maybe(duration),
   by: maybe(name(LIMITS.name)),
@@ -207,6 +222,22 @@ const action = fields({
   }
   if (kind !== undefined && kind !== 'silence' && kind !== 'ack' && given.for !== undefined) {
     refuse(context, ['for'], `has no effect with ${kind}`, 'leave it out');
+  }
+  for (const [key, owner] of [
+    ['to', 'reassign'],
+    ['text', 'note'],
+  ] as const) {
+    const hint = `write {at, ${owner}: MATCHERS, ${key}, by}`;
+    if (kind === owner && given[key] === undefined) refuse(context, [], `has no ${key}`, hint);
+    if (kind !== owner && given[key] !== undefined)
+      refuse(context, [key], `has an effect only with ${owner}`, hint);
+  }
+  if (
+    given.comment !== undefined &&
+    !['ack', 'escalate', 'close', 'reassign'].includes(kind ?? '')
+  ) {
+    const problem = 'has an effect only with ack, escalate, close or reassign';
+    refuse(context, ['comment'], problem, 'leave it out; a note has the key text');
   }
   if (kind === 'ack' && (given.for ?? SECOND_MS) < SECOND_MS) {
     refuse(

@@ -113,9 +113,9 @@ function actionOf(action: UserAction): object {
   const at = durationText(action.atMs);
   const done = { at, [action.kind]: matcherLine(action.matchers) };
   if (!('by' in action)) return done;
-  const { by, forMs, take } = action;
+  const { by, forMs, take, to } = action;
   const span = forMs === null ? {} : { for: durationText(forMs) };
-  return { ...done, ...span, ...(take && { take }), by };
+  return { ...done, ...span, ...(take && { take }), ...(to && { to }), by };
 }
 
 function overrideOf({

@@ -67,6 +67,7 @@ export function ackCommands(io: CommandIo): readonly Command[] {
     .description('take the next escalation step of the firing alerts that match, now')
     .addArgument(matchersArgument())
     .option('-a, --author <name>', 'name of the person who escalates the alerts', userName())
+    .option('-c, --comment <text>', 'a note for whoever is paged next')
     .action(async (matchers: readonly Matcher[], flags: AckFlags) =>
       io.finish(await takeNextStep(matchers, flags, io)),
     );
@@ -167,7 +168,8 @@ async function takeNextStep(
   flags: AckFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const body: EscalateRequest = { filter: filterText(matchers), author: flags.author };
+  const { author, comment } = flags;
+  const body: EscalateRequest = { filter: filterText(matchers), author, comment };
   const request = { method: 'POST', path: `${TOCSIN_API}/escalations/next`, body } as const;
   const asked = await askNode(request, z.array(escalationSchema), flags);
   if (!asked.ok) return printFailure(asked, io);

@@ -23,6 +23,7 @@ const WARNINGS_MAX = 10;
 
 interface CloseFlags extends NodeFlags {
   readonly author: string;
+  readonly comment?: string;
 }
 
 export function closeCommand(io: CommandIo): Command {
@@ -36,6 +37,7 @@ export function closeCommand(io: CommandIo): Command {
       collectMatchers,
     )
     .option('-a, --author <name>', 'name of the person who closes the alerts', userName())
+    .option('-c, --comment <text>', 'a note that gives the reason')
     .action(async (matchers: readonly Matcher[], flags: CloseFlags) =>
       io.finish(await close(matchers, flags, io)),
     );
@@ -46,7 +48,8 @@ async function close(
   flags: CloseFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const body: CloseRequest = { filter: filterText(matchers), author: flags.author };
+  const { author, comment } = flags;
+  const body: CloseRequest = { filter: filterText(matchers), author, comment };
   const request = { method: 'POST', path: `${TOCSIN_API}/alerts/close`, body } as const;
   const asked = await askNode(request, closeAnswerSchema, flags);
   if (!asked.ok) return printFailure(asked, io);

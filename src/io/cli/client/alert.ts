@@ -32,6 +32,7 @@ import {
 } from '../shared/render-table.ts';
 import { ackCommands, askAcks } from './alert-acks.ts';
 import { closeCommand } from './alert-close.ts';
+import { noteCommands } from './alert-notes.ts';
 import type { AlertDetails } from '../../api/alert-details.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { intakeHeadline } from '../../lib/text/intake-text.ts';
@@ -93,7 +94,7 @@ export function alertCommand(io: CommandIo): Command {
       io.finish(await addAlert(labels, flags, io)),
     );
   const command = new Command('alert').addHelpText('after', HELP);
-  for (const each of [list, add, ...ackCommands(io), closeCommand(io)]) {
+  for (const each of [list, add, ...ackCommands(io), ...noteCommands(io), closeCommand(io)]) {
     command.addCommand(withNodeOptions(each));
   }
   return command;

@@ -18,6 +18,7 @@ import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import { oneLine, sentence } from '../../lib/text/message-words.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsShortSms } from '../twilio/sms.ts';
+import { noteLinesOf, withLongestNote } from './notes.ts';
 import { firstFitting, listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import type { Summarized } from './sections.ts';
 
@@ -56,6 +57,17 @@ export function* bundleSummaryOf(
     named.push([set, yield* listingOf(examples)]);
   }
   yield* phrases.prepare(named.map(([, examples]) => examples));
+  const firing = notification.alerts.filter(({ resolved }) => !resolved);
+  const note = yield* noteLinesOf(delivery, firing, phrases);
+  // The note gets only the space that the sets leave.
+  const fitted = (
+    extents: readonly Extent[],
+    textOf: (extent: Extent) => string,
+    fits: (text: string) => boolean,
+  ): string => {
+    const text = firstFitting(extents, textOf, fits);
+    return withLongestNote(note, (lines) => [text, ...lines].join('\n'), fits);
+  };
   const [lead = 'open'] = sets.map(({ state }) => state);
   const [word, total] = [
     lead === 'ended' ? 'ENDED' : STATE_WORDS[lead].toUpperCase(),
@@ -99,10 +111,10 @@ export function* bundleSummaryOf(
     tag: `[${word}:${total}]`,
     title,
     subject: title,
-    lines: () => firstFitting(EXTENTS, body, (text) => text.length <= BODY_MAX).split('\n'),
+    lines: () => fitted(EXTENTS, body, (text) => text.length <= BODY_MAX).split('\n'),
     details: () => [],
     // An SMS rather takes a further segment than lose every problem.
-    sms: () => firstFitting(EXTENTS.slice(0, -1), sms, (text) => fitsShortSms(text + smsEnding)),
+    sms: () => fitted(EXTENTS.slice(0, -1), sms, (text) => fitsShortSms(text + smsEnding)),
     speech: () =>
       [
         `${counted(total, 'alert is', 'alerts are')} ${STATE_WORDS[lead]}`,

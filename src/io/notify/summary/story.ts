@@ -9,6 +9,7 @@ import { groupByInSteps } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { noteLinesOf, type NoteLines } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
@@ -49,6 +50,9 @@ export interface Story {
   readonly noDataSince: number;
   /** Who asked for the escalation step that sends the message. Empty if nobody did. */
   readonly requester: string;
+  /** Who has reassigned the alerts to the policy that sends the message. Empty if nobody has. */
+  readonly reassigner: string;
+  readonly note: NoteLines;
   /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
   readonly expiredAcks: ExpiredAcks | undefined;
   /** The firing alerts, in the order in which the message names them. */
@@ -122,6 +126,8 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     noData,
     noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
     requester: requesterOf(delivery),
+    reassigner: reassignerOf(delivery),
+    note: yield* noteLinesOf(delivery, firing, phrases),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
 }
@@ -202,6 +208,12 @@ function requesterOf({ notification: { group, onCall, reason }, state }: Summari
   if (reason !== 'escalation step' || escalation?.requestedStep === undefined) return '';
   const { author, step } = escalation.requestedStep;
   return onCall?.round === escalation.round && onCall.step === step ? oneLine(author) : '';
+}
+
+function reassignerOf({ notification: { firing, group, reason }, state }: Summarized): string {
+  if (reason !== 'escalation step' || !state || !get(state().groups, group)?.isReassignment)
+    return '';
+  return oneLine(get(state().alerts, firing[0] ?? '')?.reassigned?.author ?? '');
 }
 
 type Authors = ReadonlyMap<string, string>;
@@ -287,14 +299,16 @@ function downgradeLine({ downgraded, fall, phrases }: Story, extent: Extent): st
   return `${phrases.names(downgraded, extent.alerts)} fell ${fall}${problem}`;
 }
 
-/** Returns the sentence that says who has the alerts of the headline, or else who has escalated them, if anybody. */
-export function ownerLines({ notification, owners, requester, topic }: Story): readonly string[] {
+/** Returns the sentence that says who has the alerts of the headline, or else who has passed them on, if anybody. */
+export function ownerLines(story: Story): readonly string[] {
+  const { notification, owners, reassigner, requester, topic } = story;
   const { decidedAt, onCall, reason } = notification;
   if (reason === ACK_ENDED && topic === 'firing') {
     const pages = onCall?.escalation === undefined ? '' : ' Pages go to whoever is on call.';
     return [`Your acknowledgement ran out.${pages}`];
   }
-  if (owners === '') return requester === '' ? [] : [`${requester} has escalated this to you.`];
+  if (owners === '' && requester !== '') return [`${requester} has escalated this to you.`];
+  if (owners === '') return reassigner === '' ? [] : [`${reassigner} has reassigned this to you.`];
   if (reason === 'taken over')
     return [`${owners} has taken over from you. Later pages still go to whoever is on call.`];
   if (reason === 'acknowledged') return [`Acknowledged by ${owners}.`];

@@ -8,6 +8,7 @@ import type { Notification, State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { FAILURES_ALERT_NAME } from '../../../projections/tables/failures.ts';
 import { bundleSummaryOf } from './bundle.ts';
+import { NOTE_MIN, withLongestNote } from './notes.ts';
 import { hasAlertWithPolicy } from './paged-alerts.ts';
 import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { counted } from '../../lib/text/counted.ts';
@@ -106,11 +107,12 @@ function flappingAdvice({ owners, returned }: Story, { ackUrl }: Summarized): re
 function bodyLines(story: Story, delivery: Summarized): readonly string[] {
   const { alerts, onCall } = story.notification;
   const isHeld = onCall?.heldUntil !== undefined && story.owners !== '';
-  const textOf = (extent: Extent): string =>
+  const textOf = (extent: Extent, note = story.note(NOTE_MIN)): string =>
     [
       ...openingLines(story, isHeld ? { ...extent, alerts: NAMED_MAX } : extent),
       ...ownerLines(story),
       ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
+      ...note,
       ...(isHeld
         ? ['If it still fires then, it pages whoever is on call. Acknowledge it to prevent that.']
         : []),
@@ -118,7 +120,12 @@ function bodyLines(story: Story, delivery: Summarized): readonly string[] {
       ...flappingAdvice(story, delivery),
     ].join('\n');
   const extents = alerts.length === 1 ? [BODY] : BODY_EXTENTS;
-  return firstFitting(extents, textOf, (text) => text.length <= BODY_MAX).split('\n');
+  const fits = (text: string): boolean => text.length <= BODY_MAX;
+  const extent = extents.find((each) => fits(textOf(each))) ?? extents.at(-1) ?? BODY;
+  // A long problem may fill the body by itself. The note then still gets its least length.
+  const fitsWithNote = (text: string): boolean =>
+    fits(text) || text.length <= textOf(extent).length;
+  return withLongestNote(story.note, (note) => textOf(extent, note), fitsWithNote).split('\n');
 }
 
 function smsText(story: Story, word: string, delivery: Summarized): string {
@@ -143,7 +150,10 @@ function smsText(story: Story, word: string, delivery: Summarized): string {
   ].join('');
   const extents = owners !== '' ? OWNED_SMS_EXTENTS : SMS_EXTENTS;
   const fits = (text: string): boolean => fitsShortSms(text + added);
-  const text = firstFitting(extents, textOf, fits);
+  const shortNote = story.note(NOTE_MIN);
+  const hasSpace = (text: string): boolean => fits(inSentences([text, ...shortNote]));
+  const shortened = firstFitting(extents, textOf, hasSpace);
+  const text = withLongestNote(story.note, (note) => inSentences([shortened, ...note]), fits);
   // Neither the description nor the advice may crowd out the problem or a host.
   return [...descriptionLines(story), ...flappingAdvice(story, delivery)].reduce((kept, line) => {
     const longer = inSentences([kept, line]);
@@ -165,6 +175,7 @@ function speechText(story: Story): string {
     ...(topic === 'firing' ? [count] : []),
     headline(story, SPEECH),
     ...ownerLines(story),
+    ...story.note(SPEECH.characters),
     ...otherLines(story, SPEECH.alerts),
   ]
     .map(sentence)

@@ -1,0 +1,56 @@
+/** Finds the note that a message shows, and words it at the length for which the message has space. */
+
+import { isNotice } from '../../../commands/notifications/decisions.ts';
+import { notesOf } from '../../../projections/on-call/work/notes.ts';
+import type { NotifiedAlert } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import type { Note } from '../../../projections/tables/on-call/notes.ts';
+import { oneLine } from '../../lib/text/message-words.ts';
+import { listingOf, type Phrases } from './phrases.ts';
+import type { Summarized } from './sections.ts';
+
+/** Only this many firing alerts are searched for a note. */
+const EXAMINED_MAX = 1_000;
+/** The lengths to which a note is cut, until the message fits. */
+const LENGTHS = [500, 300, 200, 150, 120, 100, 80, 60, 40, 20];
+/** An SMS gives up hosts and words of the problem, so that this much of the note fits. */
+export const NOTE_MIN = 60;
+
+/** Returns the sentence with the note, which is cut to `max` characters. The list is empty if there is no note. */
+export type NoteLines = (max: number) => readonly string[];
+
+/** Takes the newest note that the firing alerts had when the message was decided. A notice shows no note. */
+export function* noteLinesOf(
+  { notification, state }: Summarized,
+  firing: readonly NotifiedAlert[],
+  phrases: Phrases,
+): Steps<NoteLines> {
+  if (state === undefined || isNotice(notification.reason)) return () => [];
+  const examined = firing.slice(0, EXAMINED_MAX);
+  let newest: Note | undefined;
+  let alerts: NotifiedAlert[] = [];
+  for (const alert of examined) {
+    yield;
+    const note = notesOf(state(), alert.fingerprint).findLast(
+      ({ at }) => at <= notification.decidedAt,
+    );
+    if (note === undefined || note.at < (newest?.at ?? 0)) continue;
+    if (note.at !== newest?.at || note.text !== newest.text) [newest, alerts] = [note, []];
+    alerts.push(alert);
+  }
+  if (newest === undefined) return () => [];
+  const { author, text } = newest;
+  const isOnAll = alerts.length === examined.length;
+  const place = isOnAll ? '' : ` on ${phrases.places(yield* listingOf(alerts), 1)}`;
+  return (max) => [`Note from ${oneLine(author)}${place}: ${oneLine(text, max)}`];
+}
+
+/** Returns the text with the longest note that fits, or else the text without the note. */
+export function withLongestNote(
+  note: NoteLines,
+  textOf: (lines: readonly string[]) => string,
+  fits: (text: string) => boolean,
+): string {
+  const texts = note(NOTE_MIN).length === 0 ? [] : LENGTHS.map((max) => textOf(note(max)));
+  return texts.find(fits) ?? textOf([]);
+}
