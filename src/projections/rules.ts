@@ -117,6 +117,13 @@ export const RULES = {
   },
   /** Teams are a kind of definition. The key `team` needs no fold rule of its own, because it must name a team. */
   teams: { since: 11, setting: 'teams', usedBy: ({ config }) => config.teams !== undefined },
+  /** A subscription with `otherwise` yields alerts to other subscriptions. An older member cannot decode it. */
+  yieldingSubscriptions: {
+    since: 11,
+    setting: 'otherwise of a subscription',
+    usedBy: ({ config }) =>
+      config.subscriptions?.some(({ isOtherwise }) => isOtherwise !== undefined) === true,
+  },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

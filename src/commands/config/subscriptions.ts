@@ -2,13 +2,13 @@
  * A subscription sends the alerts that match it to a policy or a receiver, in addition to where the routing tree sends
  * them.
  *
- * The model of a subscription has only its name. Everything else is one route whose field `subscription` has that name.
+ * The model of a subscription has few fields. Everything else is one route whose field `subscription` has its name.
  * The route of a subscription of the file is among the last children of the root route. The route of a subscription of
  * the API is stored like the own routes of a check.
  */
 
 import { LIMITS } from '../limits.ts';
-import { record, text } from '../schema.ts';
+import { flag, record, text, type TypeOf } from '../schema.ts';
 
 /** Returns the receiver that views show for a subscription that has only a policy. No configuration defines it. */
 export function receiverOfSubscription(name: string): string {
@@ -23,4 +23,12 @@ export function subscriptionOfReceiver(receiver: string): string | undefined {
 /** The longest name of a subscription. {@link receiverOfSubscription} must still fit where a receiver's name is stored. */
 export const SUBSCRIPTION_NAME_MAX = LIMITS.name - receiverOfSubscription('').length;
 
-export const subscriptionSchema = record({ name: text(SUBSCRIPTION_NAME_MAX) });
+export const subscriptionSchema = record(
+  { name: text(SUBSCRIPTION_NAME_MAX) },
+  {
+    /** True for `otherwise: true`; absent otherwise. The subscription yields the alerts for which another one pages. */
+    isOtherwise: flag,
+  },
+);
+
+export type Subscription = TypeOf<typeof subscriptionSchema>;

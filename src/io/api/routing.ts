@@ -30,6 +30,7 @@ const routeSchema = z.object({
     .string()
     .optional()
     .describe('The subscription to which this route belongs. It is tried beside the routing tree.'),
+  otherwise: trueOrAbsent.describe('Present if the subscription has `otherwise`.'),
   matchers: z.array(matcherSchema).readonly(),
   continue: z.boolean(),
   receiver: z.string(),
@@ -86,6 +87,11 @@ export type RoutingAnswer = z.infer<typeof routingSchema>;
 
 const takenRouteSchema = routeSchema.extend({
   group: labels.describe('The labels of the group that the alert would join.'),
+  yieldedBy: stringList
+    .optional()
+    .describe(
+      'The subscriptions with `otherwise` that match the alert too, and yield it to this subscription. Absent if there are none.',
+    ),
   mutedBy: z
     .array(z.object({ kind: z.enum(['inhibition', 'interval', 'silence']), subject: z.string() }))
     .readonly()
@@ -118,6 +124,12 @@ const subscriptionPreviewSchema = z.object({
     .number()
     .describe('How many alerts match that fire now, or began in the last 24 hours.'),
   firing: z.number().describe('How many of the matching alerts fire now.'),
+  yielded: z
+    .number()
+    .optional()
+    .describe(
+      'How many further alerts match, but are yielded to other subscriptions because of `otherwise`. Absent if there are none.',
+    ),
   alerts: z
     .array(
       z.object({

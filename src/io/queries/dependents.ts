@@ -9,7 +9,10 @@ import { labelValue } from '../../commands/labels.ts';
 import { peopleOfOverride } from '../../commands/on-call/overrides.ts';
 import { fileConfigOf } from '../../projections/definitions/lists.ts';
 import { keysOfUse, titleOf, usesOf } from '../../projections/definitions/references.ts';
-import { matchesAll } from '../../projections/match/matching.ts';
+import {
+  routingWithDrafts,
+  type DraftSubscription,
+} from '../../projections/match/draft-subscriptions.ts';
 import {
   allRoutes,
   configOf,
@@ -138,17 +141,20 @@ function* consequencesOf(
 
 /**
  * Says which firing alerts lose their notifications without a subscription, and whether its policy loses all alerts.
- * For an edit, `edited` is the route that takes the place of the subscription's route.
+ * For an edit, `draft` takes the place of the subscription.
  */
 export function* lossesWithoutSubscription(
   at: StateAtTime,
   name: string,
-  edited?: RouteNode,
+  draft: DraftSubscription = { name, route: undefined },
 ): Steps<readonly string[]> {
   const { now, state } = at;
-  const routing = routingOf(configOf(state).command.config);
+  const { config } = configOf(state).command;
+  const routing = routingOf(config);
   const own = routing.subscriptions.nodes.find(({ route }) => route.subscription === name);
   if (own === undefined) return [];
+  const after = routingWithDrafts(config, [draft]);
+  const [edited] = after.drafts;
   const { escalation, receiver } = own.route;
   const finder = new ReachFinder(at);
   if (edited !== undefined && finder.deadEndOf(own) !== null) return [];
@@ -165,10 +171,7 @@ export function* lossesWithoutSubscription(
     yield;
     const routes = isFiring(alert, now) ? routesOfAlert(routing, alert) : [];
     if (!routes.includes(own)) continue;
-    const remaining = routes.filter((node) => node !== own);
-    if (edited !== undefined && matchesAll(edited.route.matchers, alert.labels))
-      remaining.push(edited);
-    const loss = lossOf(remaining);
+    const loss = lossOf(routesOfAlert(after, alert));
     if (loss === null) continue;
     const lost = byLoss.get(loss) ?? { count: 0, names: new Set<string>() };
     lost.count++;

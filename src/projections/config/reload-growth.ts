@@ -8,7 +8,7 @@
 
 import type { Check, Config, Route } from '../../commands/config/config.ts';
 import type { DefinitionChange } from '../../commands/config/definitions.ts';
-import { changedLists, withLists } from '../definitions/lists.ts';
+import { changedLists, fileConfigOf, withLists } from '../definitions/lists.ts';
 import { forCandidates } from '../series/matching-series.ts';
 import { listChanges } from '../store/list-changes.ts';
 import type { ChangedBy } from '../conditions/compiled-checks.ts';
@@ -21,15 +21,14 @@ import { GlobIndex } from '../match/glob-index.ts';
 import type { Glob } from '../match/glob.ts';
 import { IdSet } from '../store/id-set.ts';
 import { isGrouped } from '../alerts/regroup.ts';
-import { routeOfSubscription } from '../../commands/config/route-inheritance.ts';
-import { matchesAll } from '../match/matching.ts';
-import { nodeOf, type RouteNode } from '../match/route-nodes.ts';
+import { draftsIn, routingWithDrafts } from '../match/draft-subscriptions.ts';
 import {
   configOf,
   groupOf,
   integrationsOf,
   routesOfAlert,
   routingInSteps,
+  type Routing,
 } from '../match/routing.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import { seriesTotal } from '../series/series-ids.ts';
@@ -64,8 +63,12 @@ type GroupGrowth = Pick<Growth, 'groups' | 'bytes' | 'foldBytes'>;
 /** Estimates the growth that applying `config` to the state would cause. */
 export function* growthBy(config: Config, state: State): Steps<Growth> {
   const applied = state.config?.command.config ?? config;
-  const isRoutedAlike = yield* groupsAlike(applied.route, config.route);
-  const groups = isRoutedAlike ? sameGroups(state) : yield* groupsBy(config, [], state);
+  const isRoutedAlike =
+    otherwiseNamesIn(fileConfigOf(applied)) === otherwiseNamesIn(fileConfigOf(config)) &&
+    (yield* groupsAlike(applied.route, config.route));
+  const groups = isRoutedAlike
+    ? sameGroups(state)
+    : yield* groupsBy(yield* routingInSteps(config), state);
   return yield* growthWith(groups, applied.checks, config.checks, config, state, 'reload');
 }
 
@@ -77,9 +80,11 @@ export function* growthByDefine(changes: readonly DefinitionChange[], state: Sta
   const applied = configOf(state).command.config;
   const config = withLists(applied, changedLists(applied, changes));
   const { added, removed } = listChanges(applied.checks, config.checks);
-  const subscriptions = changes.filter(({ kind }) => kind === 'subscriptions');
+  const drafts = draftsIn(changes);
   const groups =
-    subscriptions.length === 0 ? sameGroups(state) : yield* groupsBy(applied, subscriptions, state);
+    drafts.length === 0
+      ? sameGroups(state)
+      : yield* groupsBy(routingWithDrafts(applied, drafts), state);
   return yield* growthWith(groups, removed, added, config, state, 'definition');
 }
 
@@ -175,27 +180,20 @@ function groupingOf(route: Route): string {
   ]);
 }
 
-/** Counts the groups that the present alerts would have under `config`, after the changes of `subscriptions`. */
-function* groupsBy(
-  config: Config,
-  subscriptions: readonly DefinitionChange[],
-  state: State,
-): Steps<GroupGrowth> {
-  const routing = yield* routingInSteps(config);
-  const changed = new Set<string | undefined>(subscriptions.map(({ name }) => name));
-  const drafts: RouteNode[] = [];
-  for (const { definition, name } of subscriptions) {
-    for (const route of definition?.routes ?? [])
-      yield* nodeOf(routeOfSubscription(config.route, name, route), routing.root, drafts);
-  }
+function otherwiseNamesIn({ subscriptions = [] }: Config): string {
+  return JSON.stringify(
+    subscriptions.flatMap(({ isOtherwise, name }) => (isOtherwise ? name : [])),
+  );
+}
+
+/** Counts the groups that the present alerts would have with `routing`. */
+function* groupsBy(routing: Routing, state: State): Steps<GroupGrowth> {
   const counted = new IdSet();
   let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];
   for (const [, alert] of entries(state.alerts)) {
     yield;
     if (!isGrouped(alert)) continue;
-    const nodes = routesOfAlert(routing, alert)
-      .filter(({ route }) => !changed.has(route.subscription))
-      .concat(drafts.filter(({ route }) => matchesAll(route.matchers, alert.labels)));
+    const nodes = routesOfAlert(routing, alert);
     moreMembers += nodes.length - alert.groups.length;
     for (const node of nodes) {
       const { key, text } = groupOf(node, alert.labels);

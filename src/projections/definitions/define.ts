@@ -41,7 +41,7 @@ import {
 } from '../match/own-routes.ts';
 import { usesOf } from './references.ts';
 import { refusalOfDefine } from './refusals.ts';
-import { reroute, type Rerouted } from './reroute.ts';
+import { reroute, routesWithChangedYields, type Rerouted } from './reroute.ts';
 import { definitionsOf } from './claims.ts';
 
 /**
@@ -94,8 +94,12 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   );
   const pairing = canRename ? yield* followRenames(tx, last.command.config) : NOTHING_CHANGED;
   if (canRename) yield* forgetFailures(tx, last.command.config, config, pairing);
-  if (rerouted.names.size + rerouted.intakes.size + rerouted.subscribed.length > 0)
-    yield* reroute(tx, rerouted);
+  const canChangeYields = canRename || namesOf('subscriptions').size > 0;
+  const subscribed = rerouted.subscribed.concat(
+    canChangeYields ? yield* routesWithChangedYields(last.command.config, config) : [],
+  );
+  if (rerouted.names.size + rerouted.intakes.size + subscribed.length > 0)
+    yield* reroute(tx, { ...rerouted, subscribed });
   yield* reloadHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   if (namesOf('monitors').size > 0) yield* reloadPolls(tx);
   // The other kinds cannot change a shift or a shift notice.

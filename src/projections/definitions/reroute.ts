@@ -1,17 +1,26 @@
 /**
  * Moves firing alerts to their new groups after the API has changed the routes of their check, heartbeat or
- * intake, or a subscription.
+ * intake, a subscription, or a policy on which it depends whether a subscription with `otherwise` yields.
  *
  * Other alerts do not move. A group that remains keeps its timers, unless its route now has a shorter wait. A resolved
  * alert stays in the group that owes its resolution, until it fires again.
  */
 
-import type { Route } from '../../commands/config/config.ts';
+import type { Config, Route } from '../../commands/config/config.ts';
 import { INTAKE_LABEL } from '../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../commands/labels.ts';
 import { joinGroup, removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { matchesAll } from '../match/matching.ts';
-import { configOf, groupOf, routeOfGroup, routesOfAlert, routingOf } from '../match/routing.ts';
+import {
+  configOf,
+  groupOf,
+  routeAt,
+  routeOfGroup,
+  routesOfAlert,
+  routingInSteps,
+  routingOf,
+} from '../match/routing.ts';
+import { PREPARED_PER_YIELD } from '../match/route-nodes.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { awaitedOf, countAwaited, withOwedResolutions } from '../on-call/departed.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
@@ -34,6 +43,28 @@ export interface Rerouted {
   readonly intakes: ReadonlySet<string>;
   /** The routes of the changed subscriptions, from before and from after the change. */
   readonly subscribed: readonly Route[];
+}
+
+/**
+ * Returns the routes of the subscriptions that now yield to other subscriptions than before, or to which other
+ * subscriptions now yield. The cause can be the key `otherwise`, a time interval, or the urgency or the steps of a policy.
+ */
+export function* routesWithChangedYields(before: Config, after: Config): Steps<readonly Route[]> {
+  const isUsedIn = ({ subscriptions = [] }: Config): boolean =>
+    subscriptions.some(({ isOtherwise }) => isOtherwise === true);
+  if (!isUsedIn(before) && !isUsedIn(after)) return [];
+  const [old, now] = [yield* routingInSteps(before), yield* routingInSteps(after)];
+  const changed: Route[] = [];
+  for (const [i, node] of now.subscriptions.nodes.entries()) {
+    if (i % PREPARED_PER_YIELD === 0) yield;
+    // A subscription without a former route is new, and the caller routes its alerts again anyway.
+    const former = routeAt(old, node.index) ?? node;
+    const isSame =
+      old.yielding.yieldsFrom(former) === now.yielding.yieldsFrom(node) &&
+      old.yielding.takesUpTo(former) === now.yielding.takesUpTo(node);
+    if (!isSame) changed.push(node.route);
+  }
+  return changed;
 }
 
 export function* reroute(tx: Transaction, { intakes, names, subscribed }: Rerouted): Steps<void> {

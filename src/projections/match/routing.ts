@@ -24,6 +24,7 @@ import { matchesAll } from './matching.ts';
 import { PAGE_ROUTE, PageRoutes } from './page-routes.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
 import { collectSubscribed, subscriptionsOf, type Subscriptions } from './subscriptions.ts';
+import { Yielding } from './yielding.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
 import { runToCompletion, type Steps } from '../store/steps.ts';
 import type { MergedConfig, OwnRoutes } from '../tables/config.ts';
@@ -46,6 +47,7 @@ export interface Routing extends Tree {
   readonly defined: DefinedNodes;
   readonly pages: PageRoutes;
   readonly subscriptions: Subscriptions;
+  readonly yielding: Yielding;
   readonly receivers: ReadonlyMap<string, Receiver>;
   readonly intakes: ReadonlyMap<string, Intake>;
 }
@@ -126,6 +128,7 @@ export function* routingInSteps(config: MergedConfig): Steps<Routing> {
     receivers,
     intakes: intakesIn(config),
     subscriptions,
+    yielding: new Yielding(config, receivers),
     pages: new PageRoutes(config, tree.root),
   };
   routings.set(config, routing);
@@ -176,7 +179,7 @@ export function routesOf(
   const ofFile = intake === undefined ? 'checks' : 'intakes';
   collect(routing, routing.root, labels, isExternal || own !== undefined ? 'none' : ofFile, found);
   if (before > 0 && found.at(-1) === routing.root) found.pop();
-  if (!isEndedByOwnRoute(found.at(-1))) collectSubscribed(routing.subscriptions, labels, found);
+  if (!isEndedByOwnRoute(found.at(-1))) collectSubscribed(routing, labels, found);
   return found;
 }
 

@@ -1,6 +1,8 @@
 /**
- * Finds the subscriptions that an alert matches. The subscriptions of the file and of the API are searched together, and
- * have no influence on each other or on the routing tree.
+ * Finds the subscriptions that take an alert. The subscriptions of the file and of the API are searched together, and
+ * have no influence on the routing tree.
+ *
+ * A subscription takes every alert that it matches, unless it has `otherwise`: see `yielding.ts`.
  */
 
 import { definitionKey } from '../../commands/config/definitions.ts';
@@ -11,11 +13,18 @@ import { INDEXED_MIN, indexOf, type ChildIndex } from './child-index.ts';
 import { nodesOfOwner, type DefinedNodes } from './defined-nodes.ts';
 import { matchesAll } from './matching.ts';
 import type { RouteNode } from './route-nodes.ts';
+import type { Yielding } from './yielding.ts';
 
 export interface Subscriptions {
   /** The route of each subscription. The subscriptions of the file come first. */
   readonly nodes: readonly RouteNode[];
   readonly candidates: ChildIndex;
+}
+
+/** The part of a routing that decides which subscriptions take an alert. */
+interface Subscribed {
+  readonly subscriptions: Subscriptions;
+  readonly yielding: Yielding;
 }
 
 /** The latest result for each root route. Most changes of definitions leave the subscriptions as they are. */
@@ -38,12 +47,42 @@ export function* subscriptionsOf(
   return { nodes, candidates };
 }
 
-/** Adds the route of each subscription that matches these labels to `found`. */
+/** Adds the route of each subscription that takes an alert with these labels to `found`. */
 export function collectSubscribed(
-  { candidates }: Subscriptions,
+  { subscriptions, yielding }: Subscribed,
   labels: Labels,
   found: RouteNode[],
 ): void {
-  for (const node of candidates(labels))
-    if (matchesAll(node.route.matchers, labels)) found.push(node);
+  const first = found.length;
+  let takenUpTo = -1;
+  for (const node of subscriptions.candidates(labels)) {
+    if (!matchesAll(node.route.matchers, labels)) continue;
+    found.push(node);
+    if (yielding.isInUse) takenUpTo = Math.max(takenUpTo, yielding.takesUpTo(node));
+  }
+  if (takenUpTo < 0 || found.length === first + 1) return;
+  for (const node of found.splice(first))
+    if (yielding.yieldsFrom(node) > takenUpTo) found.push(node);
+}
+
+/** A subscription with `otherwise` that matches an alert, and the subscription that takes the alert in its place. */
+export interface Yield {
+  readonly from: RouteNode;
+  readonly to: RouteNode;
+}
+
+/** Returns the subscriptions that yield an alert. `routes` are the routes that the alert takes. */
+export function yieldsOf(
+  { subscriptions, yielding }: Subscribed,
+  labels: Labels,
+  routes: readonly RouteNode[],
+): readonly Yield[] {
+  if (!yielding.isInUse) return [];
+  const to = routes
+    .filter(({ route }) => route.subscription !== undefined)
+    .toSorted((a, b) => yielding.takesUpTo(b) - yielding.takesUpTo(a))[0];
+  if (to === undefined) return [];
+  return [...subscriptions.candidates(labels)]
+    .filter((from) => yielding.yieldsTo(from, to) && matchesAll(from.route.matchers, labels))
+    .map((from) => ({ from, to }));
 }

@@ -103,3 +103,38 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
     expect(bytes).not.toMatch(/production|bystanders|wakeup|gossip/);
   }
 }, 120_000);
+
+it('explain says why a catch-all has not paged, and a redacted export keeps the yield', async () => {
+  const [folder, first, second] = [
+    await scratch(),
+    await Receiver.listen(),
+    await Receiver.listen(),
+  ];
+  const config = await configFile(
+    folder,
+    `route: {receiver: nobody, group_by: [alertname], group_wait: 0s}
+receivers: [{name: nobody}]
+people:
+  - {name: ana, webhook_configs: [{url: '${first.url}'}]}
+  - {name: gita, webhook_configs: [{url: '${second.url}'}]}
+escalations: [{name: ops, steps: [{notify: [ana]}]}, {name: pay, steps: [{notify: [gita]}]}]
+subscriptions:
+  - {name: rest, matchers: ['severity="critical"'], escalation: ops, otherwise: true}
+  - {name: payments, matchers: ['team="payments"'], escalation: pay}
+`,
+  );
+  const dataDir = path.join(folder, 'data');
+  const daemon = await start({ config, dataDir });
+  const labels = { alertname: 'Refunds', severity: 'critical', team: 'payments' };
+  await daemon.post('/api/v2/alerts', [{ labels }]);
+  await until(() => second.notifications.length === 1);
+  await daemon.kill('SIGTERM');
+
+  expect(first.notifications).toEqual([]);
+  expect((await inProcess('explain', dataDir, 'Refunds', '--why-not', 'ana')).stdout).toContain(
+    'the subscription rest has "otherwise", and leaves this alert to the subscription payments',
+  );
+  const exported = path.join(folder, 'export');
+  await inProcess('export', dataDir, '--out', exported, '--redact');
+  expect((await inProcess('replay', exported)).stdout.match(/notify .*person-\d/g)).toHaveLength(1);
+}, 60_000);

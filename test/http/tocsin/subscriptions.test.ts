@@ -255,3 +255,87 @@ describe('a subscription of the file', () => {
     ).toEqual([]);
   });
 });
+
+describe('otherwise', () => {
+  const TEAMS = `
+route: {receiver: nobody}
+receivers: [{name: nobody}]
+people:
+  - {name: fay, webhook_configs: [{url: 'http://127.0.0.1:1/fay'}]}
+  - {name: gus, webhook_configs: [{url: 'http://127.0.0.1:1/gus'}]}
+time_intervals: [{name: days, time_intervals: [{times: [{start_time: '08:00', end_time: '20:00'}]}]}]
+schedules:
+  - {name: day, rotations: [{people: [gus], start: 2020-01-06T00:00, shift: 1w, active_time_intervals: [days]}]}
+  - {name: night, rotations: [{people: [gus], start: 2020-01-06T00:00, shift: 1w, mute_time_intervals: [days]}]}
+escalations:
+  - {name: urgent, steps: [{notify: [fay]}]}
+  - {name: by-day, steps: [{notify: [day]}]}
+  - {name: always, steps: [{notify: [day], wait: 5m}, {notify: [night]}]}
+`;
+  const OWN = 'definitions/subscriptions/payments';
+  const PAYMENTS = { matchers: ['team="payments"'], escalation: 'always' };
+  const YIELDS = expect.stringMatching(/"production" has "otherwise".*team="payments"/);
+
+  async function openWithCatchAll() {
+    const api = await open(REDUCERS_MAX, TEAMS);
+    await api.put(PATH, { ...CRITICAL, otherwise: true });
+    const labels = { alertname: 'Down', severity: 'critical', team: 'payments' };
+    await api.post('/api/v2/alerts', [{ labels }]);
+    return api;
+  }
+
+  test('is refused until the upgrade is finalized, and the form omits it', async () => {
+    const { get, put } = await open(10);
+    const answer = await put(PATH, { ...CRITICAL, otherwise: true });
+    expect(outcome(answer)).toEqual(refusal(409, 'otherwise of a subscription'));
+    expect(JSON.stringify((await get('forms/subscriptions')).json())).not.toContain('"otherwise"');
+  });
+
+  test('saving a subscription that takes alerts from a catch-all warns of that', async () => {
+    const { put } = await openWithCatchAll();
+    const { warnings } = (await put(OWN, PAYMENTS)).json() as { warnings: string[] };
+    expect(warnings).toEqual([YIELDS]);
+  });
+
+  test('the warning names a time with nobody on call', async () => {
+    const { put } = await openWithCatchAll();
+    expect((await put(OWN, { ...PAYMENTS, escalation: 'by-day' })).json()).toMatchObject({
+      warnings: [YIELDS, expect.stringContaining('nobody is on call in the policy "by-day" at ')],
+    });
+  });
+
+  test('the routing and the previews show the yield', async () => {
+    const { get, post, put } = await openWithCatchAll();
+    const preview = async (subscription: object) =>
+      (await post('subscription-preview', { subscription, onlyFiring: true })).json();
+    expect(await preview(PAYMENTS)).toMatchObject({
+      matching: 1,
+      alsoPaged: [],
+      warnings: [YIELDS],
+    });
+    await put(OWN, PAYMENTS);
+    expect(await preview({ ...CRITICAL, name: 'production', otherwise: true })).toMatchObject({
+      matching: 0,
+      yielded: 1,
+      ownRouted: [],
+      alsoPaged: [],
+    });
+    expect(await preview({ ...CRITICAL, name: 'production' })).toMatchObject({
+      matching: 1,
+      alsoPaged: [{ policy: 'always' }],
+    });
+    const match = await get('routing/match?label=severity=critical&label=team=payments');
+    expect(match.json()).toMatchObject([
+      {},
+      { subscription: 'payments', yieldedBy: ['production'] },
+    ]);
+  });
+
+  test('deleting the subscription does not say that its alerts will reach nobody', async () => {
+    const { put, remove } = await openWithCatchAll();
+    await put(OWN, PAYMENTS);
+    expect((await remove(OWN)).json()).toMatchObject({
+      warnings: [expect.stringContaining('will no longer escalate by'), expect.anything()],
+    });
+  });
+});

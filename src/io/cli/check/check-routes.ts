@@ -14,6 +14,7 @@ import {
   routesOf,
   routingOf,
   type RouteNode,
+  type Routing,
 } from '../../../projections/match/routing.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { readConfigFile } from '../../config/files/file.ts';
@@ -94,7 +95,9 @@ async function checkRoutes(
   if (labels.length === 0 && expect === undefined) {
     await stdout.lines(
       output === 'table' || output === 'wide'
-        ? [routing.root, ...routing.subscriptions.nodes].flatMap((top) => [...treeLines(top, 0)])
+        ? [routing.root, ...routing.subscriptions.nodes].flatMap((top) => [
+            ...treeLines(routing, top, 0),
+          ])
         : listLines('routes', ROUTE_COLUMNS, routing.nodes.map(rowOf), output),
     );
     return EXIT.ok;
@@ -160,16 +163,17 @@ function takenColumns(taken: readonly TakenRoute[]): readonly Column<TakenRoute>
   ];
 }
 
-function* treeLines(node: RouteNode, depth: number): Generator<string> {
+function* treeLines(routing: Routing, node: RouteNode, depth: number): Generator<string> {
   const { groupInterval, groupWait, matchers, receiver, repeatInterval } = rowOf(node);
   const when = matchers.length === 0 ? (depth === 0 ? 'default' : 'all') : matchers.join(' ');
-  const further = node.route.continue ? ', continue' : '';
+  const otherwise = routing.yielding.isOtherwise(node) ? ', otherwise' : '';
+  const further = node.route.continue ? ', continue' : otherwise;
   const times = `wait ${groupWait}, interval ${groupInterval}, repeat ${repeatInterval}${further}`;
   const { escalation, subscription } = node.route;
   const lead = subscription === undefined ? '  '.repeat(depth) : `subscription ${subscription}: `;
   const policy = escalation === undefined ? '' : `, escalation ${escalation}`;
   yield `${lead}${when} → ${receiver}${policy} (${times})`;
-  for (const child of node.children) yield* treeLines(child, depth + 1);
+  for (const child of node.children) yield* treeLines(routing, child, depth + 1);
 }
 
 type ReceiverCount = ListRow<'receivers'>;

@@ -48,7 +48,11 @@ import { readEscalations, readSchedules } from '../sections/on-call.ts';
 import { readReceivers } from '../sections/receivers.ts';
 import { readWrittenRoutes } from '../sections/routes.ts';
 import { missingPeriodsOf } from '../sections/state-limits.ts';
-import { readSubscriptions, type WrittenSubscription } from '../sections/subscriptions.ts';
+import {
+  readSubscriptions,
+  subscriptionModelOf,
+  type WrittenSubscription,
+} from '../sections/subscriptions.ts';
 import { warnOfAnnouncements } from '../warnings/announcements.ts';
 import { warnOfSubscriptions } from '../warnings/subscriptions.ts';
 import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
@@ -287,7 +291,7 @@ const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model
     const [subscription] = subscriptions;
     if (subscription === undefined || reader.problems.length > 0) return {};
     warnOfSubscriptions(reader, context.applied.config, subscriptions);
-    return { subscriptions: { name: subscription.name } };
+    return { subscriptions: subscriptionModelOf(subscription) };
   },
   teams: ({ names, reader }) => {
     const [teams] = readTeams(reader, names).teams ?? [];

@@ -288,6 +288,10 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         title: 'Notify this receiver',
         help: "For example, the team's chat. Choose a policy, a receiver, or both.",
       },
+      otherwise: {
+        title: 'Only if no other subscription pages for the alert',
+        help: 'This makes the subscription a catch-all. It leaves an alert to a subscription that has no time intervals, and whose policy is at least as urgent and names a person or a schedule.',
+      },
       name: { title: 'Name', placeholder: 'e.g. production' },
       team: TEAM,
       group_by: {

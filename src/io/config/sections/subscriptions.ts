@@ -4,8 +4,11 @@ import { SUBSCRIPTIONS_MAX } from '../../../commands/config/kinds.ts';
 import type { Config, Route } from '../../../commands/config/config.ts';
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import { routeOfSubscription } from '../../../commands/config/route-inheritance.ts';
-import { SUBSCRIPTION_NAME_MAX } from '../../../commands/config/subscriptions.ts';
-import { fields, name } from '../../schema/fields.ts';
+import {
+  SUBSCRIPTION_NAME_MAX,
+  type Subscription,
+} from '../../../commands/config/subscriptions.ts';
+import { fields, flag, name } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
@@ -19,11 +22,11 @@ export function subscriptionFields(labels: LabelFields) {
     team: teamKey,
     matchers: labels.matchers,
     ...settingFields(labels),
+    otherwise: flag.optional(),
   });
 }
 
-export interface WrittenSubscription {
-  readonly name: string;
+export interface WrittenSubscription extends Subscription {
   readonly route: WrittenRoute;
   readonly path: Path;
 }
@@ -52,8 +55,14 @@ export function readSubscriptions(reader: Reader, names: Names): readonly Writte
       const hint = 'name a policy under escalation, a receiver under receiver, or both';
       reader.problem([...path, 'escalation'], 'the subscription notifies nobody', hint);
     }
-    return [{ name: given.name, route: writtenRouteOf(given, []), path }];
+    const model = { name: given.name, ...(given.otherwise === true && { isOtherwise: true }) };
+    return [{ ...model, route: writtenRouteOf(given, []), path }];
   });
+}
+
+export function subscriptionModelOf(written: WrittenSubscription): Subscription {
+  const { path: _path, route: _route, ...model } = written;
+  return model;
 }
 
 /** Returns the configuration with the subscriptions added. Their routes go last, so no other route changes its position. */
@@ -64,6 +73,6 @@ export function withSubscriptions(config: Config, all: readonly WrittenSubscript
   return {
     ...config,
     route: { ...root, routes: [...root.routes, ...routes] },
-    subscriptions: all.map((each) => ({ name: each.name })),
+    subscriptions: all.map(subscriptionModelOf),
   };
 }

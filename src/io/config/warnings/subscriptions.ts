@@ -9,6 +9,7 @@
 import type { Config, Route } from '../../../commands/config/config.ts';
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
+import { routingWithDrafts } from '../../../projections/match/draft-subscriptions.ts';
 import { exampleAlert, matchersTo } from '../../../projections/match/example-alerts.ts';
 import { sourceOfRoute } from '../../../projections/match/own-routes.ts';
 import {
@@ -53,7 +54,9 @@ export function warnOfSubscriptions(
       const labels = exampleAlert([...route.matchers, ...matchersTo(node)]);
       if (labels === null) continue;
       work += nodes.length;
-      if (!routesOf(routing, labels, null).includes(node)) continue;
+      const saved = routingWithDrafts(config, [subscription]);
+      const taken = routesOf(saved, labels, null);
+      if (![node, ...saved.drafts].every((each) => taken.includes(each))) continue;
       const alert = labels.length === 0 ? 'an alert' : `an alert such as ${labelsText(labels)}`;
       const what =
         key === 'escalation'

@@ -43,6 +43,7 @@ import { checkTemplateFiles, type ReceiverText } from '../../config/sections/tem
 import { runInTurns } from '../../lib/turns.ts';
 import type { Principal } from '../../ports/principal.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
+import { yieldWarnings } from '../../config/warnings/yielding.ts';
 import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import type {
@@ -256,7 +257,11 @@ export class DefinitionChanges implements Definitions {
       ...(global && { global }),
     };
     const read = await runInTurns(clock, readChanges(state, wanted, context));
-    if (!read.ok || read.texts.length === 0) return read;
+    if (!read.ok) return read;
+    if (read.texts.length === 0) {
+      const yields = await yieldWarnings(applied.config, read.changes, clock.now());
+      return { ...read, warnings: [...read.warnings, ...yields] };
+    }
     const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);
     if (found.problems.length > 0) {
       const { message } = refusedDefinition('receivers', found.problems);

@@ -5,7 +5,7 @@ import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.t
 import { labelsFrom } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
-import { routingOf } from '../../../projections/match/routing.ts';
+import { routingWithDrafts } from '../../../projections/match/draft-subscriptions.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { subscriptionDraftSchema, type SubscriptionPreview } from '../../api/routing.ts';
 import {
@@ -79,9 +79,11 @@ export async function postSubscriptionPreview(
   const past = timeline?.ok ? await work.steps(firingsIn(timeline.lines)) : [];
   const { at: now, offsetMs } = node.time();
   const present = { state, now, localTimeIn: localTimeOf(modules) };
+  // The draft takes the place of the saved subscription, also if the file owns that subscription.
+  const subscription = { ...draft.model.subscriptions, name: own === '' ? name : own, route };
   return c.json({
-    ...(await work.steps(previewSubscription(present, { name, route }, past, offsetMs))),
-    ...(await work.steps(overlapsOf(routingOf(config), own, route))),
+    ...(await work.steps(previewSubscription(present, subscription, past, offsetMs))),
+    ...(await work.steps(overlapsOf(routingWithDrafts(config, [subscription]), route))),
     warnings: hasRecipient && !isOfFile ? [...draft.warnings] : [],
     unknown: timeline === null ? [] : unknownIn(timeline),
   } satisfies SubscriptionPreview);

@@ -14,6 +14,7 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../projections/match/routing.ts';
+import { yieldsOf } from '../../../projections/match/subscriptions.ts';
 import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { targetsOf } from '../../../projections/on-call/step-targets.ts';
@@ -37,9 +38,10 @@ export function* listRouting(at: StateAtTime): Steps<RoutingAnswer> {
   const { config } = configOf(at.state).command;
   const routes: ListedRoute[] = [];
   let count = 0;
-  for (const node of nodesInOrder(yield* routingInSteps(config))) {
+  const routing = yield* routingInSteps(config);
+  for (const node of nodesInOrder(routing)) {
     yield;
-    if (count++ < ROUTES_LISTED_MAX) routes.push(listedRoute(node));
+    if (count++ < ROUTES_LISTED_MAX) routes.push(listedRoute(routing, node));
   }
   return {
     count,
@@ -58,10 +60,16 @@ export function* takenRoutes(at: StateAtTime, labels: Labels): Steps<readonly Ta
   const suppressions = yield* Suppressions.at(at);
   yield* suppressions.lookInto(labels);
   const taken: TakenRoute[] = [];
-  for (const node of routesOf(routing, labels)) {
+  const nodes = routesOf(routing, labels);
+  const yields = yieldsOf(routing, labels, nodes);
+  for (const node of nodes) {
     yield;
+    const yieldedBy = yields.flatMap(({ from, to }) =>
+      to === node ? (from.route.subscription ?? []) : [],
+    );
     taken.push({
-      ...listedRoute(node),
+      ...listedRoute(routing, node),
+      ...(yieldedBy.length > 0 && { yieldedBy }),
       group: labelsObject(groupOf(node, labels).labels),
       mutedBy: suppressions.inRoute(fingerprint(labels), labels, node.index),
     });
@@ -88,7 +96,7 @@ function isOfIntake({ parent, route }: RouteNode): boolean {
   return route.intake !== undefined || (parent !== null && isOfIntake(parent));
 }
 
-function listedRoute(node: RouteNode): ListedRoute {
+function listedRoute({ yielding }: Routing, node: RouteNode): ListedRoute {
   const { route } = node;
   return {
     id: node.index,
@@ -96,6 +104,7 @@ function listedRoute(node: RouteNode): ListedRoute {
     ownRouteOf: sourceOfRoute(node) ?? null,
     ...(isOfIntake(node) && { isOfIntake: true as const }),
     ...(route.subscription !== undefined && { subscription: route.subscription }),
+    ...(yielding.isOtherwise(node) && { otherwise: true as const }),
     matchers: route.matchers.map(({ name, op, value }) => ({ name, operator: op, value })),
     continue: route.continue,
     receiver: route.receiver,

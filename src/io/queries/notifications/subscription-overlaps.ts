@@ -6,14 +6,10 @@
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
 import type { Labels } from '../../../commands/labels.ts';
 import { matcherText, type Matcher } from '../../../commands/matchers.ts';
+import type { DraftRouting } from '../../../projections/match/draft-subscriptions.ts';
 import { exampleAlert, matchersTo } from '../../../projections/match/example-alerts.ts';
 import { sourceOfRoute } from '../../../projections/match/own-routes.ts';
-import {
-  integrationsOf,
-  routesOf,
-  type RouteNode,
-  type Routing,
-} from '../../../projections/match/routing.ts';
+import { integrationsOf, routesOf, type RouteNode } from '../../../projections/match/routing.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import type { SubscriptionPreview } from '../../api/routing.ts';
@@ -28,8 +24,9 @@ const IS_CRITICAL: Matcher = { name: 'severity', op: '=', value: 'critical' };
 
 type Overlaps = Pick<SubscriptionPreview, 'alsoPaged' | 'dropped'>;
 
-/** `name` is the name of the subscription, whose saved version is no overlap. */
-export function* overlapsOf(routing: Routing, name: string, draft: WrittenRoute): Steps<Overlaps> {
+/** `routing` has the subscription as its only draft. */
+export function* overlapsOf(routing: DraftRouting, draft: WrittenRoute): Steps<Overlaps> {
+  const name = routing.drafts[0]?.route.subscription;
   const nodes = [...new Set([...routing.nodes, ...routing.subscriptions.nodes])].filter(
     (node) => node.route.subscription !== name && sourceOfRoute(node) === undefined,
   );
@@ -41,7 +38,7 @@ export function* overlapsOf(routing: Routing, name: string, draft: WrittenRoute)
 
 /** Returns the other policies that `nodes` page for alerts of the subscription, each with one example. */
 function* otherPolicies(
-  routing: Routing,
+  routing: DraftRouting,
   nodes: readonly RouteNode[],
   draft: WrittenRoute,
 ): Steps<Overlaps['alsoPaged']> {
@@ -63,7 +60,7 @@ function* otherPolicies(
 
 /** Returns the routes among `nodes` that drop alerts of the subscription on purpose. */
 function* droppingRoutes(
-  routing: Routing,
+  routing: DraftRouting,
   nodes: readonly RouteNode[],
   draft: WrittenRoute,
 ): Steps<Overlaps['dropped']> {
@@ -88,7 +85,7 @@ function* droppingRoutes(
 }
 
 /** Whether `node` drops an example of the subscription's alerts on purpose. */
-function dropsAlertsOf(routing: Routing, node: RouteNode, draft: WrittenRoute): boolean {
+function dropsAlertsOf(routing: DraftRouting, node: RouteNode, draft: WrittenRoute): boolean {
   const isSilent = ({ route }: RouteNode): boolean =>
     route.escalation === undefined && integrationsOf(routing, route.receiver).length === 0;
   const shared = isSilent(node) ? sharedAlert(routing, node, draft) : null;
@@ -102,14 +99,15 @@ function dropsAlertsOf(routing: Routing, node: RouteNode, draft: WrittenRoute): 
 
 /** Makes up an alert that both the subscription and `node` take, with all its routes. Returns null if none is found. */
 function sharedAlert(
-  routing: Routing,
+  routing: DraftRouting,
   node: RouteNode,
   draft: WrittenRoute,
 ): { readonly labels: Labels; readonly routes: readonly RouteNode[] } | null {
   const labels = exampleAlert([...draft.matchers, ...matchersTo(node)]);
   if (labels === null) return null;
   const routes = routesOf(routing, labels, null);
-  return routes.includes(node) ? { labels, routes } : null;
+  const isShared = [node, ...routing.drafts].every((each) => routes.includes(each));
+  return isShared ? { labels, routes } : null;
 }
 
 /**

@@ -6,12 +6,15 @@
  */
 
 import type { WrittenRoute } from '../../../commands/config/definitions.ts';
-import { routeOfSubscription } from '../../../commands/config/route-inheritance.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
-import { nodeOf } from '../../../projections/match/route-nodes.ts';
-import { configOf, routesOf, routingInSteps } from '../../../projections/match/routing.ts';
+import {
+  routingWithDrafts,
+  type DraftSubscription,
+} from '../../../projections/match/draft-subscriptions.ts';
+import { yieldsOf } from '../../../projections/match/subscriptions.ts';
+import { configOf, routesOf, type RouteNode } from '../../../projections/match/routing.ts';
 import { policyOf } from '../../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { stepAfter } from '../../../projections/on-call/step-targets.ts';
@@ -45,8 +48,7 @@ export interface Firing {
   readonly origin: Alert['origin'] | undefined;
 }
 
-export interface Draft {
-  readonly name: string;
+export interface Draft extends DraftSubscription {
   readonly route: WrittenRoute;
 }
 
@@ -55,14 +57,15 @@ type Outcome = Omit<SubscriptionPreview, 'alsoPaged' | 'dropped' | 'unknown' | '
 /** `past` has the firings of the last day. `offsetMs` is how far the wall clock is ahead of log time. */
 export function* previewSubscription(
   { localTimeIn, now, state }: StateAtTime,
-  { name, route }: Draft,
+  draft: Draft,
   past: readonly Firing[],
   offsetMs: number,
 ): Steps<Outcome> {
   const { config } = configOf(state).command;
-  const applied = yield* routingInSteps(config);
-  const node = yield* nodeOf(routeOfSubscription(config.route, name, route), applied.root, []);
-  const routing = { ...applied, subscriptions: { nodes: [node], candidates: () => [node] } };
+  const { name, route } = draft;
+  const routing = routingWithDrafts(config, [draft]);
+  const [node] = routing.drafts as readonly [RouteNode];
+  const yielded = new Set<string>();
   const policy = policyOf(config, route.escalation);
   const onCall = new OnCallNow(state, now, localTimeIn);
   const effectAt = (at: number): Pick<Outcome['alerts'][number], 'isMuted' | 'paged'> => {
@@ -81,7 +84,10 @@ export function* previewSubscription(
     if (!matchesAll(route.matchers, labels)) continue;
     const alertname = labelValue(labels, 'alertname');
     const owner = isOfIntake(labels) ? labelValue(labels, INTAKE_LABEL) : alertname;
-    if (!routesOf(routing, labels, origin).includes(node)) ownRouted.add(owner);
+    const taken = routesOf(routing, labels, origin);
+    if (yieldsOf(routing, labels, taken).some(({ from }) => from === node))
+      yielded.add(fingerprint);
+    else if (!taken.includes(node)) ownRouted.add(owner);
     else if (at >= (latest.get(fingerprint)?.at ?? 0)) latest.set(fingerprint, firing);
     if (latest.has(fingerprint) && isMereSignal(labels)) signals.add(alertname);
   }
@@ -98,10 +104,11 @@ export function* previewSubscription(
   return {
     matching: latest.size,
     firing: [...present.keys()].filter((each) => latest.has(each)).length,
+    ...(yielded.size > 0 && { yielded: yielded.size }),
     alerts,
     paged: mostFirst(paged).map(([each, count]) => ({ name: each, alerts: count })),
     pagedNow: effectAt(now).paged,
-    losses: [...(yield* lossesWithoutSubscription({ localTimeIn, now, state }, name, node))],
+    losses: [...(yield* lossesWithoutSubscription({ localTimeIn, now, state }, name, draft))],
     alwaysFiring: [...signals].slice(0, LISTED_MAX),
     ownRouted: [...ownRouted].slice(0, LISTED_MAX),
     labels: yield* offeredLabels(present, route.matchers),

@@ -36,7 +36,7 @@ import {
   type Failures,
 } from './blocker.ts';
 import { replacementOf } from './replacement.ts';
-import { reachedOf, unnamedBlocker, unreachedBlocker } from './unreached.ts';
+import { reachedOf, unnamedBlocker, unreachedBlocker, yieldedBlocker } from './unreached.ts';
 
 /** Describes the notification that was expected and is missing. */
 export interface WhyNotQuery {
@@ -142,7 +142,12 @@ function routeBlocker(
       (each) => escalationBlocker(state, each, queried, query) ?? [],
     );
     const [unnamed] = groups.flatMap((each) => personBlocker(state, each, query.receiver) ?? []);
-    return further ?? unnamed ?? { kind: 'no route', receivers: receiversOf(groups) };
+    const receivers = receiversOf(groups);
+    const yielded =
+      query.receiver === null
+        ? null
+        : yieldedBlocker(configOf(state).command.config, alert, receivers, query.receiver);
+    return further ?? yielded ?? unnamed ?? { kind: 'no route', receivers };
   }
   return groupBlocker(state, group, queried, query.integration);
 }

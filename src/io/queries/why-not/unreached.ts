@@ -10,7 +10,13 @@ import {
   type Route,
 } from '../../../commands/config/config.ts';
 import type { Reach } from '../../../commands/notifications/decisions.ts';
-import { integrationsOf, routingOf } from '../../../projections/match/routing.ts';
+import {
+  integrationsOf,
+  routesOfAlert,
+  routingOf,
+  type RouteNode,
+} from '../../../projections/match/routing.ts';
+import { yieldsOf } from '../../../projections/match/subscriptions.ts';
 import {
   directoryOf,
   isPersonIn,
@@ -19,6 +25,7 @@ import {
   recipientOf,
 } from '../../../projections/on-call/directory.ts';
 import { serves } from '../../../projections/on-call/urgency.ts';
+import type { Alert } from '../../../projections/state.ts';
 import type { Escalation } from '../../../projections/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
@@ -170,5 +177,29 @@ export function unnamedBlocker(
     other === undefined
       ? `no step of ${escalation} names them, directly or through a rotation`
       : `${other.name} was on call in ${other.schedule ?? ''}, and no step of ${escalation} names ${name}, directly or through a rotation`;
+  return { kind: 'not reached', receiver: name, why };
+}
+
+/**
+ * Returns the blocker for a person or receiver to whom only a subscription leads that yields the alert. Otherwise returns
+ * null. `receivers` are the receivers that the alert really has. If they differ from the receivers of its routes, the
+ * configuration has changed since the alert ended, and says nothing about it.
+ */
+export function yieldedBlocker(
+  config: Config,
+  alert: Alert,
+  receivers: readonly string[],
+  name: string,
+): Blocker | null {
+  const routing = routingOf(config);
+  const routes = routesOfAlert(routing, alert);
+  const leadsThere = ({ route }: RouteNode): boolean =>
+    route.receiver === name || stepsNaming(config, route, name).length > 0;
+  if (routes.some((node) => leadsThere(node) || !receivers.includes(node.route.receiver)))
+    return null;
+  const found = yieldsOf(routing, alert.labels, routes).find(({ from }) => leadsThere(from));
+  if (found === undefined) return null;
+  const [from, to] = [found.from.route.subscription, found.to.route.subscription];
+  const why = `the subscription ${from} has "otherwise", and leaves this alert to the subscription ${to}`;
   return { kind: 'not reached', receiver: name, why };
 }

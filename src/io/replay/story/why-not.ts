@@ -20,6 +20,7 @@ import {
 } from '../../queries/why-not/blocker.ts';
 import { groupBlocker } from '../../queries/why-not/first-blocker.ts';
 import type { Replacement } from '../../queries/why-not/replacement.ts';
+import { yieldedBlocker } from '../../queries/why-not/unreached.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
 import { alertsText, integrationName, receiverOf } from '../../queries/wording/names.ts';
 import type { Line } from './story-lines.ts';
@@ -79,6 +80,8 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
   const unreached = isRouted ? null : trail.blocker(receiver, resolvedAt !== null);
   const known = presentBlocker(receiver, own, history) ?? pastBlocker(own, resolvedAt, isRouted);
   if (known !== undefined && known.kind !== 'group wait') return known;
+  const yielded = isRouted ? null : yieldedIn(history, receiver);
+  if (yielded !== null) return yielded;
   if (!isRouted && unreached === null) return { kind: 'no route', receivers };
   // Muting and "nobody is on call" are recorded for the group and not for each person, so search the lines of all
   // receivers.
@@ -96,6 +99,18 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
   return leaderless === undefined
     ? (known ?? { kind: 'group wait' })
     : { kind: 'no leader', text: leaderless.text };
+}
+
+/** Returns the blocker if, at the end of the range, only a subscription that yields the alert leads to the receiver. */
+function yieldedIn({ end, fingerprint, receivers }: AlertHistory, asked: string): Blocker | null {
+  const [config, alert] = [end?.state.config, end && get(end.state.alerts, fingerprint)];
+  if (!config || !alert) return null;
+  return yieldedBlocker(
+    config.command.config,
+    alert,
+    receivers,
+    asked.replace(/\/\w+\[\d+\]$/, ''),
+  );
 }
 
 /**

@@ -116,7 +116,10 @@ export function definitionChanges(
   const what = `${singular(kind)} ${name}`;
   const ofTeam = fieldChanges(what, { team: before.team }, { team: after.team });
   if (kind === 'subscriptions') {
-    const [old, now] = [before, after].map(({ routes }) => routes.map(readableRoute)[0] ?? {});
+    const [old, now] = [before, after].map(({ model, routes }) => ({
+      ...routes.map(readableRoute)[0],
+      otherwise: model.subscriptions?.isOtherwise ?? false,
+    }));
     return [...ofTeam, ...fieldChanges(what, old ?? {}, now ?? {})];
   }
   return [
@@ -408,10 +411,13 @@ function treeOf({ route }: Config): AnyRoute {
   return { ...route, routes: route.routes.filter((each) => each.subscription === undefined) };
 }
 
-function subscriptionsIn({ route }: Config): readonly Named[] {
-  return route.routes.flatMap((each) =>
-    each.subscription === undefined ? [] : [{ ...readableRoute(each), name: each.subscription }],
-  );
+function subscriptionsIn({ route, subscriptions = [] }: Config): readonly Named[] {
+  const otherwise = new Set(subscriptions.flatMap((each) => (each.isOtherwise ? each.name : [])));
+  return route.routes.flatMap((each) => {
+    const name = each.subscription;
+    if (name === undefined) return [];
+    return [{ ...readableRoute(each), name, otherwise: otherwise.has(name) }];
+  });
 }
 
 function readableRoute({ matchers, ...route }: AnyRoute): object {

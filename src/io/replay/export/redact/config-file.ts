@@ -67,7 +67,7 @@ export function configFileOf(config: Config, context: Context): string {
     subscriptions: {
       subscriptions:
         config.subscriptions &&
-        config.route.routes.flatMap((route) => subscriptionOf(route, context) ?? []),
+        config.route.routes.flatMap((route) => subscriptionOf(route, config, context) ?? []),
     },
     // Left out, because the fold does not read these settings.
     hostedGraphite: {},
@@ -210,7 +210,7 @@ function routeOf(route: Route, context: Context, parent: Route | null): object {
 }
 
 /** Writes the subscription to which a route belongs. Returns undefined for a route of the routing tree. */
-function subscriptionOf(route: Route, context: Context): object | undefined {
+function subscriptionOf(route: Route, config: Config, context: Context): object | undefined {
   if (route.subscription === undefined) return undefined;
   const { escalation: _escalation, ...parent } = route;
   const hasReceiver = route.receiver !== receiverOfSubscription(route.subscription);
@@ -218,6 +218,7 @@ function subscriptionOf(route: Route, context: Context): object | undefined {
     name: context.names.of('subscription', route.subscription),
     ...routeOf(route, context, parent),
     ...(!hasReceiver && { receiver: undefined }),
+    otherwise: config.subscriptions?.find(({ name }) => name === route.subscription)?.isOtherwise,
     continue: undefined,
     routes: undefined,
   };

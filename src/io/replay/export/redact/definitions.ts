@@ -121,11 +121,13 @@ function definitionWith(kind: DefinitionKind, old: Definition, context: Context)
   });
   if (old.model.subscriptions !== undefined) {
     const name = nameIn(kind, old.model.subscriptions.name, context);
-    const keys = { name, ...routes.map(routeKeys)[0], continue: undefined, routes: undefined };
+    const { isOtherwise } = old.model.subscriptions;
+    const ofRoute = { ...routes.map(routeKeys)[0], continue: undefined, routes: undefined };
+    const keys = { name, ...ofRoute, otherwise: isOtherwise };
     return {
       text: JSON.stringify(keys),
       attachment: '',
-      model: { subscriptions: { name } },
+      model: { subscriptions: { name, ...(isOtherwise && { isOtherwise }) } },
       routes,
     };
   }

@@ -53,7 +53,8 @@ function Sentence({ subscription }: { readonly subscription: Definition }) {
           the receiver <NameLink kind="receivers" name={receiver} />
         </>
       )}
-      {timing && `, ${timing}`}.
+      {timing && `, ${timing}`}
+      {subscription['otherwise'] === true && ', unless another subscription pages for them'}.
     </p>
   );
 }

@@ -60,6 +60,11 @@ function Taken({ route, routing }: TakenProps) {
       {route.subscription !== undefined && (
         <Fact name="Subscription">
           <NameLink kind="subscriptions" name={route.subscription} />
+          {route.yieldedBy !== undefined && (
+            <p class="soft small">
+              It takes the alert in place of the catch-all <bdi>{route.yieldedBy.join(', ')}</bdi>.
+            </p>
+          )}
         </Fact>
       )}
       {hasReceiver(route) && (

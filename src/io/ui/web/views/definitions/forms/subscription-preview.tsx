@@ -70,7 +70,8 @@ export function PreviewPanel({ editing, preview }: PanelProps) {
   );
 }
 
-function Found({ alerts, firing, matching, ownRouted, paged, unknown }: SubscriptionPreview) {
+function Found(preview: SubscriptionPreview) {
+  const { alerts, firing, matching, ownRouted, paged, unknown, yielded } = preview;
   return (
     <>
       <p aria-live="polite">
@@ -78,7 +79,10 @@ function Found({ alerts, firing, matching, ownRouted, paged, unknown }: Subscrip
         matched
         {firing > 0 &&
           `, and ${firing.toLocaleString('en')} still ${firing === 1 ? 'fires' : 'fire'}`}
-        .{matching === 0 && ' Check the spelling of the labels, unless the day was quiet.'}
+        .
+        {yielded === undefined
+          ? matching === 0 && ' Check the spelling of the labels, unless the day was quiet.'
+          : ` The subscription would have left ${counted(yielded, 'further alert')} to other subscriptions.`}
       </p>
       {paged.length > 0 && (
         <p>
@@ -197,7 +201,7 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
             also pages the policy <bdi>{other.policy}</bdi>
             {alsoPaged.length > 1 &&
               `, and other alerts page ${counted(alsoPaged.length - 1, 'further policy', 'further policies')}`}
-            . A subscription takes nothing away. To page only one policy, narrow{' '}
+            . To page only one policy, narrow{' '}
             {other.subscription === null ? (
               'the route in the file'
             ) : (
@@ -209,7 +213,7 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
                 the subscription <bdi>{other.subscription}</bdi>
               </a>
             )}
-            .
+            {other.subscription !== null && ', or make one of the two subscriptions a catch-all'}.
           </span>
         </p>
       )}

@@ -1,0 +1,80 @@
+/**
+ * Decides to which subscriptions a subscription with `otherwise` yields an alert that both match.
+ *
+ * It yields only to a subscription that is sure to page somebody at least as urgently: a subscription without
+ * `otherwise` and without time intervals, whose policy names a person or a schedule. So a team that copies alerts to its
+ * chat, or that takes them only by day, takes nothing away from the fallback.
+ *
+ * The configuration alone decides, and not who is on call. Otherwise alerts would change their groups with the clock.
+ */
+
+import type { Config, Receiver } from '../../commands/config/config.ts';
+import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
+import { itemNamed } from '../definitions/lists.ts';
+import type { RouteNode } from './route-nodes.ts';
+
+/** The urgencies of subscriptions as numbers, so that they can be compared. */
+const URGENCY = { withoutPolicy: 0, low: 1, high: 2 } as const;
+
+export class Yielding {
+  readonly #config: Config;
+  readonly #receivers: ReadonlyMap<string, Receiver>;
+  /** The names of the subscriptions that have `otherwise`. */
+  readonly #otherwise = new Set<string | undefined>();
+  /** Caches {@link takesUpTo}, because a policy can have thousands of names. */
+  readonly #takenUpTo = new Map<RouteNode, number>();
+  /** Whether any subscription has `otherwise`. */
+  readonly isInUse: boolean;
+
+  constructor(config: Config, receivers: ReadonlyMap<string, Receiver>) {
+    this.#config = config;
+    this.#receivers = receivers;
+    for (const { isOtherwise, name } of config.subscriptions ?? [])
+      if (isOtherwise === true) this.#otherwise.add(name);
+    this.isInUse = this.#otherwise.size > 0;
+  }
+
+  isOtherwise({ route }: RouteNode): boolean {
+    return this.#otherwise.has(route.subscription);
+  }
+
+  /** Whether the subscription `from` yields an alert that the subscription `to` matches too. */
+  yieldsTo(from: RouteNode, to: RouteNode): boolean {
+    return this.yieldsFrom(from) <= this.takesUpTo(to);
+  }
+
+  /** Returns the lowest urgency to which a subscription yields, or Infinity if it has no `otherwise`. */
+  yieldsFrom(node: RouteNode): number {
+    return this.isOtherwise(node) ? urgencyOf(this.#policyOf(node)) : Infinity;
+  }
+
+  /** Returns the highest urgency of the subscriptions that yield to this subscription, or -1 if none yields to it. */
+  takesUpTo(node: RouteNode): number {
+    const known = this.#takenUpTo.get(node);
+    if (known !== undefined) return known;
+    const { activeIntervals, muteIntervals } = node.route;
+    const policy = this.#policyOf(node);
+    const takes =
+      !this.isOtherwise(node) &&
+      activeIntervals.length + muteIntervals.length === 0 &&
+      policy?.steps.some(({ notify }) => notify.some((name) => this.#isPersonOrSchedule(name)));
+    const urgency = takes === true ? urgencyOf(policy) : -1;
+    this.#takenUpTo.set(node, urgency);
+    return urgency;
+  }
+
+  #policyOf({ route: { escalation } }: RouteNode): EscalationPolicy | undefined {
+    if (escalation === undefined) return undefined;
+    return itemNamed(this.#config, 'escalations', escalation) as EscalationPolicy | undefined;
+  }
+
+  #isPersonOrSchedule(name: string): boolean {
+    const receiver = this.#receivers.get(name);
+    if (receiver !== undefined) return receiver.isPerson === true;
+    return itemNamed(this.#config, 'schedules', name) !== undefined;
+  }
+}
+
+function urgencyOf(policy: EscalationPolicy | undefined): number {
+  return policy === undefined ? URGENCY.withoutPolicy : URGENCY[policy.urgency ?? 'high'];
+}
