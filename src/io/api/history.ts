@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { labels, stringList, time } from './common-schemas.ts';
+import { INCIDENTS_OPERATION } from './incidents/incidents.ts';
 import {
   AT_ANY_TIME,
   inQuery,
@@ -96,6 +97,7 @@ export const HISTORY_PATHS = {
   readings: `${TOCSIN_API}/readings`,
   timeline: `${TOCSIN_API}/history/timeline`,
   explain: `${TOCSIN_API}/history/explain`,
+  incidents: `${TOCSIN_API}/history/incidents`,
   pages: `${TOCSIN_API}/history/pages`,
   output: `${TOCSIN_API}/history/output`,
 } as const;
@@ -193,6 +195,7 @@ export const HISTORY_OPERATIONS = {
     ],
     answer: json(storiesSchema),
   },
+  incidents: INCIDENTS_OPERATION,
   pages: {
     method: 'GET',
     path: '/history/pages',

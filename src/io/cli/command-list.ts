@@ -119,6 +119,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'show the text of a past notification',
     load: async (io) => (await import('./history/message.ts')).messageCommand(io),
   },
+  incidents: {
+    group: 'history',
+    description: 'search past incidents by words, labels, person and time',
+    load: async (io) => (await import('./history/incidents.ts')).incidentsCommand(io),
+  },
   noise: {
     group: 'history',
     description: 'find noisy alerts: count firings, flaps and notifications',

@@ -44,6 +44,7 @@ export function historyRoutes(
   { history, node, normalSeriesName }: HttpModules,
 ): void {
   serve(API.history.timeline, (c) => fromHistory(c, prefix, history));
+  serve(API.history.incidents, (c) => fromHistory(c, prefix, history));
   serve(API.history.explain, (c) => fromHistory(c, prefix, history));
   serve(API.history.pages, (c) => fromHistory(c, prefix, history));
   serve(API.history.output, async (c) => {

@@ -6,10 +6,13 @@
 const RANGE = ['--from', '--to', '--around', '--within', '--tz'];
 const OUTPUT = ['-o', '--output'];
 const FILTERS = ['--receiver', '--what', '--by', '--text', '--failed', '--uncertain'];
+const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', '--answer'];
+const PAGE_TIMES = ['--hour', '--weekday'];
 
 export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   replay: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color'],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full'],
+  incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--limit'],
   message: OUTPUT,
   noise: [...RANGE, ...OUTPUT, '--by'],
   config: [...OUTPUT, '--tz'],

@@ -11,6 +11,7 @@ import { finalizedSchema } from '../../api/administration.ts';
 import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
 import { listedDefinitionSchema } from '../../api/definitions.ts';
 import { receiverTestedSchema } from '../../api/receivers.ts';
+import { incidentSchema } from '../../api/incidents/incidents.ts';
 import { noiseRow } from '../../api/noise.ts';
 import { previewSchema } from '../../api/preview.ts';
 import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
@@ -127,6 +128,7 @@ const ROWS = {
         .describe('Median from a breach to its first notification; null without one.'),
     })
     .describe('What `tocsin tune` tried.'),
+  incidents: incidentSchema,
   noise: noiseRow,
   changes: z.object({
     change: z.enum(['added', 'removed', 'changed', 'unreadable']),

@@ -29,6 +29,7 @@ export type Lane = keyof typeof LANE_WIDTHS;
 const LANE_BY_TOOL: ReadonlyMap<string | null, Lane> = new Map([
   ['explain', 'story'],
   ['config', 'story'],
+  ['incidents', 'summary'],
   ['noise', 'summary'],
   ['report', 'summary'],
 ]);
@@ -42,6 +43,7 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
     case HISTORY_PATHS.readings:
     case RECENT_READINGS_PATH:
       return 'plot';
+    case HISTORY_PATHS.incidents:
     case HISTORY_PATHS.pages:
       return 'view';
     case HISTORY_PATHS.timeline:

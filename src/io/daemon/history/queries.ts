@@ -23,6 +23,7 @@ import { minutesIn } from '../../replay/readings/segment-readings.ts';
 import { identityOf } from '../../replay/readings/series-identity.ts';
 import { limitedTo, type Recording } from '../../replay/recording/recording.ts';
 import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
+import { incidents } from './incidents.ts';
 import { pages } from './pages.ts';
 import { refused, type QueryContext } from './past.ts';
 import type { HistorySettings } from './protocol.ts';
@@ -45,6 +46,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.readings, (recording, work) => this.#readings(recording, work)],
     [RECENT_READINGS_PATH, (recording, work) => this.#recentReadings(recording, work)],
     [HISTORY_PATHS.timeline, timeline],
+    [HISTORY_PATHS.incidents, incidents],
     [HISTORY_PATHS.explain, story],
     [HISTORY_PATHS.pages, pages],
   ]);

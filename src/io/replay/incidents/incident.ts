@@ -3,6 +3,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { ResolvedCause } from '../../../projections/transitions.ts';
 import type { AlertTexts } from '../../../projections/views.ts';
+import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { SentPage } from './sent-pages.ts';
@@ -49,10 +50,8 @@ interface IncidentNote {
   readonly text: string;
 }
 
-export const INCIDENT_ANSWERS = ['acknowledged', 'held', 'unanswered'] as const;
-
 /** Returns how an incident was first answered. */
-export function answerOf({ acknowledged, isHeld }: Incident): (typeof INCIDENT_ANSWERS)[number] {
+export function answerOf({ acknowledged, isHeld }: Incident): IncidentAnswer['answer'] {
   if (isHeld) return 'held';
   return acknowledged === null ? 'unanswered' : 'acknowledged';
 }

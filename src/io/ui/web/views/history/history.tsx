@@ -3,6 +3,7 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { lazy } from '../../components/lazy.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
@@ -18,6 +19,8 @@ import { Entry } from './entry.tsx';
 import './history.css';
 import { groupRepeats, mergeAlike, type HistoryEvent } from './repeats.ts';
 import { endedFailures } from './sentences.ts';
+
+const Incidents = lazy(async () => (await import('./incidents.tsx')).Incidents);
 
 const EVENTS_MAX = 5_000;
 const ENTRIES_STEP = 100;
@@ -43,10 +46,11 @@ const SENT = 'accepted,outcome,replaced,dropped';
 
 /**
  * The tabs. `All` and `Changes` list the kinds to exclude, so that they also show kinds of events that this page does
- * not know.
+ * not know. `Incidents` lists no events, and has its own query.
  */
 const KINDS = [
   { name: '', title: 'All', asks: { without: ROUTINE } },
+  { name: 'incidents', title: 'Incidents', asks: null },
   { name: 'alerts', title: 'Alerts', asks: { what: ALERTS } },
   { name: 'sent', title: 'Notifications', asks: { what: SENT } },
   {
@@ -74,6 +78,7 @@ export function History({ query }: Route) {
     const abort = new AbortController();
     setAnswer(null);
     setProblem(null);
+    if (kind.asks === null) return undefined;
     const asks = { ...kind.asks, ...rangeOf(query), alert: filter, limit: EVENTS_MAX };
     readTimeline({ ...asks, newest: 'true', texts: 'true' }, abort.signal).then(
       (read) => abort.signal.aborted || setAnswer(read),
@@ -117,7 +122,9 @@ export function History({ query }: Route) {
         <OwnTimes key={`${query.get('from')} ${query.get('to')}`} query={query} />
       )}
       <Problem message={problem} onRetry={again} />
-      {answer === null ? (
+      {kind.asks === null ? (
+        <Incidents query={query} range={rangeOf(query)} reads={reads} />
+      ) : answer === null ? (
         problem === null && <Loading />
       ) : (
         <Entries answer={answer} query={query} />
@@ -155,7 +162,8 @@ const iso = (at: number): string => new Date(at).toISOString();
 
 function presetOf(query: URLSearchParams): string {
   const range = query.get('range') ?? '';
-  return RANGES.has(range) ? range : '24h';
+  if (RANGES.has(range)) return range;
+  return query.get('show') === 'incidents' ? '30d' : '24h';
 }
 
 function presetStart(query: URLSearchParams): number {

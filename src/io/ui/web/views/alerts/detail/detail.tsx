@@ -9,6 +9,7 @@ import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { closePage, escalate } from '../../../components/notifications/escalate.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
+import { lazy } from '../../../components/lazy.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { safeUrl, withQuery } from '../../../core/address.ts';
@@ -30,6 +31,8 @@ import { SilenceButton } from '../actions/silence-button.tsx';
 import { editLink } from '../../definitions/kinds.ts';
 import { WhyNot } from './why-not.tsx';
 import { Why } from './why.tsx';
+
+const Before = lazy(async () => (await import('./before.tsx')).Before);
 
 interface AlertDetailProps {
   readonly row: Row;
@@ -153,6 +156,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         )}
       </div>
       <section class="more">
+        <Before alert={alert} />
         <dl class="facts">
           <Fact name="labels">
             <Labels labels={labels} />

@@ -1,0 +1,133 @@
+/**
+ * `tocsin incidents DATA-DIR` searches past incidents by words, labels, person and time.
+ *
+ * The data directory is only read. The exit code is 0 only if the whole range is known.
+ */
+
+import { Command } from 'commander';
+import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
+import type { ExitCode } from '../../daemon/process/exit.ts';
+import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
+import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
+import { searchIncidents } from '../../replay/incidents/search.ts';
+import { findingsOf } from '../../replay/reader/findings.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
+import { inRange } from './recorded-range.ts';
+import { Progress } from './replay-progress.ts';
+import { closingLines, exitOf } from './replay-summary.ts';
+
+/** The flags that select incidents. Each is the API's parameter of the same name, except that `--alert` is `filter`. */
+const TERMS = [
+  ['text', 'words', 'words that all occur in the title, labels, summary, description or notes'],
+  ['alert', 'alert', 'name of an alert, its fingerprint, or matchers on its labels'],
+  ['person', 'name', 'person who was paged, acknowledged or wrote a note'],
+  ['policy', 'name', 'policy of the alert'],
+  ['urgency', 'urgency', 'with "high", only the incidents that tocsin review counts'],
+  ['answer', 'answer', 'first answer: acknowledged, held or unanswered'],
+  ['hour', 'hours', 'only incidents with a page in these hours, such as 3 or 22-7'],
+  ['weekday', 'days', 'only incidents with a page on these days, such as 6,7; Monday is 1'],
+  ['limit', 'number', 'the most incidents to list, up to 1000 (default: 100)'],
+] as const;
+
+type Flags = RangeFlags & { readonly output: Format } & {
+  readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
+};
+
+export function incidentsCommand(io: CommandIo): Command {
+  const command: Command = new Command('incidents').argument(
+    '<data-dir>',
+    'data directory of a node; it is only read, so the node may be running',
+  );
+  const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text];
+  for (const [name, value, help] of TERMS) command.option(`--${name} <${value}>`, help, collect);
+  for (const option of [outputOption(), ...rangeOptions()]) command.addOption(option);
+  return command.addHelpText('after', HELP).action(async (directory: string, flags: Flags) => {
+    const { range: written, remarks } = rangeOf(flags, command);
+    const query = new URLSearchParams({ tz: flags.tz ?? '' });
+    for (const [name] of TERMS)
+      for (const text of flags[name] ?? []) query.append(name === 'alert' ? 'filter' : name, text);
+    const terms = parseSearchTerms(query, (name) => `--${name === 'filter' ? 'alert' : name}`);
+    if (!terms.ok) command.error(`error: ${sentenceOf(terms)}`);
+    await new Output(io.stderr).lines(remarks);
+    const run = (recording: Recording, range: Range): Promise<ExitCode> =>
+      printIncidents(recording, range, { terms: terms.value, output: flags.output }, io);
+    io.finish(await inRange({ directory, written }, io, run));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+An incident is one firing of an alert, dips included. The newest incident comes first.
+PAGED names the people whose page was delivered, and marks an unconfirmed page with "?".
+NOTE is the newest note or comment; -o json has the earlier notes too.
+Without --tz, --hour and --weekday follow the time zone of the paged person's schedule.
+
+Exit codes:
+  0  success
+  1  the replayed state differs from a snapshot
+  2  invalid command line
+  3  part of the range is not known
+  5  stored data is damaged
+
+Examples:
+  tocsin incidents /var/lib/tocsin --from -90d --text "disk full"
+  tocsin incidents /var/lib/tocsin --from -30d --person ana --hour 22-7
+  tocsin incidents /var/lib/tocsin --alert 'team="db"' --urgency high --answer unanswered -o csv`;
+
+async function printIncidents(
+  recording: Recording,
+  range: Range,
+  { output, terms }: { readonly terms: SearchTerms; readonly output: Format },
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const began = performance.now();
+  const progress = new Progress(stderr, recording, range.to);
+  const onProgress = (index: number): void => progress.at(index);
+  const { found, reader } = await searchIncidents(recording, terms, { range, onProgress });
+  const { count, incidents } = found;
+  const findings = findingsOf(reader);
+  progress.clear();
+  const columns = columnsIn(terms.zone ?? null);
+  await new Output(stdout).lines(listLines('incidents', columns, incidents, output));
+  const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
+  await new Output(stderr).lines([
+    ...(count > incidents.length ? [cut] : []),
+    ...closingLines(findings, performance.now() - began),
+  ]);
+  return exitOf(findings);
+}
+
+function columnsIn(zone: string | null): readonly Column<IncidentAnswer>[] {
+  return [
+    { title: 'STARTED', text: ({ startedAt }) => timeTextIn(Date.parse(startedAt), zone) },
+    { title: 'LASTED', text: ({ endedAt, startedAt }) => spanBetween(startedAt, endedAt) },
+    { title: 'END', text: ({ ending }) => ending ?? 'still fires' },
+    { title: 'ALERT', text: ({ title }) => title },
+    { title: 'PAGED', text: pagedText },
+    { title: 'ANSWER', text: ({ answer }) => answer },
+    {
+      title: 'TO-ACK',
+      text: ({ acknowledged, startedAt }) => spanBetween(startedAt, acknowledged?.at ?? null),
+    },
+    { title: 'LAST-OWNER', text: ({ lastOwner }) => lastOwner ?? '' },
+    { title: 'FINGERPRINT', text: ({ fingerprint }) => fingerprint },
+    { title: 'NOTE', text: ({ notes }) => notes.at(-1)?.text ?? '' },
+  ];
+}
+
+function spanBetween(from: string, to: string | null): string {
+  return to === null ? '' : spanText(Math.max(0, Date.parse(to) - Date.parse(from)));
+}
+
+function pagedText({ pages }: IncidentAnswer): string {
+  const delivered = pages.filter(({ result }) => result === 'delivered');
+  const names = pages.map(({ person }) =>
+    delivered.some((page) => page.person === person) ? person : `${person}?`,
+  );
+  return [...new Set(names)].join(', ');
+}

@@ -1,0 +1,21 @@
+/** Lists the notes of a past incident, each with its author and its time. */
+
+import type { IncidentAnswer } from '../../../../api/incidents/incidents.ts';
+import { Time } from '../time/time.tsx';
+import './past-notes.css';
+
+export function PastNotes({ notes }: Pick<IncidentAnswer, 'notes'>) {
+  if (notes.length === 0) return null;
+  return (
+    <ul class="past-notes" aria-label="Notes">
+      {notes.map(({ at, author, text }) => (
+        <li key={`${author} ${text}`}>
+          <bdi>{text}</bdi>
+          <p class="soft small">
+            <bdi>{author}</bdi>, <Time at={at} />
+          </p>
+        </li>
+      ))}
+    </ul>
+  );
+}

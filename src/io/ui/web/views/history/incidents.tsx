@@ -1,0 +1,239 @@
+/** The tab Incidents of History. Its address has the parameters of `GET /history/incidents`, so other views can link to it. */
+
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import type { FoundIncidents, IncidentAnswer } from '../../../../api/incidents/incidents.ts';
+import { Button } from '../../components/button.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { Mark } from '../../components/mark.tsx';
+import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { PastNotes } from '../../components/notifications/past-notes.tsx';
+import { submitWith } from '../../components/submit.ts';
+import { Time } from '../../components/time/time.tsx';
+import { withQuery } from '../../core/address.ts';
+import { counted } from '../../core/counted.ts';
+import { useData } from '../../core/data.ts';
+import { linkTo, setQuery, type Route } from '../../core/router.ts';
+import { inPageZone, spanText } from '../../core/time.ts';
+import './incidents.css';
+
+/** The number of incidents in the first request, and in each further request. */
+const LIMITS = [50, 250, 1_000];
+const WEEKDAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
+
+/** The terms that only a link can set, each with the words of the button that removes it. */
+const LINKED_TERMS: Readonly<Record<string, (value: string) => string>> = {
+  fingerprint: () => 'One alert',
+  like: () => 'Alike alerts',
+  policy: (name) => `Policy ${name}`,
+  ended: (value) => (value === 'true' ? 'Ended' : 'Still firing'),
+  weekday: (days) => `Paged on ${days.replace(/[1-7]/g, (day) => WEEKDAYS[+day - 1] ?? day)}`,
+  hour: (hours) => `Paged ${hours.replace(/(\d+)(?:-(\d+))?/g, hoursText)}`,
+};
+const TERMS = ['text', 'filter', 'person', 'urgency', 'answer', 'tz', ...Object.keys(LINKED_TERMS)];
+
+function hoursText(_: string, first: string, last = first): string {
+  return `${first.padStart(2, '0')}:00–${last.padStart(2, '0')}:59`;
+}
+
+interface IncidentsProps extends Pick<Route, 'query'> {
+  readonly range: Readonly<Record<'from' | 'to', string>>;
+  /** How often the user has asked for a refresh. */
+  readonly reads: number;
+}
+
+export function Incidents({ query, range, reads }: IncidentsProps) {
+  const address = query.toString();
+  // The step applies only to the search for which the user has asked for more.
+  const [more, setMore] = useState({ address, step: 0 });
+  const step = more.address === address ? more.step : 0;
+  const terms = Object.fromEntries(TERMS.map((name) => [name, query.getAll(name)]));
+  const { isOld, problem, refresh, value } = useData<FoundIncidents>(
+    withQuery('tocsin/v1/history/incidents', { ...terms, ...range, limit: LIMITS[step] }),
+  );
+  useEffect(() => void (reads > 0 && refresh()), [reads]);
+  // While more incidents load, the list stays. After other terms, the former list would mislead.
+  const found = isOld && step === 0 ? null : value;
+  return (
+    <>
+      <Terms query={query} />
+      <Problem message={problem} onRetry={refresh} />
+      {found === null ? problem === null && <Loading /> : <Found {...found} />}
+      {found !== null &&
+        found.count > found.incidents.length &&
+        (step + 1 < LIMITS.length || isOld ? (
+          <Button onClick={() => isOld || setMore({ address, step: step + 1 })}>
+            {isOld ? 'Loading…' : `Show more (${found.count - found.incidents.length} left)`}
+          </Button>
+        ) : (
+          <p class="soft">To see the older incidents, choose other times or narrow the search.</p>
+        ))}
+    </>
+  );
+}
+
+function Terms({ query }: Pick<Route, 'query'>) {
+  const people = query.getAll('person').join(', ');
+  const words = query.get('text') ?? '';
+  const [text, setText] = useState(words);
+  const [person, setPerson] = useState(people);
+  useLayoutEffect(() => setText(words), [words]);
+  useLayoutEffect(() => setPerson(people), [people]);
+  // A link may name several people, who stay until the user edits the field.
+  const search = (more: Readonly<Record<string, string | null>> = {}): void =>
+    setQuery({ text: text.trim(), ...(person !== people && { person: person.trim() }), ...more });
+  const choice = (name: string, title: string, options: Readonly<Record<string, string>>) => (
+    <select
+      class="input"
+      aria-label={title}
+      value={query.get(name) ?? ''}
+      onChange={({ currentTarget }) => search({ [name]: currentTarget.value })}
+    >
+      {Object.entries(options).map(([value, words]) => (
+        <option key={value} value={value}>
+          {words}
+        </option>
+      ))}
+    </select>
+  );
+  return (
+    <form class="bar incident-terms" onSubmit={submitWith(() => search())}>
+      <label class="search">
+        <Icon name="search" />
+        <input
+          aria-label="Words in titles, labels and notes"
+          placeholder="Words in titles, labels and notes"
+          enterkeyhint="search"
+          value={text}
+          onInput={({ currentTarget }) => setText(currentTarget.value)}
+        />
+      </label>
+      <input
+        class="input"
+        aria-label="Person"
+        placeholder="Person"
+        autocapitalize="off"
+        value={person}
+        onInput={({ currentTarget }) => setPerson(currentTarget.value)}
+      />
+      {choice('urgency', 'Urgency', { '': 'Any urgency', high: 'High urgency' })}
+      {choice('answer', 'Answer', {
+        '': 'Any answer',
+        acknowledged: 'Acknowledged',
+        held: 'Held',
+        unanswered: 'Unanswered',
+      })}
+      <Button type="submit">Search</Button>
+      {Object.entries(LINKED_TERMS).map(
+        ([name, wordsOf]) =>
+          query.has(name) && (
+            <Button key={name} icon="cross" onClick={() => search({ [name]: null })}>
+              {wordsOf(query.getAll(name).join(', '))}
+            </Button>
+          ),
+      )}
+    </form>
+  );
+}
+
+function Found({ count, incidents, medianMs, unknown }: FoundIncidents) {
+  const isComplete = unknown.length === 0;
+  return (
+    <>
+      {unknown.map((text) => (
+        <p key={text} class="caveat tone-calm incidents-found">
+          Not known: {inPageZone(text)}
+        </p>
+      ))}
+      {count === 0 ? (
+        <Empty title={isComplete ? 'No incidents' : 'Not known'}>
+          {isComplete
+            ? 'No incident of this range matches the search.'
+            : 'The history lacks all or part of this range. It has no matching incident from the rest.'}
+        </Empty>
+      ) : (
+        <>
+          <p class="soft incidents-found" role="status">
+            {!isComplete && 'At least '}
+            {counted(count, 'incident')}
+            {count > 1 && medianMs !== null && `, which usually lasted ${spanText(medianMs)}`}
+          </p>
+          <ol class="card entries incidents" aria-label="Incidents">
+            {incidents.map((incident) => (
+              <Incident key={`${incident.fingerprint} ${incident.startedAt}`} {...incident} />
+            ))}
+          </ol>
+        </>
+      )}
+    </>
+  );
+}
+
+function Incident(incident: IncidentAnswer) {
+  const { endedAt, ending, fingerprint, notes, startedAt, summary, title } = incident;
+  // The messages about the end follow it by up to a group interval.
+  const until = endedAt && new Date(Date.parse(endedAt) + 15 * 60_000).toISOString();
+  const events = { filter: fingerprint, from: startedAt, ...(until && { to: until }) };
+  return (
+    <li>
+      <a
+        class="instant"
+        href={linkTo(['history'], events)}
+        title="Show the events of this incident"
+      >
+        <Time at={startedAt} as="exact" />
+      </a>
+      <div>
+        <h2>
+          <a href={linkTo(['alerts', fingerprint])}>
+            <bdi>{title}</bdi>
+          </a>
+        </h2>
+        {ending === null && (
+          <Mark tone="bad" icon="critical">
+            still fires
+          </Mark>
+        )}
+        {!title.includes(summary) && (
+          <p>
+            <bdi>{summary}</bdi>
+          </p>
+        )}
+        <p class="soft small">{sentencesOf(incident).join(' ')}</p>
+        <PastNotes notes={notes} />
+      </div>
+    </li>
+  );
+}
+
+/** How each ending is worded, before "after 12m". */
+const ENDINGS: Readonly<Record<string, string>> = {
+  resolved: 'Resolved',
+  expired: 'Expired',
+  closed: 'Closed',
+  edited: 'Ended by an edit',
+  replaced: 'Replaced by another alert',
+};
+
+/** Says who was paged, who answered, and how the incident ended. */
+function sentencesOf(incident: IncidentAnswer): readonly string[] {
+  const { acknowledged, answer, dips, endedAt, ending, isCarried, lastOwner, pages } = incident;
+  const after = (at: string): string =>
+    `after ${spanText(Date.parse(at) - Date.parse(incident.startedAt))}`;
+  const reached = pages.filter(({ result }) => result === 'delivered').map(({ person }) => person);
+  const paged = pages.map(({ person }) =>
+    reached.includes(person) ? person : `${person} (unconfirmed)`,
+  );
+  const firstOwner = acknowledged?.by ?? (answer === 'held' ? lastOwner : null);
+  return [
+    isCarried && 'Began earlier, so its first pages and notes may be missing.',
+    paged.length > 0 ? `Paged ${[...new Set(paged)].join(', ')}.` : !isCarried && 'Paged nobody.',
+    answer === 'held' &&
+      `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
+    acknowledged !== null && `${acknowledged.by} acknowledged ${after(acknowledged.at)}.`,
+    answer === 'unanswered' && paged.length > 0 && 'Nobody acknowledged.',
+    lastOwner !== firstOwner && `${lastOwner} had it last.`,
+    dips > 0 && `Recovered briefly ${dips === 1 ? 'once' : counted(dips, 'time')}.`,
+    endedAt !== null && `${ENDINGS[ending ?? ''] ?? 'Ended'} ${after(endedAt)}.`,
+    ending === 'unknown' && 'Its end is not known.',
+  ].filter((sentence) => sentence !== false);
+}
