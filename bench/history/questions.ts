@@ -30,11 +30,14 @@ export interface ToolQuestion extends Question {
 const HIDDEN =
   'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
 const MONTH_MS = 31 * DAY_MS;
+/** No alert has had these labels, but many alerts are alike. */
+const NEW_LABELS = '{alertname="HostDown",severity="critical",instance="new"}';
 
 export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
   const { alwaysFiring, beginsAt, fiveFirings, oldIncident } = ledger;
   const story = ({ fingerprint }: Firing, from: number): string =>
     `history/explain?alert=${fingerprint}&from=${timeText(from)}&quick=true`;
+  const earlier = `from=${timeText(ledger.endsAt - 90 * DAY_MS)}&ended=true&limit=25`;
   const person = oldIncident.pages[0]?.person ?? '';
   return [
     {
@@ -48,6 +51,24 @@ export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
       target: 1,
       path: story(fiveFirings[0] as Firing, beginsAt),
       shows: fiveFirings.flatMap(factsOf),
+    },
+    {
+      what: 'earlier firings of an alert, 90 days',
+      target: 1,
+      path: `history/incidents?fingerprint=${oldIncident.fingerprint}&${earlier}`,
+      shows: factsOf(oldIncident),
+    },
+    {
+      what: 'earlier firings of alike alerts, 90 days',
+      target: 1,
+      path: `history/incidents?like=${encodeURIComponent(NEW_LABELS)}&${earlier}`,
+      shows: ['"alertname":"HostDown"', '"answer":"acknowledged"'],
+    },
+    {
+      what: 'search for words, 90 days',
+      target: 1,
+      path: `history/incidents?text=ticket+4711&${earlier}`,
+      shows: ['The vendor knows'],
     },
     {
       what: 'page of the old incident',

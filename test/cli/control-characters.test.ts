@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
+import { incidentsCommand } from '../../src/io/cli/history/incidents.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
@@ -52,6 +53,7 @@ test('the history tools escape the id and the summary of an alert', async () => 
     [replayCommand, folder],
     [replayCommand, folder, '-o', 'json'],
     [explainCommand, folder, 'nms'],
+    [incidentsCommand, folder],
     [noiseCommand, folder, '--by', 'intake_id'],
     [reportCommand, folder],
   ] as const) {

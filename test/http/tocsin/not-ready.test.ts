@@ -11,6 +11,7 @@ const NEED_NOTHING = [
   '/events',
   '/forms/{kind}',
   '/history/explain',
+  '/history/incidents',
   '/history/output',
   '/history/pages',
   '/history/timeline',
