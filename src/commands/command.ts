@@ -22,6 +22,12 @@ import {
   type SetLinkKey,
   type Unacknowledge,
 } from './on-call/acks.ts';
+import {
+  issueCodeSchema,
+  tryCodeSchema,
+  type IssueCode,
+  type TryCode,
+} from './on-call/channel-codes.ts';
 import { signInSchema, signOutSchema, type SignIn, type SignOut } from './actor.ts';
 import { adminSchema, type Admin } from './cluster/admin.ts';
 import {
@@ -139,6 +145,8 @@ export type Command =
   | CancelOverride
   | CreateCalendarLink
   | RevokeCalendarLink
+  | IssueCode
+  | TryCode
   | ScheduleReview
   | Ping
   | IntakeRequest
@@ -238,6 +246,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   edited: { tag: 51, version: 1, schema: editedSchema, upcasters: [] },
   connections: { tag: 52, version: 1, schema: connectionsSchema, upcasters: [] },
   obstacle: { tag: 53, version: 1, schema: obstacleSchema, upcasters: [] },
+  issueCode: { tag: 57, version: 1, schema: issueCodeSchema, upcasters: [] },
+  tryCode: { tag: 58, version: 1, schema: tryCodeSchema, upcasters: [] },
   linkKey: { tag: 27, version: 1, schema: linkKeySchema, upcasters: [] },
   override: { tag: 28, version: 1, schema: overrideSchema, upcasters: [] },
   sender: { tag: 33, version: 1, schema: senderSchema, upcasters: [] },

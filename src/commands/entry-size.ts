@@ -81,6 +81,8 @@ function estimatedBytes(command: Command): number {
           sum + generatorUrl.length + textBytes(labels) + textBytes(annotations) + 64,
         64,
       );
+    case 'issueCode':
+      return command.sealed.length + maxBytes([command.person, command.user]) + 256;
     case 'refresh':
       // Deliberately twice the encoded size, to limit the number of rows that one entry changes.
       return 34 * command.ends.length + 64 + command.source.length;

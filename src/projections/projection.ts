@@ -46,6 +46,7 @@ import { requestNextStep, requestStepsOfReturns } from './on-call/requested-step
 import { addNote } from './on-call/work/note-commands.ts';
 import { trimNotes } from './on-call/work/notes.ts';
 import { reassign, reviewReassignments } from './on-call/work/reassignments.ts';
+import { foldChannelCode } from './definitions/channel-codes.ts';
 import { createCalendarLink, revokeCalendarLink } from './on-call/schedules/calendar-links.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
@@ -316,6 +317,9 @@ function* fireTimers(tx: Transaction): Steps<void> {
       case 'allowance':
         tx.remove('allowances', id);
         break;
+      case 'channelCode':
+        tx.remove('channelCodes', id);
+        break;
       case 'message':
         messageDue(tx, id);
         break;
@@ -410,6 +414,9 @@ function* reduce(
     case 'closePage':
       closePage(tx, command);
       return;
+    case 'issueCode':
+    case 'tryCode':
+      return foldChannelCode(tx, command);
     case 'linkKey':
       setLinkKey(tx, command);
       return;

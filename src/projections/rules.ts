@@ -109,6 +109,9 @@ export const RULES = {
     setting: 'bundle of a person',
     usedBy: ({ config }) => config.receivers.some(({ sendsSingly }) => sendsSingly !== undefined),
   },
+  /** People change their own channels. The log has the codes that verify a new destination, and the tries of each code. */
+  channelCodes: { since: 11, kind: 'issueCode' },
+  channelCodeTries: { since: 11, kind: 'tryCode' },
   /** A person can have a `login`. An older member cannot decode such a person. */
   logins: {
     since: 11,

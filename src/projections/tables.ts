@@ -11,6 +11,7 @@ import { ALERTS } from './tables/alerts.ts';
 import { ANSWERS, CONNECTIONS, MESSAGES } from './tables/on-call/answers.ts';
 import { AUDIT } from './tables/audit.ts';
 import { CALENDAR_LINKS } from './tables/on-call/calendar-links.ts';
+import { CHANNEL_CODES } from './tables/on-call/channel-codes.ts';
 import { INSTANCES, TRACKS } from './tables/conditions.ts';
 import { CONFIG } from './tables/config.ts';
 import { DEFINITIONS } from './tables/definitions.ts';
@@ -99,6 +100,7 @@ export const TABLES = {
   members: MEMBERS,
   requests: REQUESTS,
   audit: AUDIT,
+  channelCodes: CHANNEL_CODES,
   secrets: SECRETS,
   sessions: SESSIONS,
   foldTimers: FOLD_TIMERS,

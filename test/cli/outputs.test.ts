@@ -15,7 +15,7 @@ import { Desk } from '../support/scenario.ts';
 import { check, config, heartbeat, interval, receiver, route } from '../support/scenario-config.ts';
 import { define, put } from '../support/scenario-definitions.ts';
 import { intake, trigger } from '../support/intake-commands.ts';
-import { calendarLink } from '../support/schedules.ts';
+import { calendarLink, triedCode } from '../support/schedules.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 
 /** One receiver is down, another one is notified, and a silence mutes a third alert for an hour. */
@@ -184,6 +184,7 @@ test('every kind of event has its schema', async () => {
     comment: '',
   });
   desk.append({ kind: 'cancelOverride', ...override });
+  desk.append(...triedCode('ana'));
   desk.append(calendarLink('l1'), { kind: 'revokeCalendarLink', id: 'l1' });
   desk.append(
     { kind: 'answer', id: 'a1', follows: 0 },

@@ -368,6 +368,17 @@ const FIELDS: {
     obstacle: fc.constantFrom(...OBSTACLES, null),
     isGone: fc.boolean(),
   }),
+  issueCode: fc.record({
+    person: id,
+    id: fc.constant('code-1'),
+    user: fc.constant('ana'),
+    version: fc.nat(),
+    type: fc.constantFrom('sms', 'ntfy'),
+    to: fc.constant('+15005550009'),
+    sealed: fc.base64String(),
+    endsAt: fc.nat(),
+  }),
+  tryCode: fc.record({ person: id, id: fc.constant('code-1'), attempt: fc.constant('try-1') }),
   revokeCalendarLink: fc.record({ id, actor }),
   scheduleReview: fc.record(
     {

@@ -35,7 +35,7 @@ import { normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import type { MonitorReport } from '../../src/io/ports/status.ts';
 import { createStatusPage } from '../../src/io/ui/status/page.ts';
 import { readWebApp } from '../../src/io/ui/web-files.ts';
-import type { WebSettings } from '../../src/io/http/auth/web-settings.ts';
+import { OPEN, type WebSettings } from '../../src/io/http/auth/web-settings.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { providerFetch } from '../../src/io/http-client/provider-fetch.ts';
@@ -43,6 +43,7 @@ import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import { timeZones } from '../../src/io/lib/time/template-zones.ts';
 import { previewMessage } from '../../src/io/notify/message-preview.ts';
 import { createNotifiers } from '../../src/io/notify/notifiers.ts';
+import { sendTest } from '../../src/io/notify/test-notification.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
 import { config } from '../support/scenario-config.ts';
 
@@ -88,6 +89,8 @@ export interface Desk {
   /** The monitors that run on this node. */
   monitors: readonly MonitorReport[];
   askHistory: History['ask'];
+  /** Whether the test of a draft is really sent. By default nothing is sent, because most channels lead nowhere. */
+  sendsTests: boolean;
   fetchFromProvider: HttpModules['fetchFromProvider'];
 }
 
@@ -146,6 +149,8 @@ export async function openDesk(
     monitors: () => desk.monitors,
     history: { ask: (query, gone) => desk.askHistory(query, gone) },
     failedReloads: () => desk.failedReloads,
+    sendsTests: () => desk.sendsTests,
+    webSettings: () => options.web ?? OPEN,
   });
   const all: HttpOptions = {
     host: '127.0.0.1',
@@ -180,6 +185,7 @@ export async function openDesk(
     failedReloads: [],
     reloads: [],
     lateAfterMs: 0,
+    sendsTests: false,
     monitors: [],
     askHistory: () => Promise.resolve(NO_HISTORY),
     fetchFromProvider: providerFetch(realClock),
@@ -200,6 +206,8 @@ interface Parts {
   readonly lateAfterMs: () => number;
   readonly monitors: () => readonly MonitorReport[];
   readonly history: History;
+  readonly sendsTests: () => boolean;
+  readonly webSettings: () => WebSettings;
 }
 
 function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
@@ -237,12 +245,18 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
       random: realRandom,
       classicNames,
       globalOf: (source) => Promise.resolve(globalIn(source, null)),
+      webSettings: parts.webSettings,
     }),
     reload: (actor) => Promise.resolve(parts.reload(actor)),
     failedReloads: parts.failedReloads,
     history: parts.history,
     callKeys: notifiers.get('twilio')?.interactive?.keys,
-    testReceiver: () => Promise.resolve([]),
+    testReceiver: (draft, labels, how) => {
+      if (!parts.sendsTests() || typeof draft === 'string') return Promise.resolve([]);
+      const sender = { clusterId: 'c', externalUrl: 'http://n1', node: 'n1' };
+      const test = { ...sender, ...how, receiver: draft.name, draft, labels };
+      return sendTest(test, { state: node.view().state, notifiers, clock });
+    },
     externalUrl: () => 'http://n1',
     fetchFromProvider: parts.fetchFromProvider,
     previewMessage: (state, id) =>

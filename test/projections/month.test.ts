@@ -36,7 +36,7 @@ import {
 } from '../support/scenario-config.ts';
 import { define, ownRoute, put, remove } from '../support/scenario-definitions.ts';
 import { pageBytes } from '../support/scenario-fold.ts';
-import { calendarLink, override, PEOPLE, rotation } from '../support/schedules.ts';
+import { calendarLink, override, PEOPLE, rotation, triedCode } from '../support/schedules.ts';
 import { thorough } from '../support/thorough.ts';
 
 const HOUR = span('1h');
@@ -314,6 +314,7 @@ function eachDay(hour: number, at: number): readonly Command[] {
     { kind: 'config', origin: 'tocsin.yml', source: '', externalUrl: null, config: model },
     { kind: 'polls', node: 'node-1', results },
     { kind: 'linkKey', key: name },
+    ...triedCode(name),
     { kind: 'revokeCalendarLink', id: `day-${hour / 24 - 1}` },
     calendarLink(`day-${hour / 24}`),
     // The usual 30 days would outlast the test.

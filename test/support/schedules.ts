@@ -50,3 +50,12 @@ export function override(
 export function calendarLink(id: string, person: string | null = null): CreateCalendarLink {
   return { kind: 'calendarLink', id, schedule: 'primary', person, author: 'ana', comment: 'phone' };
 }
+
+/** Returns the commands that issue a code for a new channel of `person`, and that try the code once. */
+export function triedCode(person: string) {
+  const code = { person, id: 'code-1', user: person, version: 1, sealed: '', endsAt: 0 };
+  return [
+    { kind: 'issueCode', ...code, type: 'sms', to: '+15005550009' },
+    { kind: 'tryCode', person, id: 'code-1', attempt: 'try-1' },
+  ] as const;
+}

@@ -15,6 +15,7 @@ import { decodeBatch, encodeBatch, encodeCanonical } from '../../src/log/codec.t
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { triedCode } from '../support/schedules.ts';
 
 /** Any day will do, as long as it is not today. */
 const NOON = 1_700_000_000_000;
@@ -256,6 +257,7 @@ const STORY: readonly Batch[] = [
         comment: '',
       },
       { kind: 'revokeCalendarLink', id: 'l0' },
+      ...triedCode('ana'),
       {
         kind: 'scheduleReview',
         schedule: 'primary',

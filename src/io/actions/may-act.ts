@@ -28,6 +28,8 @@ const SCOPE_OF_ACTION = {
   createCalendarLink: 'silence',
   revokeCalendarLink: 'silence',
   forgetSeries: 'silence',
+  changeOwnChannels: 'silence',
+  testOwnChannels: 'silence',
   /** Also covers the mutes that Hosted Graphite's API moves or ends when it changes an alert. */
   define: 'define',
   import: 'admin',
@@ -57,6 +59,15 @@ interface AnsweredNotification {
 
 export const RECIPIENT_HAS_LEFT = 'the recipient of this message is no longer in the configuration';
 
+/** Returns the refusal for a client that has no person, and so has no channels of its own. */
+export function noPersonText(actor: Principal['actor']): string {
+  const fix =
+    actor?.kind === 'user'
+      ? 'ask an administrator to add your verified address as email, or your user name as login, to your person'
+      : 'sign in, or give the password of your own user';
+  return `${actorText(actor ?? null)} is none of the people of the configuration: ${fix}`;
+}
+
 /** Returns null if the principal may take the action, or else the refusal. */
 export function mayAct(principal: Principal, action: Action, target: Target): Refusal | null {
   const reason =
@@ -75,6 +86,8 @@ function whyNot(
     return `${actorText(actor ?? null)} is not authorized: scope ${scope} is required`;
   if (action === 'createCalendarLink' && !hasScope(scopes, 'read'))
     return 'not authorized: a link reads a calendar, so scope read is required too';
+  if ((action === 'changeOwnChannels' || action === 'testOwnChannels') && person === null)
+    return noPersonText(actor);
   if (answered?.hasLeft === true) return RECIPIENT_HAS_LEFT;
   if (answered?.isForKnownPeopleOnly === true && person === null) {
     const { channel } = answered;

@@ -158,6 +158,7 @@ const providersSchema = z.object({
   sms: answerProviderSchema,
   call: answerProviderSchema,
   pushover: answerProviderSchema,
+  telegram: answerProviderSchema.unwrap().optional(),
   ntfy: z.object({ url: z.string().describe('The server, without credentials.') }).nullable(),
 });
 

@@ -145,6 +145,7 @@ function operationJson(operation: Operation, schemaOf: (schema: z.ZodType) => Js
     responses: {
       200: { description: 'Done.', content: content(answer) },
       ...(operation.creates && { 201: { description: 'Created.', content: content(answer) } }),
+      ...(operation.canWait && { 202: { description: 'Waiting.', content: content(answer) } }),
       default: {
         description: 'The request failed, or its outcome is unknown; the body gives the reason.',
         content: content({ 'application/json': problemSchema }),

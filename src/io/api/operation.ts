@@ -65,6 +65,8 @@ export interface Operation extends RouteTraits {
   readonly answer: Bodies;
   /** True if the status is 201, with the same body, when the request creates the resource. */
   readonly creates?: boolean;
+  /** True if the status is 202, with the same body, when the change waits for a further request. */
+  readonly canWait?: boolean;
 }
 
 /** The operations of one resource, by name. */

@@ -20,6 +20,7 @@ import { IMPORT_OPERATIONS } from './import.ts';
 import { INTAKE_OPERATIONS } from './intakes.ts';
 import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
+import { ME_OPERATIONS } from './people/me.ts';
 import { PREVIEW_OPERATIONS } from './preview.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
 import { ROUTING_OPERATIONS } from './routing.ts';
@@ -44,6 +45,7 @@ export const API = {
   history: HISTORY_OPERATIONS,
   import: IMPORT_OPERATIONS,
   intakes: INTAKE_OPERATIONS,
+  me: ME_OPERATIONS,
   notifications: NOTIFICATION_OPERATIONS,
   preview: PREVIEW_OPERATIONS,
   receivers: RECEIVER_OPERATIONS,

@@ -79,6 +79,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'show who is on call, override schedules, and create calendar links',
     load: async (io) => (await import('./client/oncall.ts')).oncallCommand(io),
   },
+  me: {
+    group: 'alerts',
+    description: 'show, test and change your own channels, such as your phone number',
+    load: async (io) => (await import('./client/me.ts')).meCommand(io),
+  },
   check: {
     group: 'configure',
     description: 'show the checks; validate a configuration, its routes, shards and receivers',

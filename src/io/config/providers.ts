@@ -2,14 +2,15 @@
 
 import { INTEGRATIONS } from '../notify/registry.ts';
 import type { Providers } from '../ports/forms.ts';
-import { withProvider, type ProviderSettings } from '../schema/providers.ts';
+import type { GlobalSettings } from '../schema/global.ts';
+import { withProvider } from '../schema/providers.ts';
 import { treeOf } from './definitions/tree.ts';
 
 /** A made-up destination, with which a channel is validated. Nothing is sent to it. */
 const PHONE = '+15005550009';
 
 /** The result has no secret, so every client may see it. */
-export function providersIn(global: ProviderSettings): Providers {
+export function providersIn(global: GlobalSettings): Providers {
   const isValid = (type: string, channel: object): boolean => {
     const { item } = INTEGRATIONS.find(({ schema }) => schema.type === type)?.schema ?? {};
     return item?.safeParse(withProvider(type, treeOf(channel), global)).success === true;
@@ -20,10 +21,12 @@ export function providersIn(global: ProviderSettings): Providers {
       : null;
   // The origin and the path leave out a password or a token that the URL may contain.
   const ntfy = URL.parse(global.ntfy_api_url ?? '');
+  const hasBot = Boolean(global.telegram_bot_token) || Boolean(global.telegram_bot_token_file);
   return {
     sms: providerOf('twilio', { to: PHONE }),
     call: providerOf('twilio', { to: PHONE, type: 'call' }),
     pushover: providerOf('pushover', { user_key: 'user' }),
     ntfy: ntfy && { url: ntfy.origin + ntfy.pathname },
+    ...(hasBot && { telegram: { takesAnswers: true } }),
   };
 }

@@ -23,7 +23,13 @@ import {
   whole,
 } from '../schema/fields.ts';
 import { withFilesIn } from '../schema/http-config.ts';
-import { SCOPES, type OidcSettings, type ProxyAuthSettings, type Scope } from '../ports/sign-in.ts';
+import {
+  SCOPES,
+  type OidcSettings,
+  type PasswordUser,
+  type ProxyAuthSettings,
+  type Scope,
+} from '../ports/sign-in.ts';
 import { missingName } from './nearest.ts';
 import { bad, good } from '../lib/parsed.ts';
 import { pathText, type Problem } from './problems.ts';
@@ -241,7 +247,7 @@ export interface WebFile {
   readonly tls: WebTls | null;
   readonly http2: boolean;
   readonly headers: Readonly<Record<string, string>>;
-  readonly users: ReadonlyMap<string, { readonly hash: string; readonly scopes: readonly Scope[] }>;
+  readonly users: ReadonlyMap<string, PasswordUser>;
   readonly tokens: readonly WebToken[];
   readonly oidc: WebOidc | null;
   readonly proxyAuth: ProxyAuthSettings | null;
@@ -317,7 +323,14 @@ export function readWebFile(source: string, file: string): ReadWebFile {
       http2: read.http_server_config?.http2 ?? true,
       headers: Object.fromEntries(headers),
       users: new Map(
-        [...users].map(([user, hash]) => [user, { hash, scopes: scopesOf.get(user) ?? SCOPES }]),
+        [...users].map(([user, hash]) => [
+          user,
+          {
+            hash,
+            scopes: scopesOf.get(user) ?? SCOPES,
+            ...(!scopesOf.has(user) && { hasDefaultScopes: true }),
+          },
+        ]),
       ),
       tokens,
       oidc: read.oidc === undefined ? null : oidcOf(read.oidc, file, at),

@@ -157,7 +157,7 @@ async function listen(
       started: startCommand(process),
       fetchFromProvider: providerFetch(realClock),
       callKeys: notifiers.get('twilio')?.interactive?.keys,
-      testReceiver: (tested, labels) => {
+      testReceiver: (tested, labels, how) => {
         const receiver =
           typeof tested === 'string'
             ? { receiver: tested }
@@ -165,7 +165,7 @@ async function listen(
         const { clusterId, name, shadow: isShadow } = node.status();
         const externalUrl = modules.externalUrl();
         return sendTest(
-          { ...receiver, labels, clusterId, externalUrl, node: name, isShadow },
+          { ...receiver, ...how, labels, clusterId, externalUrl, node: name, isShadow },
           {
             state: node.view().state,
             notifiers,

@@ -447,12 +447,13 @@ class Daemon {
   }
 
   async #bindHttp(node: NodeHandle, config: ConfigFile, stored: StoredHistory): Promise<void> {
-    const modules = { node, clock: realClock, random: realRandom, logger: this.#logger };
+    const web = this.#web;
+    const modules = { node, clock: realClock, random: realRandom, logger: this.#logger, web };
     const { definitions, stop } = startDefinitions(config, this.#options.classicNames, modules);
     this.#cleanups.add('definitions', stop);
     await bindHttp(this.#options, {
       node,
-      web: this.#web,
+      web,
       logger: this.#logger,
       metrics: this.#instruments.metrics,
       cleanups: this.#cleanups,

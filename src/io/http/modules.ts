@@ -120,11 +120,13 @@ export interface HttpModules {
   readonly failedReloads: () => readonly FailedReload[];
   /**
    * Sends a test alert with the extra `labels` to each integration of a receiver. Resolves to null if there is no such
-   * receiver. `receiver` is a name, or the model of a draft.
+   * receiver. `receiver` is a name, or the model of a draft. With `onlySends`, it neither waits for the delivery nor
+   * records what it has found.
    */
   readonly testReceiver: (
     receiver: string | Receiver,
     labels: Readonly<Record<string, string>>,
+    how?: { readonly onlySends: true },
   ) => Promise<ReceiverTestAnswer['sent'] | null>;
   /** Returns the URL that notifications link to if the configuration sets no external URL. */
   readonly externalUrl: () => string;

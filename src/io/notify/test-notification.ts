@@ -30,6 +30,8 @@ export interface TestOptions {
   readonly node: string;
   /** A shadow does not try the way back, because it connects to no service for answers. */
   readonly isShadow?: boolean;
+  /** If true, the status of a queued message is not polled, and nothing is reported. The code for a new channel is sent so. */
+  readonly onlySends?: boolean;
 }
 
 export interface TestModules {
@@ -94,18 +96,20 @@ async function testIntegration(
     const key = integrationKey(receiver.name, integration);
     const from = clock.monotonicMs();
     const notifier = notifiers.get(integration.type);
+    const pollsMax = options.onlySends === true ? 0 : POLLS.countMax;
     const { detail, obstacle, result, status }: Result =
       notifier === undefined
         ? { result: 'rejected', status: 0, detail: 'this build cannot send it' }
         : await within(clock, (signal) => {
             const delivery = deliveryOf(alert, { key, since, integration }, options, modules);
-            return sendAndFollow(notifier, delivery, clock, signal);
+            return sendAndFollow(notifier, delivery, { clock, pollsMax }, signal);
           });
     const tookMs = Math.round(clock.monotonicMs() - from);
     // Without a status no request was made, as in a shadow cluster.
     const hasPassed = status !== 0 && (result === 'delivered' || result === 'unconfirmed');
     const found = hasPassed ? result : obstacle;
-    if (found !== undefined) await modules.report?.(integration, found);
+    if (found !== undefined && options.onlySends !== true)
+      await modules.report?.(integration, found);
     return { integration: key, alert, result, status, detail, tookMs };
   }
 }
@@ -159,14 +163,14 @@ type Result = Pick<Sent, 'detail' | 'result' | 'status'> & Pick<DeliveryResult, 
 async function sendAndFollow(
   notifier: Notifier,
   delivery: Delivery,
-  clock: Clock,
+  { clock, pollsMax }: { readonly clock: Clock; readonly pollsMax: number },
   signal: AbortSignal,
 ): Promise<Result> {
   const { detail, obstacle, receipt, result, status } = await notifier.send(delivery, signal);
   if (result !== 'accepted') return { result, status, detail, obstacle };
   const { notification, settings } = delivery;
   let last = detail;
-  for (let i = 0; i < POLLS.countMax && receipt !== undefined && !signal.aborted; i++) {
+  for (let i = 0; i < pollsMax && receipt !== undefined && !signal.aborted; i++) {
     await new Promise<void>((resolve) => clock.after(POLLS.pauseMs, resolve));
     const message = { integration: notification.integration, settings, receipt };
     const answer = await notifier.poll?.(message, signal);

@@ -15,6 +15,8 @@ export interface Providers {
   readonly call: AnswerProvider | null;
   readonly pushover: AnswerProvider | null;
   readonly ntfy: { readonly url: string } | null;
+  /** Present only if `global` has the token of a bot. */
+  readonly telegram?: AnswerProvider;
 }
 
 interface AnswerProvider {

@@ -45,3 +45,12 @@ export interface ProviderRequest {
 
 /** Sends one request to the OpenID Connect provider, and follows no redirect. Rejects unless a whole response arrives. */
 export type FetchFromProvider = (url: URL, request: ProviderRequest) => Promise<Response>;
+
+/** A user of `basic_auth_users`. */
+export interface PasswordUser {
+  /** The bcrypt hash of the password. */
+  readonly hash: string;
+  readonly scopes: readonly Scope[];
+  /** True if `basic_auth_scopes` does not list the user, who then has all scopes. */
+  readonly hasDefaultScopes?: boolean;
+}

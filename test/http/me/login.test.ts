@@ -17,7 +17,7 @@ function passwordOf(user: string): string {
 async function open(reducers?: number) {
   const scopes = ['read', 'silence'] as const;
   const users = new Map([
-    ['root', { hash: HASH, scopes: ['admin'] as const }],
+    ['root', { hash: HASH, scopes: ['admin'] as const, hasDefaultScopes: true }],
     ...['a.silva', 'shared'].map((name) => [name, { hash: HASH, scopes }] as const),
   ] as const);
   const digest = createHash('sha256').update('token').digest('hex');
@@ -66,6 +66,18 @@ it('refuses a login that another person has', async () => {
   const answer = await putPerson('ben', 'a.silva');
 
   expect([answer.status, answer.text]).toEqual([400, expect.stringContaining('the same login')]);
+});
+
+it.each([
+  ['root', [expect.stringContaining('the user "root" is an admin')]],
+  ['a.sliva', [expect.stringContaining('has no user "a.sliva"')]],
+  ['a.silva', undefined],
+])('%s gets the warnings %j', async (login, warnings) => {
+  const { putPerson } = await open();
+
+  const answer = (await putPerson('ana', login)).json() as { warnings?: readonly string[] };
+
+  expect(answer.warnings).toEqual(warnings);
 });
 
 it('is refused, and left out of the form, until the upgrade is finalized', async () => {

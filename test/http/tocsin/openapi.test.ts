@@ -237,7 +237,8 @@ describe('/tocsin/v1/openapi.json', () => {
   const fromLog = new Set<string>([...Object.values(HISTORY_PATHS), TOCSIN_API + PREVIEW_PATH]);
   const withJson = OPERATIONS.filter(
     ({ answer, path }) => 'application/json' in answer && !fromLog.has(TOCSIN_API + path),
-  );
+    // test/http/me/channels.test.ts tests the routes that need a person.
+  ).filter(({ path }) => !path.startsWith('/me/'));
   it.each(withJson.map((each) => [`${each.method} ${each.path}`, each] as const))(
     '%s answers as its schema says',
     async (_, operation) => {

@@ -207,6 +207,8 @@ describe('while members of an earlier build may be in the cluster', () => {
     'cancelOverride',
     'calendarLink',
     'revokeCalendarLink',
+    'issueCode',
+    'tryCode',
     'linkKey',
     'signIn',
     'signOut',

@@ -22,7 +22,7 @@ interface Flags extends NodeFlags {
  * How long to wait for the node's answer. It exceeds the time that the node allows for the firing and the resolved
  * notification of one integration together.
  */
-const ANSWER_MS = 65_000;
+export const TEST_ANSWER_MS = 65_000;
 
 export function checkReceiverCommand(io: CommandIo): Command {
   const command = new Command('receiver')
@@ -75,7 +75,7 @@ async function checkReceiver(
 ): Promise<ExitCode> {
   const path = `/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
   const request = { method: 'POST', path, body: { labels: Object.fromEntries(label) } } as const;
-  const asked = await askNode(request, receiverTestedSchema, { ...flags, timeout: ANSWER_MS });
+  const asked = await askNode(request, receiverTestedSchema, { ...flags, timeout: TEST_ANSWER_MS });
   if (!asked.ok) return printFailure(asked, io);
   const { sent } = asked.value;
   if (sent.length === 0) {
@@ -84,6 +84,15 @@ async function checkReceiver(
       io,
     );
   }
+  return printTested(sent, output, io);
+}
+
+/** Prints the results of a test, and returns its exit code. */
+export async function printTested(
+  sent: readonly Sent[],
+  output: Format,
+  io: Terminals,
+): Promise<ExitCode> {
   await new Output(io.stdout).lines(listLines('deliveries', COLUMNS, sent, output));
   if (output === 'table') await new Output(io.stdout).lines(sent.flatMap(wayBackLines));
   return sent.every(hasPassed) ? EXIT.ok : EXIT.refused;

@@ -52,7 +52,7 @@ export async function askNode<Answer>(
   });
   if (!answer.ok) return { ok: false, exit: EXIT.unavailable, message: answer.message };
   const { json, status } = answer;
-  if (status !== 200 && status !== 201) {
+  if (![200, 201, 202].includes(status)) {
     // A retry can succeed after a 429 or a 5xx, such as from a node without a leader. Other errors are final.
     const isRefusal = status < 500 && status !== 429;
     const exit = isRefusal ? EXIT.refused : EXIT.unavailable;

@@ -10,6 +10,7 @@ import { ackSchema } from '../../api/acks.ts';
 import { finalizedSchema } from '../../api/administration.ts';
 import { alertSchema, silenceSchema } from '../../api/alertmanager.ts';
 import { listedDefinitionSchema } from '../../api/definitions.ts';
+import { ownOverviewSchema } from '../../api/people/me.ts';
 import { receiverTestedSchema } from '../../api/receivers.ts';
 import { incidentSchema } from '../../api/incidents/incidents.ts';
 import { noiseRow } from '../../api/noise.ts';
@@ -43,6 +44,7 @@ const ROWS = {
   links: calendarLinkSchema,
   definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
+  channels: ownOverviewSchema.shape.integrations.unwrap().element.extend({ number: z.number() }),
   deliveries: receiverTestedSchema.shape.sent.unwrap().element,
   configurations: z.object({
     number: z.number(),

@@ -40,6 +40,7 @@ import { faultOfJson } from '../../config/definitions/tree.ts';
 import { pathText } from '../../config/problems.ts';
 import { providersIn } from '../../config/providers.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Principal } from '../../ports/principal.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
@@ -59,6 +60,7 @@ import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Random } from '../../ports/system.ts';
 import type { GlobalSettings } from '../../schema/global.ts';
 import { refusalOfOverrides, scheduleWarnings } from './on-call-definitions.ts';
+import { loginWarnings } from './login-warnings.ts';
 import { definitionRefusal } from './versioned-settings.ts';
 
 /**
@@ -77,6 +79,8 @@ export interface DefinitionsModules {
   readonly classicNames: boolean;
   /** Returns the `global` section of the configuration text `source`. Rejects if this member cannot read it. */
   readonly globalOf: (source: string) => Promise<GlobalSettings>;
+  /** Returns the web configuration of this node, against which a person's `login` is checked. */
+  readonly webSettings: () => WebSettings;
 }
 
 type Refused = Extract<DefinitionsChanged, { readonly ok: false }>;
@@ -185,6 +189,10 @@ export class DefinitionChanges implements Definitions {
     const warnings = [
       ...(await scheduleWarnings(before, changes, now, clock)),
       ...prepared.warnings,
+      ...loginWarnings(
+        changes.map(({ definition }) => definition?.model.receivers),
+        this.#modules.webSettings(),
+      ),
     ];
     const [first] = wanted;
     const done = {

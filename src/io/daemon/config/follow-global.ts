@@ -10,15 +10,19 @@ import { definedRecipients } from '../../../projections/definitions/lists.ts';
 import type { DefinitionName } from '../../../projections/definitions/references.ts';
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import { OPEN } from '../../http/auth/web-settings.ts';
 import type { Definitions, WantedChange } from '../../ports/definitions.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Logger } from '../../ports/system.ts';
+import { watchLogins } from './login-warnings.ts';
+import type { WebAccess } from './web-access.ts';
 import type { ConfigFile } from './config-file.ts';
 import { DefinitionChanges, type DefinitionsModules } from './definitions.ts';
 
 interface Modules extends Pick<DefinitionsModules, 'clock' | 'random'> {
   readonly node: NodeHandle;
   readonly logger: Logger;
+  readonly web?: Pick<WebAccess, 'settings'> | null;
 }
 
 /** This many receivers fit into one entry, even if each has the longest allowed text. */
@@ -32,7 +36,9 @@ export function startDefinitions(
 ): { readonly definitions: Definitions; readonly stop: () => void } {
   const { clock, node } = modules;
   const globalOf = (source: string) => file.globalOf(source);
-  const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf });
+  const webSettings = () => modules.web?.settings ?? OPEN;
+  const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf, webSettings });
+  const stopWatchingLogins = watchLogins(webSettings, modules);
   const seen = { parsed: 0, followed: 0, isBusy: false, isStopped: false };
   const check = (): void => {
     const { config } = node.view().state;
@@ -59,6 +65,7 @@ export function startDefinitions(
   const stop = (): void => {
     seen.isStopped = true;
     stopListening();
+    stopWatchingLogins();
   };
   return { definitions, stop };
 }

@@ -4,7 +4,7 @@
  */
 
 import type { SecureContextOptions } from 'node:tls';
-import type { OidcSettings, ProxyAuthSettings, Scope } from '../../ports/sign-in.ts';
+import type { OidcSettings, PasswordUser, ProxyAuthSettings, Scope } from '../../ports/sign-in.ts';
 
 export type { Scope };
 
@@ -16,7 +16,7 @@ export interface WebSettings {
   /** Headers that are added to every response. */
   readonly headers: Readonly<Record<string, string>>;
   /** The users by name, each with the bcrypt hash of the password. */
-  readonly users: ReadonlyMap<string, { readonly hash: string; readonly scopes: readonly Scope[] }>;
+  readonly users: ReadonlyMap<string, PasswordUser>;
   /** The tokens, by their SHA-256 hash in hex. */
   readonly tokens: ReadonlyMap<
     string,

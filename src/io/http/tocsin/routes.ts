@@ -19,6 +19,7 @@ import type { State } from '../../../projections/state.ts';
 import { refusedInput } from '../catch-up.ts';
 import type { LastBodies } from '../intakes/last-bodies.ts';
 import { intakePreviewRoutes } from '../intakes/preview.ts';
+import { meRoutes } from '../me/routes.ts';
 import { configText, fromSource } from '../config-text.ts';
 import { historyRoutes } from '../history.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -126,6 +127,7 @@ export function tocsinRoutes(
   serve(API.administration.finalize, finalizeUpgrade);
   const receiverTests = new ReceiverTests(modules);
   serve(API.receivers.test, (c) => receiverTests.run(c));
+  meRoutes(serve, modules);
   serve(API.import.create, (c) => postImport(c, options, modules));
   silenceRoutes(serve, modules);
   routingRoutes(serve, modules);

@@ -139,6 +139,8 @@ const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIO
   request: [],
   reducers: [],
   imported: [],
+  issueCode: [],
+  tryCode: [],
   linkKey: [],
   answer: [],
   edited: [],

@@ -114,6 +114,8 @@ const COMMANDS: {
   reducers: {},
   room: {},
   imported: null,
+  issueCode: null,
+  tryCode: null,
   linkKey: null,
   edited: null,
   connections: null,

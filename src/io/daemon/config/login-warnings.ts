@@ -1,0 +1,55 @@
+/**
+ * Warns of a person's `login` that does not suit the web configuration of this node. The two are in different files, and
+ * either can change while the node runs.
+ */
+
+import type { Receiver } from '../../../commands/config/config.ts';
+import type { WebSettings } from '../../http/auth/web-settings.ts';
+import type { NodeHandle } from '../../ports/node.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
+
+const CHECK_EVERY_MS = 1_000;
+
+/** Returns a warning for each person whose `login` names no user, or names a user who is an admin only by default. */
+export function loginWarnings(
+  people: readonly (Receiver | undefined)[],
+  { users }: Pick<WebSettings, 'users'>,
+): readonly string[] {
+  return people.flatMap((person) => {
+    if (person?.login === undefined) return [];
+    const [user, name] = [users.get(person.login), JSON.stringify(person.login)];
+    const place = `login of the person ${JSON.stringify(person.name)}`;
+    if (user === undefined)
+      return `${place}: basic_auth_users of this node has no user ${name} (hint: add the user to the file of --web-config, or correct the login)`;
+    if (user.hasDefaultScopes !== true) return [];
+    return `${place}: the user ${name} is an admin, because basic_auth_scopes does not list that user (hint: add ${name}: [read, silence] to basic_auth_scopes)`;
+  });
+}
+
+interface Modules {
+  readonly node: Pick<NodeHandle, 'view'>;
+  readonly clock: Pick<Clock, 'after'>;
+  readonly logger: Pick<Logger, 'warn'>;
+}
+
+/** Logs each warning once, when it becomes true. Returns a function that stops the watch. */
+export function watchLogins(
+  webSettings: () => WebSettings,
+  { clock, logger, node }: Modules,
+): () => void {
+  let cancel = (): void => undefined;
+  let checked: readonly unknown[] = [];
+  let logged = new Set<string>();
+  const check = (): void => {
+    const [people, settings] = [node.view().state.config?.command.config.receivers, webSettings()];
+    if (people !== checked[0] || settings !== checked[1]) {
+      const warnings = new Set(loginWarnings(people ?? [], settings));
+      for (const warning of warnings)
+        if (!logged.has(warning)) logger.warn('configuration', { warning });
+      [checked, logged] = [[people, settings], warnings];
+    }
+    cancel = clock.after(CHECK_EVERY_MS, check);
+  };
+  check();
+  return () => cancel();
+}
