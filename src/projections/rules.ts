@@ -112,6 +112,8 @@ export const RULES = {
   /** People change their own channels. The log has the codes that verify a new destination, and the tries of each code. */
   channelCodes: { since: 11, kind: 'issueCode' },
   channelCodeTries: { since: 11, kind: 'tryCode' },
+  /** A silence and an override store the authenticated user beside their author, which a client can choose freely. */
+  verifiedUsers: { since: 11 },
   /** A person can have a `login`. An older member cannot decode such a person. */
   logins: {
     since: 11,

@@ -63,6 +63,10 @@ export const silenceSchema = z.object({
   annotations: labels.optional(),
   comment: z.string(),
   createdBy: z.string(),
+  user: z
+    .string()
+    .optional()
+    .describe('The authenticated user who has created or last edited the silence.'),
   endsAt: time,
   matchers: z.array(matcherSchema).readonly(),
   startsAt: time,

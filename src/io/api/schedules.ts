@@ -73,6 +73,7 @@ const overrideSchema = z.object({
   startsAt: time,
   endsAt: time,
   author: z.string(),
+  user: z.string().optional().describe('The authenticated user who has created the override.'),
   comment: z.string(),
   createdAt: time,
   ignored: z

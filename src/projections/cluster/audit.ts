@@ -38,6 +38,14 @@ export function audit(tx: Transaction, event: Audited): void {
   if (number > LIMITS.auditEvents) tx.removeRow('audit', number - LIMITS.auditEvents);
 }
 
+/** Returns the field `user` of a silence or an override. It is absent unless the actor is an authenticated user. */
+export function verifiedUser(
+  tx: Transaction,
+  actor: Actor | undefined,
+): { readonly user?: string } {
+  return actor?.kind === 'user' && hasRule(tx, 'verifiedUsers') ? { user: actor.name } : {};
+}
+
 /** Folds an `admin` command, which only records an administrator's action. */
 export function admin(tx: Transaction, command: Admin): void {
   const { action, actor, detail, subject } = command;

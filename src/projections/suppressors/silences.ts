@@ -7,7 +7,7 @@ import type { Draft } from 'immer';
 import type { Actor } from '../../commands/actor.ts';
 import type { ExpireSilence, SetSilence } from '../../commands/notifications/silences.ts';
 import { matcherText, type Matcher } from '../../commands/matchers.ts';
-import { audit } from '../cluster/audit.ts';
+import { audit, verifiedUser } from '../cluster/audit.ts';
 import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '../time/client-time.ts';
 import { hasRule } from '../rules.ts';
 import type { Silence, State } from '../state.ts';
@@ -46,6 +46,7 @@ export function setSilence(tx: Transaction, command: SetSilence): void {
     startsAt: importedAt === undefined ? Math.max(command.startsAt, now) : command.startsAt,
     endsAt: command.endsAt,
     createdBy: command.createdBy,
+    ...verifiedUser(tx, command.actor),
     comment: command.comment,
     annotations: command.annotations,
     updatedAt: importedAt ?? tx.at,

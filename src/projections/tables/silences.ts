@@ -11,6 +11,8 @@ export interface Silence extends ByClientClock {
   readonly startsAt: number;
   readonly endsAt: number;
   readonly createdBy: string;
+  /** The authenticated user who has created or last edited the silence. Absent for any other client. */
+  readonly user?: string;
   readonly comment: string;
   readonly annotations: Labels;
   readonly updatedAt: number;

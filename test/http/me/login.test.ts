@@ -4,10 +4,17 @@ import { createHash } from 'node:crypto';
 import { hashSync } from 'bcryptjs';
 import { expect, it } from 'vitest';
 import { OPEN } from '../../../src/io/http/auth/web-settings.ts';
-import { openDesk } from '../harness.ts';
+import { PEOPLE, rotation } from '../../support/schedules.ts';
+import { receiver } from '../../support/scenario-config.ts';
+import { NOON, openDesk } from '../harness.ts';
 
 const HASH = hashSync('secret', 4);
 const CHANNEL = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
+
+const MODEL = {
+  receivers: [receiver('team'), ...PEOPLE.filter(({ name }) => name === 'cy')],
+  schedules: [{ name: 'week', zone: 'UTC', rotations: [{ ...rotation(), people: ['cy'] }] }],
+};
 
 function passwordOf(user: string): string {
   return `Basic ${btoa(`${user}:secret`)}`;
@@ -22,7 +29,7 @@ async function open(reducers?: number) {
   ] as const);
   const digest = createHash('sha256').update('token').digest('hex');
   const tokens = new Map([[digest, { name: 'a.silva', scopes }]]);
-  const desk = await openDesk({ web: { ...OPEN, users, tokens } }, {}, reducers);
+  const desk = await openDesk({ web: { ...OPEN, users, tokens } }, MODEL, reducers);
   const send = (authorization: string, method: string, path: string, body?: object) =>
     desk.request(`/tocsin/v1${path}`, {
       method,
@@ -58,6 +65,35 @@ it('makes the person the author, while other passwords keep the author that they
   const { text } = await send(passwordOf('root'), 'GET', '/pages');
   expect(text.match(/"author":"\w+"/g)?.toSorted()).toEqual(['"author":"ana"', '"author":"mona"']);
 });
+
+it.each([
+  [11, 'a.silva'],
+  [10, undefined],
+])(
+  'at version %d, a silence and an override keep their author, beside the user %s',
+  async (version, user) => {
+    const { desk, send } = await open(version);
+    const authorization = passwordOf('a.silva');
+    const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
+    const matchers = [{ name: 'a', value: 'b', isRegex: false }];
+    const body = JSON.stringify({ matchers, startsAt, endsAt, createdBy: 'mona', comment: 'why' });
+
+    await desk.request('/api/v2/silences', { method: 'POST', headers: { authorization }, body });
+    await send(authorization, 'POST', '/schedules/week/overrides', {
+      person: 'cy',
+      endsAt,
+      author: 'mona',
+    });
+
+    const beside = user === undefined ? '' : `"user":"${user}",`;
+    expect((await send(authorization, 'GET', '/silences')).text).toContain(
+      `"createdBy":"mona",${beside}"endsAt"`,
+    );
+    expect((await send(authorization, 'GET', '/on-call')).text).toContain(
+      `"author":"mona",${beside}"comment"`,
+    );
+  },
+);
 
 it('refuses a login that another person has', async () => {
   const { putPerson } = await open();

@@ -13,6 +13,7 @@ import { silenceIdSchema, silenceSchema, type SilenceAnswer } from '../../api/al
 import { importSchema } from '../../api/import.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { HOUR_MS } from '../../lib/time/durations.ts';
+import { authorText } from '../../lib/text/author-text.ts';
 import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -133,7 +134,7 @@ const COLUMNS: readonly Column<SilenceAnswer>[] = [
   { title: 'STATE', text: ({ status }) => status.state },
   { title: 'ENDS', text: ({ endsAt }) => endsAt },
   { title: 'MATCHERS', text: (silence) => matchersOf(silence).map(matcherText).join(' ') },
-  { title: 'BY', text: ({ createdBy }) => createdBy },
+  { title: 'BY', text: ({ createdBy, user }) => authorText(createdBy, user) },
   { title: 'COMMENT', text: ({ comment }) => comment },
 ];
 

@@ -46,7 +46,7 @@ export function* silencesInOrder(
 }
 
 export function silenceJson(id: string, silence: Silence, now: number): SilenceAnswer {
-  const { annotations, matchers, comment, createdBy } = silence;
+  const { annotations, matchers, comment, createdBy, user } = silence;
   return {
     id,
     status: { state: silenceStatus(silence, now) },
@@ -54,6 +54,7 @@ export function silenceJson(id: string, silence: Silence, now: number): SilenceA
     ...(annotations.length === 0 ? {} : { annotations: labelsObject(annotations) }),
     comment,
     createdBy,
+    ...(user !== undefined && { user }),
     endsAt: alertmanagerTime(silence.endsAt),
     matchers: matchers.map(matcherJson),
     startsAt: alertmanagerTime(silence.startsAt),

@@ -98,6 +98,7 @@ function overrideJson(config: Config, override: Override): ListedOverride {
     startsAt: iso(override.startsAt),
     endsAt: iso(override.endsAt),
     author: override.author,
+    ...(override.user !== undefined && { user: override.user }),
     comment: override.comment,
     createdAt: iso(override.at),
     ignored: !isOverrideInEffect(config, override),

@@ -13,7 +13,7 @@ import {
   type CancelOverride,
   type SetOverride,
 } from '../../../commands/on-call/overrides.ts';
-import { audit } from '../../cluster/audit.ts';
+import { audit, verifiedUser } from '../../cluster/audit.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
 import { hasRule } from '../../rules.ts';
 import type { State } from '../../state.ts';
@@ -41,7 +41,8 @@ export function setOverride(tx: Transaction, command: SetOverride): void {
   }
   if (endsAt <= startsAt || forgetAt <= tx.at) return ignore(tx, command, 'it covers no time');
   const people = overridePeopleFields(peopleOfOverride(command));
-  const override = { id, ...people, startsAt, endsAt, author, comment, at: tx.at, forgetAt };
+  const by = { author, ...verifiedUser(tx, actor) };
+  const override = { id, ...people, startsAt, endsAt, ...by, comment, at: tx.at, forgetAt };
   store(tx, schedule, [...list, override]);
   if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
   noteOverrideChange(tx, schedule, override, 'created');

@@ -13,6 +13,8 @@ export interface Override extends OverridePeople {
   readonly startsAt: number;
   readonly endsAt: number;
   readonly author: string;
+  /** The authenticated user who has created the override. Absent for any other client. */
+  readonly user?: string;
   readonly comment: string;
   readonly at: number;
   /**

@@ -254,7 +254,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   alerts: tableOf(fingerprint, ALERT),
   acks: tableOf(fingerprint, field.ACK),
   notes: tableOf(fingerprint, { notes: { author: field.person, text: field.ACK.comment } }),
-  overrides: tableOf(field.schedule, { list: field.OVERRIDE }),
+  overrides: tableOf(field.schedule, { list: { ...field.OVERRIDE, user: field.person } }),
   calendarLinks: tableOf(keep, field.CALENDAR_LINK),
   scheduleWatches: tableOf(field.schedule, {
     announced: { person: field.person },
@@ -278,7 +278,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   allowances: tableOf(integration, {}),
   digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
   groups: tableOf(groupKey, GROUP),
-  silences: tableOf(keep, field.SILENCE),
+  silences: tableOf(keep, { ...field.SILENCE, user: field.person }),
   withheld: tableOf(keep, { latest: mapOf(fingerprint, { labels: emptyString }) }),
   notifications: tableOf(keep, NOTIFICATION),
   failures: tableOf(integration, { lastResult: emptyString }),

@@ -1,6 +1,7 @@
 /** Creates and cancels the overrides of a schedule, and lists the current and future overrides. */
 
 import type { AddedOverride, ListedOverride, ScheduleDetails } from '../../../../api/schedules.ts';
+import { authorText } from '../../../../lib/text/author-text.ts';
 import { Button } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
@@ -99,7 +100,7 @@ export function OverrideItem({ schedule, override, onCancel }: ItemProps) {
         )}{' '}
         {momentText(startsAt)} to {momentText(endsAt)}
         <span class="soft">
-          , by <bdi>{author}</bdi>
+          , by <bdi>{authorText(author, override.user)}</bdi>
           {comment !== '' && ': '}
           <bdi>{comment}</bdi>
         </span>

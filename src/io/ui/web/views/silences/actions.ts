@@ -89,7 +89,7 @@ export function alertsLink({ matchers }: Silence): string {
 }
 
 /** Returns the text of a silence that the search looks in. */
-export function searchText({ comment, createdBy, matchers }: Silence): string {
+export function searchText({ comment, createdBy, matchers, user = '' }: SilenceAnswer): string {
   const filters = matchers.map((matcher) => filterText(filterOf(matcher)));
-  return [comment, createdBy, ...filters].join(' ').toLowerCase();
+  return [comment, createdBy, user, ...filters].join(' ').toLowerCase();
 }

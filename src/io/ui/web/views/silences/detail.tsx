@@ -4,6 +4,7 @@
  */
 
 import type { SilenceDetails } from '../../../../api/silences.ts';
+import { authorText } from '../../../../lib/text/author-text.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
@@ -24,7 +25,7 @@ export function SilenceDetail({ id }: { readonly id: string }) {
   const path = `tocsin/v1/silences/${encodeURIComponent(id)}`;
   const { value, problem, refresh } = useData<SilenceDetails>(path, ['silences', 'alerts']);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
-  const { comment, createdBy, matchers, startsAt, status } = value;
+  const { comment, createdBy, matchers, startsAt, status, user } = value;
   return (
     <article class="page">
       <a class="way-back" href={linkTo(['silences'])}>
@@ -60,7 +61,7 @@ export function SilenceDetail({ id }: { readonly id: string }) {
         )}
       </div>
       <p class="soft">
-        By <bdi>{createdBy}</bdi>, {status.state === 'active' ? 'since' : 'from'}{' '}
+        By <bdi>{authorText(createdBy, user)}</bdi>, {status.state === 'active' ? 'since' : 'from'}{' '}
         <Time at={startsAt} as="exact" />
       </p>
       <div class="halves">

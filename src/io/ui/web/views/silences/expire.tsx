@@ -2,6 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import type { ListedSilence } from '../../../../api/silences.ts';
+import { authorText } from '../../../../lib/text/author-text.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { expire } from './actions.ts';
@@ -46,13 +47,13 @@ export function ExpireButton({ kind, onDone, silences }: ExpireProps) {
   );
 }
 
-function Effect({ comment, createdBy, matchers, matching, status }: ListedSilence) {
+function Effect({ comment, createdBy, matchers, matching, status, user }: ListedSilence) {
   return (
     <div class="effect">
       <p>
         <bdi>{comment}</bdi>{' '}
         <span class="soft">
-          by <bdi>{createdBy}</bdi>
+          by <bdi>{authorText(createdBy, user)}</bdi>
         </span>
       </p>
       <Matchers matchers={matchers} />

@@ -2,6 +2,7 @@
 
 import { useRef, useState } from 'preact/hooks';
 import type { ListedSilence } from '../../../../api/silences.ts';
+import { authorText } from '../../../../lib/text/author-text.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Problem, NotLoaded } from '../../components/notices.tsx';
@@ -171,7 +172,7 @@ interface RowProps {
 }
 
 function Row({ silence, isSelected, onSelect, onChanged }: RowProps) {
-  const { comment, createdBy, endsAt, id, matchers, startsAt, status } = silence;
+  const { comment, createdBy, endsAt, id, matchers, startsAt, status, user } = silence;
   const title = comment === '' ? 'No reason given' : comment;
   return (
     <li class={isSelected ? 'silence selected' : 'silence'}>
@@ -188,7 +189,7 @@ function Row({ silence, isSelected, onSelect, onChanged }: RowProps) {
         <p class="soft small">
           <StateMark {...silence} />
           <span>
-            <bdi>{createdBy}</bdi> · {ENDS[status.state]}{' '}
+            <bdi>{authorText(createdBy, user)}</bdi> · {ENDS[status.state]}{' '}
             <Time at={status.state === 'pending' ? startsAt : endsAt} />
           </span>
         </p>

@@ -12,6 +12,7 @@ import type {
   NotificationAnswer,
 } from '../../../../../api/notifications.ts';
 import { answerText, isUndelivered } from '../../../../../lib/text/failure-text.ts';
+import { authorText } from '../../../../../lib/text/author-text.ts';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import type { Tone } from '../../../components/mark.tsx';
@@ -429,7 +430,7 @@ function SilenceStep({ id }: { readonly id: string }) {
       {value !== null && (
         <>
           {' '}
-          by <bdi>{value.createdBy}</bdi>, ends <Time at={value.endsAt} />:{' '}
+          by <bdi>{authorText(value.createdBy, value.user)}</bdi>, ends <Time at={value.endsAt} />:{' '}
           <a href={linkTo(['silences', id])}>
             <bdi>{value.comment}</bdi>
           </a>
