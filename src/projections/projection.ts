@@ -10,16 +10,16 @@ import type { TakeAnswer } from '../commands/on-call/acks.ts';
 import type { Batch, Command } from '../commands/command.ts';
 import type { Attempt } from '../commands/notifications/delivery.ts';
 import type { BeginRequest } from '../commands/cluster/membership.ts';
-import { answerDue, takeAnswer } from './answers/answers.ts';
+import { takeAnswer } from './answers/answers.ts';
 import { reportObstacle } from './notifications/failures.ts';
 import { reportConnections } from './answers/connections.ts';
-import { messageDue, recordEdits } from './answers/messages.ts';
+import { recordEdits } from './answers/messages.ts';
 import { admin } from './cluster/audit.ts';
-import { alertDue, postponeAlerts, pushAlerts, refreshAlerts } from './alerts/alerts.ts';
+import { postponeAlerts, pushAlerts, refreshAlerts } from './alerts/alerts.ts';
 import type { Checks, Watchers } from './match/checks.ts';
 import { expressionChecksOf } from './conditions/compiled-checks.ts';
-import { instanceDue, evaluateMarkedInstances } from './conditions/named-instances.ts';
-import { evaluateMarkedTracks, trackDue } from './conditions/tracks.ts';
+import { evaluateMarkedInstances } from './conditions/named-instances.ts';
+import { evaluateMarkedTracks } from './conditions/tracks.ts';
 import { withCheckEdits } from './config/check-edits.ts';
 import { applyConfig } from './config/config.ts';
 import { define } from './definitions/define.ts';
@@ -27,19 +27,18 @@ import { moveAlerts } from './definitions/reroute.ts';
 import { deferredCount, limitReached, setAlertCapacity } from './alerts/deferrals.ts';
 import { flush } from './alerts/flushes.ts';
 import { resumeListening } from './time/gaps.ts';
-import { heartbeatDue, ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
+import { ping, postponeHeartbeats, schedule } from './heartbeats/heartbeats.ts';
 import { takeEvents } from './intakes/events.ts';
-import { openAlertDue } from './intakes/open-alerts.ts';
 import { postponeGroups } from './alerts/groups.ts';
 import { switchVersion } from './cluster/version-switch.ts';
 import { duringEdit, releaseReplaced } from './life-cycle/successors.ts';
 import { forgetMember, setMember } from './cluster/members.ts';
 import { notePoll, reloadPolls, reportPolls, setPollers } from './monitors/polls.ts';
 import { attemptOrBundle, outcomeOfMessage, reviewWaitingPages } from './bundles/bundles.ts';
-import { attempt, notificationDue } from './notifications/notifications.ts';
-import { evaluate, ruleDue } from './prometheus/evaluations.ts';
+import { attempt } from './notifications/notifications.ts';
+import { evaluate } from './prometheus/evaluations.ts';
 import { acknowledge, unacknowledge } from './on-call/ack-commands.ts';
-import { ackDue, postponeAcks, setLinkKey } from './on-call/acks.ts';
+import { postponeAcks, setLinkKey } from './on-call/acks.ts';
 import { reviewAllHeld } from './on-call/held-alerts.ts';
 import { closePage, openPage } from './on-call/pages.ts';
 import { requestNextStep, requestStepsOfReturns } from './on-call/requested-steps.ts';
@@ -50,12 +49,7 @@ import { foldChannelCode } from './definitions/channel-codes.ts';
 import { createCalendarLink, revokeCalendarLink } from './on-call/schedules/calendar-links.ts';
 import { digest } from './on-call/digests.ts';
 import { reviewEscalations } from './on-call/escalation-ends.ts';
-import {
-  cancelOverride,
-  overridesDue,
-  postponeOverrides,
-  setOverride,
-} from './on-call/schedules/overrides.ts';
+import { cancelOverride, postponeOverrides, setOverride } from './on-call/schedules/overrides.ts';
 import { announceAcks } from './notifications/ack-notices.ts';
 import { reviewSchedule } from './on-call/schedules/reviews.ts';
 import { resendRefusedPages } from './on-call/refused-pages.ts';
@@ -64,22 +58,21 @@ import { IdSet } from './store/id-set.ts';
 import type { NameIndex } from './store/name-index.ts';
 import { THIS_BUILD, type Build } from './reducers.ts';
 import { followSuccessors } from './reload/successor-escalations.ts';
-import { hasRule } from './rules.ts';
 import { beginRequest } from './cluster/requests.ts';
 import { endSession, startSession } from './cluster/sessions.ts';
-import { importedDue, importNotified } from './notifications/imported.ts';
+import { importNotified } from './notifications/imported.ts';
 import { acceptHandOver } from './shards/accept-hand-over.ts';
-import { senderDue, senderSignal } from './senders/senders.ts';
+import { senderSignal } from './senders/senders.ts';
 import { forgetSeries } from './series/series-forgetting.ts';
 import { seriesIdsOf } from './series/series-ids.ts';
-import { fireDeferred, pendingDue } from './series/breaches.ts';
-import { missingDue, observe } from './series/series.ts';
-import { expireSilence, postponeSilences, setSilence, silenceDue } from './suppressors/silences.ts';
+import { fireDeferred } from './series/breaches.ts';
+import { observe } from './series/series.ts';
+import { expireSilence, postponeSilences, setSilence } from './suppressors/silences.ts';
 import type { State } from './state.ts';
 import { runToCompletion, type Steps } from './store/steps.ts';
-import { allDue, hasDue } from './store/timers.ts';
 import { Transaction, type SeriesIndex } from './transaction.ts';
 import type { Transition } from './transitions.ts';
+import { fireTimers } from './fire-timers.ts';
 
 /** The result of folding one entry. */
 export interface Applied {
@@ -254,88 +247,6 @@ function* reduceFrom(
     else kept?.push(command);
   }
   return kept ?? commands;
-}
-
-/**
- * The most timers that fire in one entry. Each takes about 300 bytes until the entry is folded, and the timers of all
- * series can be due at once.
- */
-const DEADLINES_PER_ENTRY = 32_768;
-
-/**
- * Fires the timers that are due by the time of the entry, earliest first. Timers beyond the limit stay due, so the
- * leader appends another entry at once.
- */
-function* fireTimers(tx: Transaction): Steps<void> {
-  if (!hasDue(tx.base.foldTimers, tx.at)) return;
-  const enough = hasRule(tx, 'deadlineLimit') ? DEADLINES_PER_ENTRY : Infinity;
-  for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at, enough)) {
-    yield* tx.yieldWithTimers('foldTimers');
-    tx.clearTimer('foldTimers', key, at);
-    const [kind, ...rest] = key.split(':');
-    const id = rest.join(':');
-    switch (kind) {
-      case 'pending':
-        pendingDue(tx, Number(rest[0]), Number(rest[1]));
-        break;
-      case 'missing':
-        missingDue(tx, Number(rest[0]), Number(rest[1]));
-        break;
-      case 'track':
-        trackDue(tx, Number(rest[0]), Number(rest[1]));
-        break;
-      case 'instance':
-        instanceDue(tx, id);
-        break;
-      case 'heartbeat':
-        heartbeatDue(tx, id, at);
-        break;
-      case 'intake':
-        openAlertDue(tx, id, at);
-        break;
-      case 'sender':
-        yield* senderDue(tx, id, at);
-        break;
-      case 'rule':
-        yield* ruleDue(tx, id);
-        break;
-      case 'alert':
-        alertDue(tx, id);
-        break;
-      case 'ack':
-        ackDue(tx, id);
-        break;
-      case 'overrides':
-        overridesDue(tx, id);
-        break;
-      case 'silence':
-        silenceDue(tx, id);
-        break;
-      case 'notification':
-        notificationDue(tx, id);
-        break;
-      case 'allowance':
-        tx.remove('allowances', id);
-        break;
-      case 'channelCode':
-        tx.remove('channelCodes', id);
-        break;
-      case 'message':
-        messageDue(tx, id);
-        break;
-      case 'answer':
-        answerDue(tx, id);
-        break;
-      case 'session':
-        endSession(tx, id);
-        break;
-      case 'imported':
-        importedDue(tx, id);
-        break;
-      default:
-        throw new Error(`timer ${key} belongs to no table`);
-    }
-  }
 }
 
 /**

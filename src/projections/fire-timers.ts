@@ -1,0 +1,105 @@
+/** Hands each timer of the fold that is due to the reducer of its kind. */
+
+import { answerDue } from './answers/answers.ts';
+import { messageDue } from './answers/messages.ts';
+import { alertDue } from './alerts/alerts.ts';
+import { instanceDue } from './conditions/named-instances.ts';
+import { trackDue } from './conditions/tracks.ts';
+import { heartbeatDue } from './heartbeats/heartbeats.ts';
+import { openAlertDue } from './intakes/open-alerts.ts';
+import { notificationDue } from './notifications/notifications.ts';
+import { ruleDue } from './prometheus/evaluations.ts';
+import { ackDue } from './on-call/acks.ts';
+import { overridesDue } from './on-call/schedules/overrides.ts';
+import { hasRule } from './rules.ts';
+import { endSession } from './cluster/sessions.ts';
+import { importedDue } from './notifications/imported.ts';
+import { senderDue } from './senders/senders.ts';
+import { pendingDue } from './series/breaches.ts';
+import { missingDue } from './series/series.ts';
+import { silenceDue } from './suppressors/silences.ts';
+import { type Steps } from './store/steps.ts';
+import { allDue, hasDue } from './store/timers.ts';
+import { Transaction } from './transaction.ts';
+
+/**
+ * The most timers that fire in one entry. Each takes about 300 bytes until the entry is folded, and the timers of all
+ * series can be due at once.
+ */
+const DEADLINES_PER_ENTRY = 32_768;
+
+/**
+ * Fires the timers that are due by the time of the entry, earliest first. Timers beyond the limit stay due, so the
+ * leader appends another entry at once.
+ */
+export function* fireTimers(tx: Transaction): Steps<void> {
+  if (!hasDue(tx.base.foldTimers, tx.at)) return;
+  const enough = hasRule(tx, 'deadlineLimit') ? DEADLINES_PER_ENTRY : Infinity;
+  for (const { key, at } of yield* allDue(tx.base.foldTimers, tx.at, enough)) {
+    yield* tx.yieldWithTimers('foldTimers');
+    tx.clearTimer('foldTimers', key, at);
+    const [kind, ...rest] = key.split(':');
+    const id = rest.join(':');
+    switch (kind) {
+      case 'pending':
+        pendingDue(tx, Number(rest[0]), Number(rest[1]));
+        break;
+      case 'missing':
+        missingDue(tx, Number(rest[0]), Number(rest[1]));
+        break;
+      case 'track':
+        trackDue(tx, Number(rest[0]), Number(rest[1]));
+        break;
+      case 'instance':
+        instanceDue(tx, id);
+        break;
+      case 'heartbeat':
+        heartbeatDue(tx, id, at);
+        break;
+      case 'intake':
+        openAlertDue(tx, id, at);
+        break;
+      case 'sender':
+        yield* senderDue(tx, id, at);
+        break;
+      case 'rule':
+        yield* ruleDue(tx, id);
+        break;
+      case 'alert':
+        alertDue(tx, id);
+        break;
+      case 'ack':
+        ackDue(tx, id);
+        break;
+      case 'overrides':
+        overridesDue(tx, id);
+        break;
+      case 'silence':
+        silenceDue(tx, id);
+        break;
+      case 'notification':
+        notificationDue(tx, id);
+        break;
+      case 'allowance':
+        tx.remove('allowances', id);
+        break;
+      case 'channelCode':
+        tx.remove('channelCodes', id);
+        break;
+      case 'message':
+        messageDue(tx, id);
+        break;
+      case 'answer':
+        answerDue(tx, id);
+        break;
+      case 'session':
+        endSession(tx, id);
+        break;
+      case 'imported':
+        importedDue(tx, id);
+        break;
+      default:
+        throw new Error(`timer ${key} belongs to no table`);
+    }
+  }
+}
