@@ -9,10 +9,11 @@ import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../src/io/replay/recording/recording.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
-import { end, START, take } from '../../projections/on-call/desk.ts';
+import { end, fingerprintOf, START, take } from '../../projections/on-call/desk.ts';
 import type { Desk } from '../../support/scenario.ts';
+import { configOf, deskWith } from '../incident.ts';
 import { ALL, noiseIn, recordingOf, writeJournal } from '../journal/journals.ts';
-import { acknowledge, company, down } from './company.ts';
+import { acknowledge, company, COMPANY, down } from './company.ts';
 
 const minute = (at: number): number => Math.round((at - START) / 60_000);
 const between = (from: number, to: number): Range => ({
@@ -117,6 +118,51 @@ it('counts a held alert apart, unless a silence mutes it', async () => {
     'Down on h3, 4-, not urgent, held, no page',
   ]);
   expect(incidents[1]).toMatchObject({ acknowledged: null, lastOwner: 'ana', notes: [] });
+});
+
+it('has the notes, and begins no incident with a reassignment', async () => {
+  const [ticket, warning] = [
+    { ...down('h1'), team: 'desk' },
+    { alertname: 'Full', severity: 'warning' },
+  ];
+  const desk = company().push(ticket).at('1:00').push(warning).at('2:00');
+  const about = { alerts: [ticket, warning].map(fingerprintOf), author: 'cy', before: 2 ** 40 };
+  desk.append(
+    { kind: 'note', text: 'Not ours', ...about },
+    { kind: 'reassign', to: 'ops', ...about },
+  );
+  acknowledge(desk.at('4:00'), ticket, 'ana', 'Ours').at('5:00');
+
+  const { incidents, lines } = await read(desk);
+
+  expect(lines).toEqual([
+    'Down on h1, 0-, urgent, acknowledged, ana@2',
+    'Full, 1-, not urgent, unanswered, ana@2',
+  ]);
+  expect(incidents[0]).toMatchObject({
+    policies: ['help-desk', 'ops'],
+    notes: [{ text: 'Not ours' }, { text: 'Ours' }],
+  });
+});
+
+it('continues an incident in the successor that an edit has given its alert', async () => {
+  const file = (team: string): string =>
+    `${COMPANY}checks: [{name: Busy, series: 'a.cpu', above: 90, labels: {team: ${team}}}]`;
+  const desk = deskWith(file('web')).readings({ 'a.cpu': 95 }).at('2:00');
+  desk
+    .config(configOf(file('db')))
+    .at('3:00')
+    .readings({ 'a.cpu': 95 });
+  desk.at('4:00').readings({ 'a.cpu': 10 }).at('5:00');
+
+  expect((await read(desk)).incidents).toMatchObject([
+    {
+      labels: expect.arrayContaining(['db']),
+      startedAt: START,
+      end: { at: START + 4 * 60_000, cause: 'recovered' },
+      isUrgent: true,
+    },
+  ]);
 });
 
 it('lists no page that was rejected', async () => {

@@ -105,6 +105,13 @@ export class IncidentFollower {
       }
       case 'ack':
         return this.#onAck(event, annex ?? {});
+      case 'noted': {
+        const { at, author, fingerprint, text } = event;
+        const incident = this.#latest.get(fingerprint)?.incident;
+        return incident && addNote(incident, { at, author, text });
+      }
+      case 'reassigned':
+        return this.#onReassigned(event);
       // An alert that joins an escalation after its last step is listed only when the escalation pauses or ends.
       case 'step':
       case 'paused':
@@ -160,16 +167,26 @@ export class IncidentFollower {
       incident.isUrgent ||= urgentPolicies.length > 0 && !isSilenced;
     } else if (!isRestored) {
       incident.acknowledged ??= { at, by: author };
-      addNote(incident, { at, author, text: comment });
+      addComment(incident, { at, author, text: comment });
     }
+  }
+
+  #onReassigned({ fingerprint, policy }: EventOf<'reassigned'>): void {
+    const followed = this.#latest.get(fingerprint);
+    if (followed === undefined) return;
+    followed.isReassigned = true;
+    const { policies } = followed.incident;
+    if (!policies.includes(policy)) policies.push(policy);
   }
 
   #onPage(event: EventOf<'accepted' | 'outcome'>, about: NonNullable<Annex['page']>): void {
     const page = this.#pages.take(event, about);
     if (page === undefined) return;
-    for (const { incident, isReassigned } of this.#followedAmong(event.firing)) {
-      // Only a policy of high urgency pages. It may have been created or renamed since the firing.
-      incident.isUrgent ||= about.policy !== undefined && !incident.isCarried && !isReassigned;
+    for (const { incident, isReassigned, urgentPolicies } of this.#followedAmong(event.firing)) {
+      // Only a policy of high urgency pages, and it may have been created or renamed since the firing. But a warning
+      // that pages only because somebody has reassigned it begins no incident of high urgency.
+      const canBegin = isReassigned ? urgentPolicies.length > 0 : !incident.isCarried;
+      incident.isUrgent ||= about.policy !== undefined && canBegin;
       const { pages } = incident;
       if (pages.length < LIMITS.pages && pages.lastIndexOf(page) < 0) pages.push(page);
     }
@@ -207,7 +224,7 @@ export class IncidentFollower {
     Object.assign(incident, { isHeld, lastOwner: author });
     if (isHeld) return;
     incident.acknowledged = { at, by: author };
-    addNote(incident, { at, author, text: comment });
+    addComment(incident, { at, author, text: comment });
   }
 
   /** Ends the incidents that have not outlasted an unknown part. `state` is the state after that part, if it is known. */
@@ -243,9 +260,13 @@ export class IncidentFollower {
   }
 }
 
-/** Adds a note, unless it is empty or the incident has it already. A successor's acknowledgement repeats its comment. */
 function addNote({ notes }: Incident, note: Incident['notes'][number]): void {
-  const { author, text } = note;
-  if (text === '' || notes.some((each) => each.author === author && each.text === text)) return;
   if (notes.push(note) > LIMITS.notes) notes.shift();
+}
+
+/** Adds the comment of an acknowledgement as a note, but only once. The acknowledgement of a successor repeats it. */
+function addComment(incident: Incident, note: Incident['notes'][number]): void {
+  const { author, text } = note;
+  const isKnown = incident.notes.some((each) => each.author === author && each.text === text);
+  if (text !== '' && !isKnown) addNote(incident, note);
 }

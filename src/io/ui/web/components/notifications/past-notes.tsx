@@ -9,7 +9,7 @@ export function PastNotes({ notes }: Pick<IncidentAnswer, 'notes'>) {
   return (
     <ul class="past-notes" aria-label="Notes">
       {notes.map(({ at, author, text }) => (
-        <li key={`${author} ${text}`}>
+        <li key={`${at} ${author} ${text}`}>
           <bdi>{text}</bdi>
           <p class="soft small">
             <bdi>{author}</bdi>, <Time at={at} />

@@ -155,7 +155,9 @@ function Found({ count, incidents, medianMs, unknown }: FoundIncidents) {
           <p class="soft incidents-found" role="status">
             {!isComplete && 'At least '}
             {counted(count, 'incident')}
-            {count > 1 && medianMs !== null && `, which usually lasted ${spanText(medianMs)}`}
+            {incidents.filter(({ endedAt }) => endedAt !== null).length > 1 &&
+              medianMs !== null &&
+              `, which usually lasted ${spanText(medianMs)}`}
           </p>
           <ol class="card entries incidents" aria-label="Incidents">
             {incidents.map((incident) => (
