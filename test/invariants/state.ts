@@ -484,7 +484,8 @@ function checkDigestsAndDepartures({
  * The group of a page by hand has only a page to its own name. Each group with a policy holds a held alert.
  */
 function checkEscalations(state: State): void {
-  for (const [key, { alerts, pageTo }] of entries(state.groups)) {
+  for (const [key, { alerts, isReassignment, pageTo }] of entries(state.groups)) {
+    if (isReassignment === true) continue;
     const isOwn = alerts.every((each) => get(state.alerts, each)?.page?.to === pageTo);
     hold(17, pageTo === undefined || isOwn, `${key} pages ${pageTo} for another alert`);
   }

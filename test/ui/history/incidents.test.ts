@@ -72,7 +72,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     await expectUsableOnScreens(page);
     await controlsOf(page).link('Show 1 earlier incident').click();
     await textOf(page.locator('.incidents')).toMatch(
-      /Paged ana\. ana acknowledged after .* Resolved/,
+      /Paged ana\. Acknowledged by ana after .* Resolved/,
     );
   });
 
@@ -94,11 +94,15 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     await expectUsableOnScreens(page);
 
     await button('Paged on Mon-Sun').click();
-    await field('Words in titles, labels and notes').fill('wal replica');
+    await field('Words or matchers').fill('wal replica');
     await button('Search').click();
 
     await textOf(page.locator('.incidents-found')).toBe('1 incident');
     expect(page.url()).toMatch(/show=incidents&urgency=high&hour=0-23&text=wal\+replica$/);
+
+    await field('Words or matchers').fill('env="staging"');
+    await button('Search').click();
+    await textOf(page.locator('.incidents h2')).toBe('DiskFull on db-3 (staging)');
   });
 
   it('shows a range before the history as not known', async () => {

@@ -110,20 +110,22 @@ export function History({ query }: Route) {
             </button>
           ))}
         </div>
-        <form
-          class="search"
-          onSubmit={submitWith(() => setQuery({ filter: search.current?.value.trim() ?? '' }))}
-        >
-          <Icon name="search" />
-          <FilterField field={search} filter={filter} />
-        </form>
+        {kind.asks !== null && (
+          <form
+            class="search"
+            onSubmit={submitWith(() => setQuery({ filter: search.current?.value.trim() ?? '' }))}
+          >
+            <Icon name="search" />
+            <FilterField field={search} filter={filter} />
+          </form>
+        )}
       </div>
       {query.has('from') && (
         <OwnTimes key={`${query.get('from')} ${query.get('to')}`} query={query} />
       )}
       <Problem message={problem} onRetry={again} />
       {kind.asks === null ? (
-        <Incidents query={query} range={rangeOf(query)} reads={reads} />
+        <Incidents field={search} query={query} range={rangeOf(query)} reads={reads} />
       ) : answer === null ? (
         problem === null && <Loading />
       ) : (

@@ -12,6 +12,7 @@ import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
+import { parseFilters } from '../../core/filters.ts';
 import { linkTo, setQuery, type Route } from '../../core/router.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
 import './incidents.css';
@@ -20,8 +21,9 @@ import './incidents.css';
 const LIMITS = [50, 250, 1_000];
 const WEEKDAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 
-/** The terms that only a link can set, each with the words of the button that removes it. */
+/** The terms that have no field of their own, each with the words of the button that removes it. */
 const LINKED_TERMS: Readonly<Record<string, (value: string) => string>> = {
+  filter: (matchers) => matchers,
   fingerprint: () => 'One alert',
   like: () => 'Alike alerts',
   policy: (name) => `Policy ${name}`,
@@ -29,7 +31,7 @@ const LINKED_TERMS: Readonly<Record<string, (value: string) => string>> = {
   weekday: (days) => `Paged on ${days.replace(/[1-7]/g, (day) => WEEKDAYS[+day - 1] ?? day)}`,
   hour: (hours) => `Paged ${hours.replace(/(\d+)(?:-(\d+))?/g, hoursText)}`,
 };
-const TERMS = ['text', 'filter', 'person', 'urgency', 'answer', 'tz', ...Object.keys(LINKED_TERMS)];
+const TERMS = ['text', 'person', 'urgency', 'answer', 'tz', ...Object.keys(LINKED_TERMS)];
 
 function hoursText(_: string, first: string, last = first): string {
   return `${first.padStart(2, '0')}:00–${last.padStart(2, '0')}:59`;
@@ -39,9 +41,11 @@ interface IncidentsProps extends Pick<Route, 'query'> {
   readonly range: Readonly<Record<'from' | 'to', string>>;
   /** How often the user has asked for a refresh. */
   readonly reads: number;
+  /** Receives the search field, which the key `/` focuses. */
+  readonly field: { current: HTMLInputElement | null };
 }
 
-export function Incidents({ query, range, reads }: IncidentsProps) {
+export function Incidents({ field, query, range, reads }: IncidentsProps) {
   const address = query.toString();
   // The step applies only to the search for which the user has asked for more.
   const [more, setMore] = useState({ address, step: 0 });
@@ -55,7 +59,8 @@ export function Incidents({ query, range, reads }: IncidentsProps) {
   const found = isOld && step === 0 ? null : value;
   return (
     <>
-      <Terms query={query} />
+      <Terms query={query} field={field} />
+      <LinkedTerms query={query} />
       <Problem message={problem} onRetry={refresh} />
       {found === null ? problem === null && <Loading /> : <Found {...found} />}
       {found !== null &&
@@ -71,16 +76,24 @@ export function Incidents({ query, range, reads }: IncidentsProps) {
   );
 }
 
-function Terms({ query }: Pick<Route, 'query'>) {
+function Terms({ field, query }: Pick<IncidentsProps, 'field' | 'query'>) {
   const people = query.getAll('person').join(', ');
   const words = query.get('text') ?? '';
   const [text, setText] = useState(words);
   const [person, setPerson] = useState(people);
   useLayoutEffect(() => setText(words), [words]);
   useLayoutEffect(() => setPerson(people), [people]);
-  // A link may name several people, who stay until the user edits the field.
-  const search = (more: Readonly<Record<string, string | null>> = {}): void =>
-    setQuery({ text: text.trim(), ...(person !== people && { person: person.trim() }), ...more });
+  const search = (more: Readonly<Record<string, string>> = {}): void => {
+    // Matchers have quotes. Any other text is searched for, also if it has an equals sign.
+    const isFilter = text.includes('"') && parseFilters(text).ok;
+    if (isFilter) setText('');
+    setQuery({
+      ...(isFilter ? { filter: text.trim(), text: null } : { text: text.trim() }),
+      // A link may name several people, who stay until the user edits the field.
+      ...(person !== people && { person: person.trim() }),
+      ...more,
+    });
+  };
   const choice = (name: string, title: string, options: Readonly<Record<string, string>>) => (
     <select
       class="input"
@@ -100,8 +113,9 @@ function Terms({ query }: Pick<Route, 'query'>) {
       <label class="search">
         <Icon name="search" />
         <input
-          aria-label="Words in titles, labels and notes"
-          placeholder="Words in titles, labels and notes"
+          ref={field}
+          aria-label="Words or matchers"
+          placeholder='Words, also from notes, or team="db"'
           enterkeyhint="search"
           value={text}
           onInput={({ currentTarget }) => setText(currentTarget.value)}
@@ -123,15 +137,22 @@ function Terms({ query }: Pick<Route, 'query'>) {
         unanswered: 'Unanswered',
       })}
       <Button type="submit">Search</Button>
-      {Object.entries(LINKED_TERMS).map(
-        ([name, wordsOf]) =>
-          query.has(name) && (
-            <Button key={name} icon="cross" onClick={() => search({ [name]: null })}>
-              {wordsOf(query.getAll(name).join(', '))}
-            </Button>
-          ),
-      )}
     </form>
+  );
+}
+
+function LinkedTerms({ query }: Pick<Route, 'query'>) {
+  const terms = Object.entries(LINKED_TERMS).filter(([name]) => query.has(name));
+  if (terms.length === 0) return null;
+  return (
+    <div class="bar linked-terms" role="group" aria-label="Remove a condition">
+      {terms.map(([name, wordsOf]) => (
+        <button key={name} type="button" class="label" onClick={() => setQuery({ [name]: null })}>
+          <bdi>{wordsOf(query.getAll(name).join(', '))}</bdi>
+          <Icon name="cross" />
+        </button>
+      ))}
+    </div>
   );
 }
 
@@ -148,7 +169,7 @@ function Found({ count, incidents, medianMs, unknown }: FoundIncidents) {
         <Empty title={isComplete ? 'No incidents' : 'Not known'}>
           {isComplete
             ? 'No incident of this range matches the search.'
-            : 'The history lacks all or part of this range. It has no matching incident from the rest.'}
+            : 'No matching incident is recorded, but the history does not cover this whole range.'}
         </Empty>
       ) : (
         <>
@@ -231,7 +252,7 @@ function sentencesOf(incident: IncidentAnswer): readonly string[] {
     paged.length > 0 ? `Paged ${[...new Set(paged)].join(', ')}.` : !isCarried && 'Paged nobody.',
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
-    acknowledged !== null && `${acknowledged.by} acknowledged ${after(acknowledged.at)}.`,
+    acknowledged !== null && `Acknowledged by ${acknowledged.by} ${after(acknowledged.at)}.`,
     answer === 'unanswered' && paged.length > 0 && 'Nobody acknowledged.',
     lastOwner !== firstOwner && `${lastOwner} had it last.`,
     dips > 0 && `Recovered briefly ${dips === 1 ? 'once' : counted(dips, 'time')}.`,
