@@ -171,7 +171,7 @@ export class IncidentFollower {
     }
   }
 
-  #onReassigned({ fingerprint, policy }: EventOf<'reassigned'>): void {
+  #onReassigned({ fingerprint, policy }: EventOf<'reassigned' | 'rerouted'>): void {
     const followed = this.#latest.get(fingerprint);
     if (followed === undefined) return;
     followed.isReassigned = true;
