@@ -19,6 +19,7 @@ describe('a route whose own scope is too weak', () => {
     'DELETE /tocsin/v1/pages/:fingerprint': null,
     'POST /tocsin/v1/schedules/:name/overrides': {},
     'DELETE /tocsin/v1/schedules/:name/overrides/:id': null,
+    'POST /tocsin/v1/people/:name/away': {},
     'POST /tocsin/v1/calendar-links': { schedule: 'week', author: 'ben' },
     'DELETE /tocsin/v1/calendar-links/:id': null,
     'POST /tocsin/v1/series/forget': { match: 'a.*', author: 'ben' },

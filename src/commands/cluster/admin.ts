@@ -23,13 +23,15 @@ export const ADMIN_ACTIONS = [
    * cannot read it.
    */
   'finalizeUpgrade',
+  /** The commands `signOut` follow in the same entry. This action needs the fold rule `endedSessions`. */
+  'endSessions',
 ] as const;
 
 export type AdminAction = (typeof ADMIN_ACTIONS)[number];
 
 export const adminSchema = record({
   action: oneOf(ADMIN_ACTIONS),
-  /** The node id or cluster id that the action concerns. Empty if the leader chooses the node. */
+  /** The node id, cluster id or user that the action concerns. Empty if the leader chooses the node. */
   subject: text(LIMITS.auditText),
   /** Further information for the audit, such as the name of the node. */
   detail: text(LIMITS.auditText),

@@ -147,17 +147,23 @@ const definitionSchema = record(
 
 export type Definition = TypeOf<typeof definitionSchema>;
 
-const changeSchema = record({
-  kind: oneOf(DEFINITION_KINDS),
-  name,
-  /**
-   * The version that the definition must have for the change to apply. 0 means that the name must be unused, and null
-   * accepts any version.
-   */
-  expected: optional(logIndex),
-  /** The new definition. Null deletes the definition. */
-  definition: optional(definitionSchema),
-});
+const changeSchema = record(
+  {
+    kind: oneOf(DEFINITION_KINDS),
+    name,
+    /**
+     * The version that the definition must have for the change to apply. 0 means that the name must be unused, and null
+     * accepts any version.
+     */
+    expected: optional(logIndex),
+    /** The new definition. Null deletes the definition. */
+    definition: optional(definitionSchema),
+  },
+  {
+    /** Present if the change deletes a person who leaves. This person takes their overrides and open pages by hand. */
+    successor: name,
+  },
+);
 
 export type DefinitionChange = TypeOf<typeof changeSchema>;
 

@@ -49,8 +49,23 @@ const movedShiftSchema = z.object({
 
 export type MovedShift = z.infer<typeof movedShiftSchema>;
 
+const ownBackupsSchema = z
+  .array(
+    z.object({
+      person: z.string(),
+      other: z
+        .string()
+        .nullable()
+        .describe('The other schedule, or null if another step names the person directly.'),
+      policy: z.string(),
+      from: time.describe('When the person is their own backup for the first time.'),
+    }),
+  )
+  .describe('The people whom the edit makes their own backup within a year.');
+
 const onCallPreviewSchema = z.object({
   movedShifts: z.array(movedShiftSchema),
+  ownBackups: ownBackupsSchema,
   endedRotations: z
     .array(z.number())
     .describe("The positions of the draft's rotations that have ended, counted from 0."),
@@ -59,6 +74,7 @@ const onCallPreviewSchema = z.object({
       definition: z.record(z.string(), z.unknown()),
       from: time.describe('When the first new list of people applies.'),
       movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
+      ownBackups: ownBackupsSchema,
     })
     .nullable()
     .describe(

@@ -21,6 +21,8 @@ import { INTAKE_OPERATIONS } from './intakes.ts';
 import { NOTIFICATION_OPERATIONS } from './notifications.ts';
 import type { Operation, Parameter } from './operation.ts';
 import { ME_OPERATIONS } from './people/me.ts';
+import { ABSENCE_OPERATIONS } from './people/absences.ts';
+import { SESSION_OPERATIONS } from './people/sessions.ts';
 import { PREVIEW_OPERATIONS } from './preview.ts';
 import { RECEIVER_OPERATIONS } from './receivers.ts';
 import { ROUTING_OPERATIONS } from './routing.ts';
@@ -52,6 +54,8 @@ export const API = {
   routing: ROUTING_OPERATIONS,
   rules: RULE_OPERATIONS,
   schedules: SCHEDULE_OPERATIONS,
+  absences: ABSENCE_OPERATIONS,
+  sessions: SESSION_OPERATIONS,
   calendarLinks: CALENDAR_LINK_OPERATIONS,
   senders: SENDER_OPERATIONS,
   silences: SILENCE_OPERATIONS,

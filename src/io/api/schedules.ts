@@ -41,6 +41,12 @@ export const postedOverrideSchema = z.object({
   people: stringList
     .optional()
     .describe('Up to 256 people to put on call together. An empty list puts nobody on call.'),
+  replaces: z
+    .string()
+    .optional()
+    .describe(
+      'Replaces only this person, in the shifts that they have. The request then creates as many overrides as that needs, or none.',
+    ),
   startsAt: time.nullish().describe('Default: now.'),
   endsAt: time,
   author: z.string(),
@@ -52,6 +58,11 @@ export type PostedOverride = z.infer<typeof postedOverrideSchema>;
 export const overrideIdSchema = z.object({ id: z.string() });
 
 export const addedOverrideSchema = overrideIdSchema.extend({
+  overrides: z
+    .array(z.object({ id: z.string(), startsAt: time, endsAt: time }))
+    .readonly()
+    .optional()
+    .describe('With `replaces`: all new overrides. `id` is the id of the first.'),
   warnings: stringList
     .optional()
     .describe(

@@ -76,7 +76,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   },
   oncall: {
     group: 'alerts',
-    description: 'show who is on call, override schedules, and create calendar links',
+    description: 'show who is on call, override schedules, and cover or replace a person',
     load: async (io) => (await import('./client/oncall.ts')).oncallCommand(io),
   },
   me: {
@@ -163,6 +163,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     group: 'operate',
     description: 'show and change the members of the cluster',
     load: async (io) => (await import('./client/members.ts')).membersCommand(io),
+  },
+  session: {
+    group: 'operate',
+    description: 'show who is signed in, and end the sessions of a user',
+    load: async (io) => (await import('./client/people/session.ts')).sessionCommand(io),
   },
   backup: {
     group: 'operate',

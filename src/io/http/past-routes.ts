@@ -12,6 +12,7 @@ import type { HttpEnv } from './env.ts';
 import { LastBodies } from './intakes/last-bodies.ts';
 import type { HttpModules, HttpOptions } from './modules.ts';
 import { RequestWork } from './server/request-work.ts';
+import { OPEN } from './auth/web-settings.ts';
 import { tocsinRoutes } from './tocsin/routes.ts';
 
 /**
@@ -34,7 +35,15 @@ export function pastRoutes(options: HttpOptions, modules: HttpModules): Hono<Htt
   app.route('/api/v2', alertmanagerRoutes(options, modules, unlimited));
   app.route(
     TOCSIN_API,
-    tocsinRoutes(options, modules, noEvents, unlimited, noUnknownKeys, new LastBodies()),
+    tocsinRoutes(
+      options,
+      modules,
+      noEvents,
+      unlimited,
+      noUnknownKeys,
+      new LastBodies(),
+      () => OPEN,
+    ),
   );
   app.onError((error, c) => problem(c, 500, error.message));
   return app;

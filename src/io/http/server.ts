@@ -169,7 +169,7 @@ function routesOf(
   app.route(`${prefix}/api/v1`, removedRoutes());
   app.route(
     `${prefix}${TOCSIN_API}`,
-    tocsinRoutes(options, modules, events, reads, unknownKeys, lastBodies),
+    tocsinRoutes(options, modules, events, reads, unknownKeys, lastBodies, () => access.settings),
   );
   app.route(hostedRoot, hostedGraphiteRoutes(modules, reads));
   app.route(pingRoot, pingRoutes(modules, commitPing));

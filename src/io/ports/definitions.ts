@@ -3,6 +3,7 @@
  * definitions that the API owns.
  */
 
+import type { Config } from '../../commands/config/config.ts';
 import type { Definition, DefinitionKind } from '../../commands/config/definitions.ts';
 import type { DefinitionRefusal } from '../../projections/definitions/refusals.ts';
 import type { State } from '../../projections/state.ts';
@@ -37,6 +38,8 @@ export interface WantedChange {
   readonly onlyIfChanged?: boolean;
   /** If true, the change only updates a reference to a renamed definition. It is then allowed whichever team owns it. */
   readonly followsRename?: boolean;
+  /** For the deletion of a person who leaves: the person who takes their overrides and open pages by hand. */
+  readonly successor?: string;
 }
 
 export type DefinitionsChanged =
@@ -49,6 +52,8 @@ export type DefinitionsChanged =
       /** `before` is the state in which the changes were planned, and `state` is a state that includes them. */
       readonly before: State;
       readonly state: State;
+      /** The configuration with the changes. After a dry run, `state` is `before`, and only this has the changes. */
+      readonly config: Config;
       readonly warnings: readonly string[];
       /** The `warnings` about what the change does to alerts and pages, without the warnings about a definition's content. */
       readonly consequences: readonly string[];
@@ -87,11 +92,12 @@ export type Plan<Own> = (state: State) => Planned<Own> | Promise<Planned<Own>>;
 export interface Definitions {
   /**
    * Validates the changes that `plan` returns for the current state, and commits all or none of them. `plan` is called
-   * again if a concurrent change was committed first.
+   * again if a concurrent change was committed first. A dry run is refused for the same reasons, but commits nothing.
    */
   change<Own = never>(
     plan: Plan<Own>,
     principal: Principal,
+    options?: { readonly isDryRun: boolean },
   ): Promise<DefinitionsChanged | Declined<Own>>;
   /** Reads a draft as `change` would, and returns its model. It commits nothing. */
   validate(draft: WantedChange): Promise<ValidatedDraft>;

@@ -69,7 +69,8 @@ export function inUseText(title: string, { count, usedBy }: Dependents): string 
   return `${title} is used by ${listText(users, count)}: change or delete those first`;
 }
 
-function* referrersOf(state: State, key: string): Steps<readonly User[]> {
+/** Returns the definitions that name the definition with this key. */
+export function* referrersOf(state: State, key: string): Steps<readonly User[]> {
   const refers = (uses: readonly string[]): boolean =>
     uses.some((use) => key.endsWith(use.slice(use.indexOf('/'))) && keysOfUse(use).includes(key));
   const users: User[] = [];

@@ -10,7 +10,11 @@ import {
   SESSIONS_PER_USER_MAX,
   type SignIn,
 } from '../../commands/actor.ts';
+import type { Config } from '../../commands/config/config.ts';
+import { configOf } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import { compareStrings } from '../store/compare-strings.ts';
+import { lowerAscii } from '../store/lower-ascii.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { Session } from '../tables/sessions.ts';
 import type { Transaction } from '../transaction.ts';
@@ -39,6 +43,28 @@ export function endSession(tx: Transaction, id: string): void {
   if (session === undefined) return;
   tx.remove('sessions', id);
   tx.clearTimer('foldTimers', sessionTimer(id), session.at + SESSION_MS);
+}
+
+/**
+ * Ends the sessions of the people whom an edit has deleted. `before` is the configuration before the edit. A renamed
+ * person stays signed in, because their address still belongs to a person.
+ */
+export function* endSessionsOfDeletedPeople(tx: Transaction, before: Config): Steps<void> {
+  if (!hasRule(tx, 'endedSessions') || !tx.mayHaveRows('sessions')) return;
+  const { receivers } = configOf(tx).command.config;
+  if (receivers === before.receivers) return;
+  const names = new Set(receivers.map(({ name }) => name));
+  const addresses = new Set(
+    before.receivers.flatMap(({ email, name }) => (names.has(name) ? [] : (email ?? []))),
+  );
+  if (addresses.size === 0) return;
+  for (const { email = '' } of receivers) addresses.delete(email);
+  const ended = yield* tx.selected(
+    'sessions',
+    ({ email }) => email !== null && addresses.has(lowerAscii(email)),
+  );
+  // Sort the ids, because members iterate over a table in different orders.
+  for (const id of yield* sortInSteps([...ended.keys()], compareStrings)) yield endSession(tx, id);
 }
 
 export function sessionTimer(id: string): string {

@@ -32,6 +32,7 @@ import type { Defined, DefinedRoute, MergedConfig } from '../tables/config.ts';
 import { reloadWatches } from '../on-call/schedules/watches.ts';
 import type { Transaction } from '../transaction.ts';
 import { changeChecks } from './changed-checks.ts';
+import { handOverFromLeaver } from './leavers.ts';
 import { changedLists, countsOf, fileConfigOf, LATER_LISTS, withLists } from './lists.ts';
 import {
   FIRST_DEFINED_ROUTE,
@@ -89,6 +90,8 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   yield* changeChecks(tx, { ...last, command: { ...last.command, config } }, namesOf('checks'));
   yield* endHeartbeats(tx, heartbeatsBefore, changedHeartbeats());
   yield* followIntakes(tx, intakesBefore);
+  for (const { name, successor } of changes)
+    if (successor !== undefined) yield* handOverFromLeaver(tx, name, successor, command.actor);
   const canRename = changes.some(
     ({ kind }) => kind === 'receivers' || ON_CALL_KINDS.includes(kind),
   );
@@ -122,13 +125,14 @@ function* noteSchedulesWith(tx: Transaction, intervals: ReadonlySet<string>): St
 
 function store(
   tx: Transaction,
-  { definition, kind, name }: DefinitionChange,
+  { definition, kind, name, successor }: DefinitionChange,
   { actor }: Define,
 ): void {
   const key = definitionKey(kind, name);
   const isNew = tx.get('definitions', key) === undefined;
   const change = definition === null ? 'deleted' : isNew ? 'created' : 'changed';
-  audit(tx, { action: AUDITED[change], subject: key, actor });
+  const detail = successor === undefined ? '' : `has left; the successor is ${successor}`;
+  audit(tx, { action: AUDITED[change], subject: key, detail, actor });
   tx.note({ kind: 'definition', of: kind, name, change, actor: actor ?? null });
   if (definition === null) return tx.remove('definitions', key);
   const { attachment, routes, team, text } = definition;

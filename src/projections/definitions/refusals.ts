@@ -117,6 +117,12 @@ export function* refusalOfDefine(
     const message = `${titleOf(kind, name)} names ${titleOfUse(unknown, after)}, which does not exist`;
     return { code: 'unknown', message };
   }
+  // The successor may have left too since the request was planned.
+  const absent = changes.find(
+    ({ successor: s }) => s !== undefined && !hasItem(after, 'people', s),
+  );
+  if (absent?.successor !== undefined)
+    return { code: 'unknown', message: `${titleOf('people', absent.successor)} does not exist` };
   const cycle = fallbackCycle(after, changes);
   if (cycle !== null) return { code: 'unknown', message: cycle };
   const people = changes.some(({ kind }) => kind === 'people') ? after.receivers : [];

@@ -41,16 +41,22 @@ export function* renamePages(tx: Transaction, before: Config, pairing: Pairing):
     if (alert?.page === undefined) continue;
     const to = renamed(alert.page.to);
     if (formerNames.has(alert.page.to) !== names.has(to)) tx.alertsToMove.add(fingerprint);
-    if (to === alert.page.to) continue;
-    tx.put('alerts', fingerprint, { ...alert, page: { ...alert.page, to } });
-    for (const key of alert.groups)
-      if (tx.get('groups', key)?.isReassignment !== true) renameGroup(tx, key, to);
+    if (to !== alert.page.to) redirectPage(tx, fingerprint, to);
   }
   if (pairing.policies.size === 0) return;
   // The group of a reassignment may wait for an alert in a dip, which no longer lists the group.
   const groups = yield* tx.selected('groups', ({ isReassignment }) => isReassignment === true);
   for (const key of yield* sortInSteps([...groups.keys()], compareStrings))
     yield renameGroup(tx, key, newName(pairing.policies, groups.get(key)?.pageTo ?? ''));
+}
+
+/** Makes a page by hand, and its running escalation, go to the policy, schedule or person `to`. */
+export function redirectPage(tx: Transaction, fingerprint: string, to: string): void {
+  const alert = tx.get('alerts', fingerprint);
+  if (alert?.page === undefined) return;
+  tx.put('alerts', fingerprint, { ...alert, page: { ...alert.page, to } });
+  for (const key of alert.groups)
+    if (tx.get('groups', key)?.isReassignment !== true) renameGroup(tx, key, to);
 }
 
 function renameGroup(tx: Transaction, key: string, to: string): void {

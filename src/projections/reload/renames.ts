@@ -9,6 +9,7 @@
 import type { Config } from '../../commands/config/config.ts';
 import type { Reach, Verdict } from '../../commands/notifications/decisions.ts';
 import { withRenamedOverridePeople } from '../../commands/on-call/overrides.ts';
+import { endSessionsOfDeletedPeople } from '../cluster/sessions.ts';
 import { configOf } from '../match/routing.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { followHoldAuthors } from '../on-call/ack-holds.ts';
@@ -54,14 +55,17 @@ export function* pairingSince(
 }
 
 /**
- * Applies renames to groups, digests, notifications, acknowledgements, overrides, calendar links and pages, and returns
- * the pairing. Call this after the new configuration is applied, but before the alerts are regrouped.
+ * Applies renames to groups, digests, notifications, acknowledgements, overrides, calendar links and pages, ends the
+ * sessions of deleted people, and returns the pairing. Call this after the new configuration is applied, but before the
+ * alerts are regrouped.
  */
 export function* followRenames(tx: Transaction, before: Config | undefined): Steps<Pairing> {
   const pairing = yield* pairingSince(tx, before);
   yield* renumberSteps(tx, pairing);
   yield* applyRenames(tx, pairing);
-  if (before !== undefined) yield* renamePages(tx, before, pairing);
+  if (before === undefined) return pairing;
+  yield* renamePages(tx, before, pairing);
+  yield* endSessionsOfDeletedPeople(tx, before);
   return pairing;
 }
 

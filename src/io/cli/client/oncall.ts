@@ -1,6 +1,6 @@
 /**
  * `tocsin oncall` shows who is on call, according to a running cluster or to a configuration file. It also manages
- * overrides and links to calendars.
+ * overrides, absences, people who leave, and links to calendars.
  */
 
 import { Command, Option } from 'commander';
@@ -40,6 +40,7 @@ import {
   type LinkFlags,
   type LinksFlags,
 } from './calendar-links.ts';
+import { away, leave, type AwayFlags, type LeaveFlags } from './people/absences.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { parseTime, type WrittenTime } from './oncall-times.ts';
 import { unreachableText } from './unreachable.ts';
@@ -56,6 +57,7 @@ interface OverrideFlags extends NodeFlags {
   readonly end?: WrittenTime;
   readonly duration?: number;
   readonly nobody?: true;
+  readonly replace?: string;
   readonly author: string;
   readonly comment?: string;
 }
@@ -77,16 +79,10 @@ export function oncallCommand(io: CommandIo): Command {
     .argument('<schedule>', 'name of the schedule')
     .argument('[person...]', 'name of each person to put on call')
     .option('--nobody', 'put nobody on call; use it instead of names')
+    .option('--replace <person>', 'replace only this person, and not everybody on call')
     .option('--start <time>', 'start time (default: now)', parseTime)
     .option('--end <time>', 'end time', parseTime)
-    .addOption(
-      new Option(
-        '-d, --duration <duration>',
-        'how long the override lasts; use it instead of --end',
-      )
-        .argParser(durationOf)
-        .conflicts('end'),
-    )
+    .addOption(durationOption('how long the override lasts; use it instead of --end'))
     .option('-a, --author <name>', 'author of the override', userName())
     .option('-c, --comment <text>', 'comment that gives the reason')
     .action((name: string, people: readonly string[], flags: OverrideFlags, self: Command) => {
@@ -99,6 +95,25 @@ export function oncallCommand(io: CommandIo): Command {
       }
       return print(override(name, people, flags, io));
     });
+  sub('away', "give a person's shifts in every schedule to a cover, and show the resulting shifts")
+    .argument('<person>', 'name of the person who is away')
+    .requiredOption('--cover <person>', 'person who takes the shifts')
+    .option('--start <time>', 'start time (default: now)', parseTime)
+    .option('--end <time>', 'end time', parseTime)
+    .addOption(durationOption('how long the person is away; use it instead of --end'))
+    .option('-a, --author <name>', 'author of the overrides', userName())
+    .option('-c, --comment <text>', 'comment of the overrides (default: "PERSON is away")')
+    .option('--dry-run', 'show the result, and change nothing')
+    .action((person: string, flags: AwayFlags, self: Command) => {
+      if ((flags.end ?? flags.duration) === undefined)
+        self.error('error: give --end TIME or --duration DURATION');
+      return print(away(person, flags, io));
+    });
+  sub('leave', 'delete a person, give their duties to a successor, and show the resulting shifts')
+    .argument('<person>', 'name of the person who leaves')
+    .requiredOption('--successor <person>', 'person who takes their turns, overrides and pages')
+    .option('--dry-run', 'show the result, and change nothing')
+    .action((person: string, flags: LeaveFlags) => print(leave(person, flags, io)));
   sub('cancel', 'cancel an override')
     .argument('<schedule>', 'name of the schedule')
     .argument('<id>', 'id of the override')
@@ -142,10 +157,16 @@ export function oncallCommand(io: CommandIo): Command {
   }
 }
 
+function durationOption(description: string): Option {
+  return new Option('-d, --duration <duration>', description)
+    .argParser(durationOf)
+    .conflicts('end');
+}
+
 const HELP = `
 Write a time as 2027-01-05T09:00:00+01:00, now, +2h or -1d. A time without a zone, such as
 2027-01-05T09:00 or 2027-01-05, is in the time zone of the schedule. A time of day, such as 09:00,
-means its next occurrence.
+means its next occurrence. The command away uses the zone of the person's first schedule.
 
 ${CLIENT_EXIT_CODES}
 
@@ -154,6 +175,8 @@ Examples:
   tocsin oncall shifts primary --from 2027-03-22 --to 2027-04-05 --config tocsin.yml
   tocsin oncall override primary ben --start 18:00 --end 09:00 --comment "ana is ill"
   tocsin oncall override primary ana ben --duration 2d
+  tocsin oncall away ana --cover ben --start 2027-08-02 --end 2027-08-16 --dry-run
+  tocsin oncall leave ana --successor cem
   tocsin oncall link primary ana --comment "her phone"`;
 
 const WHO_COLUMNS: readonly Column<OnCallNow>[] = [
@@ -291,13 +314,20 @@ async function override(
   const to = end?.(zone, from) ?? from + duration;
   // A node of an earlier release knows only `person`.
   const who = people.length === 1 ? { person: people[0] } : { people };
-  const body: PostedOverride = { ...who, startsAt: iso(from), endsAt: iso(to), author, comment };
+  const body: PostedOverride = {
+    ...who,
+    startsAt: iso(from),
+    endsAt: iso(to),
+    author,
+    comment,
+    replaces: flags.replace,
+  };
   const path = pathOf(name, 'overrides');
   const added = await askNode({ method: 'POST', path, body }, addedOverrideSchema, flags);
   if (!added.ok) return added;
-  const { id, warnings = [] } = added.value;
+  const { warnings = [], overrides = [added.value] } = added.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
-  return { ok: true, value: [id] };
+  return { ok: true, value: overrides.map(({ id }) => id) };
 }
 
 /** The part of the answer of `/on-call` that {@link clockOf} needs. A node of an earlier release lacks some other fields. */

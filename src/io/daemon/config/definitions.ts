@@ -17,8 +17,14 @@ import {
   type DefinitionChange,
 } from '../../../commands/config/definitions.ts';
 import { wasDefined } from '../../../projections/definitions/define.ts';
-import { fileConfigOf, isInFile } from '../../../projections/definitions/lists.ts';
+import {
+  changedLists,
+  fileConfigOf,
+  isInFile,
+  withLists,
+} from '../../../projections/definitions/lists.ts';
 import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
+import { configOf } from '../../../projections/match/routing.ts';
 import { linkKeyOf } from '../../../projections/on-call/acks.ts';
 import { hasRule, ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
@@ -108,6 +114,7 @@ export class DefinitionChanges implements Definitions {
   async change<Own = never>(
     plan: Plan<Own>,
     principal: Principal,
+    { isDryRun } = { isDryRun: false },
   ): Promise<DefinitionsChanged | Declined<Own>> {
     if (this.#waiting.length >= WAITING_MAX) {
       return { ok: false, code: 'busy', message: `${WAITING_MAX} changes of definitions wait` };
@@ -115,7 +122,7 @@ export class DefinitionChanges implements Definitions {
     if (this.#open < OPEN_MAX) this.#open++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
-      return await this.#untilDecided(plan, principal);
+      return await this.#untilDecided(plan, principal, isDryRun);
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#open--;
@@ -141,9 +148,10 @@ export class DefinitionChanges implements Definitions {
   async #untilDecided<Own>(
     plan: Plan<Own>,
     principal: Principal,
+    isDryRun: boolean,
   ): Promise<DefinitionsChanged | Declined<Own>> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const result = await this.#attempt(plan, principal);
+      const result = await this.#attempt(plan, principal, isDryRun);
       if (result !== null) return result;
     }
     return { ok: false, code: 'busy', message: 'other changes keep coming between' };
@@ -153,6 +161,7 @@ export class DefinitionChanges implements Definitions {
   async #attempt<Own>(
     plan: Plan<Own>,
     principal: Principal,
+    isDryRun: boolean,
   ): Promise<DefinitionsChanged | Declined<Own> | null> {
     for (;;) {
       const { state } = this.#modules.node.view();
@@ -166,7 +175,7 @@ export class DefinitionChanges implements Definitions {
         await this.#busy.get(other);
         continue;
       }
-      const outcome = this.#commit(state, wanted, principal).finally(() => {
+      const outcome = this.#commit(state, wanted, principal, isDryRun).finally(() => {
         for (const key of keys) this.#busy.delete(key);
       });
       const ended = outcome.catch(() => undefined);
@@ -179,6 +188,7 @@ export class DefinitionChanges implements Definitions {
     before: State,
     wanted: readonly WantedChange[],
     { actor }: Principal,
+    isDryRun: boolean,
   ): Promise<DefinitionsChanged | null> {
     const { clock, node, random } = this.#modules;
     const prepared = await this.#prepare(before, wanted);
@@ -194,7 +204,7 @@ export class DefinitionChanges implements Definitions {
         this.#modules.webSettings(),
       ),
     ];
-    const [first] = wanted;
+    const [[first], { config }] = [wanted, configOf(before).command];
     const done = {
       ok: true,
       before,
@@ -203,7 +213,7 @@ export class DefinitionChanges implements Definitions {
     } as const;
     if (changes.length === 0) {
       const version = first === undefined ? 0 : versionOf(before, first);
-      return { ...done, consequences: [], version, state: before };
+      return { ...done, consequences: [], version, state: before, config };
     }
     const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
@@ -213,6 +223,10 @@ export class DefinitionChanges implements Definitions {
     if (inUse !== null) return { ok: false, code: 'in-use', message: inUse };
     const tooEarly = definitionRefusal(changes, before);
     if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
+    if (isDryRun) {
+      const changed = withLists(config, changedLists(config, changes));
+      return { ...done, consequences: [], version: 0, state: before, config: changed };
+    }
     const proposed = await node.propose([command]);
     if (!proposed.ok) return proposed;
     const { state } = node.view();
@@ -227,6 +241,7 @@ export class DefinitionChanges implements Definitions {
       warnings: [...consequences, ...warnings],
       version: proposed.index,
       state,
+      config: configOf(state).command.config,
     };
   }
 
@@ -298,11 +313,17 @@ function* readChanges(
   const [warnings, texts]: [string[], ReceiverText[]] = [[], []];
   for (const each of wanted) {
     yield;
-    const { kind, name, value } = each;
+    const { kind, name, successor, value } = each;
     const row = get(state.definitions, definitionKey(kind, name));
     const expected = row?.version ?? 0;
     if (value === null) {
-      changes.push({ kind, name, expected, definition: null });
+      changes.push({
+        kind,
+        name,
+        expected,
+        definition: null,
+        ...(successor !== undefined && { successor }),
+      });
       continue;
     }
     const read = readValue(each, row?.text, linkKeyOf(state), context);

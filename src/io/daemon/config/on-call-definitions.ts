@@ -18,10 +18,11 @@ import { warnOfRotations } from '../../config/warnings/rotations.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
+import { newOwnBackupWarnings } from '../../queries/on-call/own-backups.ts';
 
 /**
  * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns
- * null. A renamed person does not count as deleted, because the fold renames the overrides too.
+ * null. A renamed person does not count, nor does a person with a successor, because the fold changes their overrides.
  */
 export function* refusalOfOverrides(
   state: State,
@@ -29,7 +30,7 @@ export function* refusalOfOverrides(
   now: number,
 ): Steps<string | null> {
   const deleted = namesOf(
-    changes.filter(({ definition }) => definition === null),
+    changes.filter(({ definition, successor }) => definition === null && successor === undefined),
     'people',
   );
   if (deleted.size === 0) return null;
@@ -52,7 +53,7 @@ export function* refusalOfOverrides(
 }
 
 /**
- * Returns the warnings of moved shifts, gaps and suspicious rotations that a reload would get. They cover the changed
+ * Returns the warnings of moved shifts, own backups, gaps and suspicious rotations that a reload would get. They cover the changed
  * schedules, and the schedules that use a changed time interval.
  */
 export async function scheduleWarnings(
@@ -86,7 +87,12 @@ export async function scheduleWarnings(
     ...(await warnOfRotations(config, places, now)),
   ];
   const moved = await runInTurns(clock, movedShiftWarnings(before, after, now));
-  return [...moved, ...warnings.map((warning) => warningSentenceOf('schedules', warning))];
+  const ownBackups = await runInTurns(clock, newOwnBackupWarnings(before, after, now));
+  return [
+    ...moved,
+    ...ownBackups,
+    ...warnings.map((warning) => warningSentenceOf('schedules', warning)),
+  ];
 }
 
 function namesOf(

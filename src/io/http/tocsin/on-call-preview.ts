@@ -1,4 +1,7 @@
-/** Serves the dry run of a change of a schedule or time interval: which running shifts the change would move. */
+/**
+ * Serves the dry run of a change of a schedule or time interval: which running shifts the change would move, and whom it
+ * would make their own backup.
+ */
 
 import type { Context } from 'hono';
 import type { Config } from '../../../commands/config/config.ts';
@@ -8,10 +11,11 @@ import {
   firstInstantAtLocalTime,
   latestLocalTime,
 } from '../../../projections/on-call/schedules/schedules.ts';
-import { onCallDraftSchema, type MovedShift, type OnCallPreview } from '../../api/forms.ts';
+import { onCallDraftSchema, type OnCallPreview } from '../../api/forms.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { deferNewPeople } from '../../queries/on-call/deferred-people.ts';
 import { movedShifts } from '../../queries/on-call/moved-shifts.ts';
+import { newOwnBackups } from '../../queries/on-call/own-backups.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -35,11 +39,23 @@ export async function postOnCallPreview(
   if (draft instanceof Response) return draft;
   const { config } = configOf(node.view().state).command;
   const [now, work] = [clientTime(node), c.get('work')];
-  const movedBy = async (model: Model): Promise<MovedShift[]> => [
-    ...(await work.steps(movedShifts(config, withDraft(config, name, model), now))),
-  ];
+  const effectsOf = async (
+    model: Model,
+  ): Promise<Pick<OnCallPreview, 'movedShifts' | 'ownBackups'>> => {
+    const edited = withDraft(config, name, model);
+    const ownBackups = await work.steps(newOwnBackups(config, edited, now));
+    return {
+      movedShifts: [...(await work.steps(movedShifts(config, edited, now)))],
+      ownBackups: ownBackups.map(({ from, other, person, policy }) => ({
+        person,
+        other,
+        policy,
+        from: timeText(from),
+      })),
+    };
+  };
   const preview: OnCallPreview = {
-    movedShifts: await movedBy(draft.model),
+    ...(await effectsOf(draft.model)),
     endedRotations: [],
     deferred: null,
   };
@@ -59,7 +75,7 @@ export async function postOnCallPreview(
   preview.deferred = {
     definition: { ...definition, ...changed },
     from: timeText(firstInstantAtLocalTime(deferral.from, zone, localTimeIn)),
-    movedShifts: await movedBy(deferred.model),
+    ...(await effectsOf(deferred.model)),
   };
   return c.json(preview);
 }

@@ -17,7 +17,10 @@ import { readTime } from '../alertmanager/times.ts';
 type Content = Pick<
   SetOverride,
   'author' | 'comment' | 'endsAt' | 'people' | 'person' | 'startsAt'
->;
+> & {
+  /** The only person whom the override replaces. Undefined if it replaces everybody. */
+  readonly replaces: string | undefined;
+};
 
 const FORM =
   'write {"person": NAME, "startsAt"?: TIME, "endsAt": TIME, "author": TEXT, "comment"?: TEXT}, or "people": [NAME, …] in place of "person"';
@@ -57,6 +60,7 @@ export function readPostedOverride(body: unknown, now: number): Parsed<Content> 
     endsAt,
     author: author.value,
     comment: comment.value,
+    replaces: parsed.data.replaces,
   });
 }
 
@@ -88,6 +92,7 @@ export function readText(key: string, text: string, lengthMax: number): Parsed<s
 export function bodyProblem({ issues: [issue] }: ZodError): string {
   if (issue?.code === 'unrecognized_keys') return `unknown key "${issue.keys[0]?.slice(0, 64)}"`;
   const [key] = issue?.path ?? [];
+  if (key === 'dryRun') return 'dryRun must be true or false';
   return key === undefined ? 'the body is not an object' : `${String(key)} must be a text`;
 }
 

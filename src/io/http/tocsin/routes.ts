@@ -71,6 +71,8 @@ import {
   STATUS_WORDS,
 } from '../../queries/notifications/notification-rows.ts';
 import { foreignDropper, observeCommands, Readings, type Reading } from './observations.ts';
+import { absenceRoutes } from './people/absence-routes.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
 import { postPreview } from './preview.ts';
 import { ReceiverTests } from './receivers.ts';
 import { routingRoutes } from './routing.ts';
@@ -88,6 +90,7 @@ export function tocsinRoutes(
   reads: Pick<ReadLimit, 'limit'>,
   unknownKeys: Pick<UnknownKeys, 'recent'>,
   lastBodies: LastBodies,
+  webSettings: () => WebSettings,
 ): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.use(sameSiteChanges);
@@ -132,6 +135,7 @@ export function tocsinRoutes(
   silenceRoutes(serve, modules);
   routingRoutes(serve, modules);
   scheduleRoutes(serve, modules);
+  absenceRoutes(serve, webSettings);
   calendarLinkRoutes(serve, modules);
   senderRoutes(serve, modules);
   ackRoutes(serve, modules);

@@ -6,11 +6,7 @@
  */
 
 import type { Context } from 'hono';
-import {
-  OVERRIDE_KEEP_MS,
-  OVERRIDES_PER_SCHEDULE_MAX,
-  peopleOfOverride,
-} from '../../../commands/on-call/overrides.ts';
+import { overridePeopleFields, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import { hasPerson } from '../../../projections/on-call/directory.ts';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
@@ -19,6 +15,7 @@ import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { API } from '../../api/operations.ts';
+import { good } from '../../lib/parsed.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
 import { unusedScheduleWarnings } from '../../queries/on-call/lost-policies.ts';
@@ -48,6 +45,7 @@ import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { calendarText } from './calendar.ts';
 import { forbidden } from './identity.ts';
+import { commitOverrides, planReplacement } from './people/replacing-overrides.ts';
 import { readInstant, readPostedOverride } from './posted-override.ts';
 import { teamOf } from '../../../projections/definitions/teams.ts';
 
@@ -189,7 +187,7 @@ function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
 }
 
 async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const { node, random } = modules;
+  const { node } = modules;
   const schedule = c.req.param('name') ?? '';
   const denied = forbidden(c, modules, 'override', { schedule });
   if (denied !== null) return denied;
@@ -201,30 +199,49 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
   const { at, offsetMs } = node.time();
   const posted = readPostedOverride(c.get('body'), at + offsetMs);
   if (!posted.ok) return badRequest(c, posted);
-  const { endsAt, people } = posted.value;
-  const notYet =
-    people && ruleRefusal(state, 'overridePeople', 'an override with several people or nobody');
-  if (typeof notYet === 'string') return problem(c, 409, notYet);
-  const unknown = peopleOfOverride(posted.value).find((person) => !hasPerson(state, person));
+  const { endsAt, replaces, startsAt } = posted.value;
+  const people = peopleOfOverride(posted.value);
+  const unknown = [people, replaces ?? []].flat().find((person) => !hasPerson(state, person));
+  const work = c.get('work');
+  const wanted = { people, startsAt, endsAt };
+  const plan =
+    replaces === undefined
+      ? good([{ schedule, ...wanted }])
+      : await work.steps(planReplacement([before], replaces, wanted));
+  if (!plan.ok) return badRequest(c, plan);
+  const planned = plan.value;
+  const notYet = planned.some((each) => each.people.length !== 1)
+    ? ruleRefusal(state, 'overridePeople', 'an override with several people or nobody')
+    : null;
+  if (notYet !== null) return problem(c, 409, notYet);
   if (unknown !== undefined)
     return problem(c, 400, unknownName('person', unknown, peopleOf(state)));
-  if (overridesOf(state, schedule).length >= OVERRIDES_PER_SCHEDULE_MAX) return tooMany(c);
-  const [id, actor] = [random.uuid(), c.get('actor')];
-  const forgetAt = endsAt - offsetMs + OVERRIDE_KEEP_MS;
-  const proposed = await node.propose([
-    { kind: 'override', schedule, id, ...posted.value, forgetAt, actor },
-  ]);
-  if (!proposed.ok) return refusalResponse(c, proposed);
-  // The fold drops the command if a concurrent request has reached the limit first.
-  if (!hasOverride(modules, schedule, id)) return tooMany(c);
+  if (planned.length === 0)
+    return problem(c, 400, `${JSON.stringify(replaces)} is not on call in this time`);
+  const ids = await commitOverrides(c, modules, planned, posted.value);
+  if (ids instanceof Response) return ids;
   const rosterOf = (name: string): Roster | undefined => rostersOf(modules, name)[0];
-  const work = c.get('work');
+  const taken = planned.map((each) => ({ ...each, people }));
+  const relieved: string[] = [];
+  for (const { people: onCall, ...times } of planned) {
+    const override = { ...times, ...overridePeopleFields(onCall) };
+    relieved.push(...(await work.steps(relievedPeopleWarnings(before, override, at + offsetMs))));
+  }
   const warnings = [
-    ...(await work.steps(relievedPeopleWarnings(before, posted.value, at + offsetMs))),
+    ...new Set(relieved),
     ...(await work.steps(unusedScheduleWarnings(configOf(state).command.config, schedule))),
-    ...(await work.steps(ownBackupWarnings(rosterOf, { ...posted.value, schedule }))),
+    ...(await work.steps(ownBackupWarnings(rosterOf, schedule, taken))),
   ];
-  return c.json({ id, ...(warnings.length > 0 && { warnings }) });
+  const overrides = planned.map((each, i) => ({
+    id: ids[i],
+    startsAt: timeText(each.startsAt),
+    endsAt: timeText(each.endsAt),
+  }));
+  return c.json({
+    id: ids[0],
+    ...(replaces !== undefined && { overrides }),
+    ...(warnings.length > 0 && { warnings }),
+  });
 }
 
 /** Cancels an override. This works even if its schedule is no longer in the configuration. */
@@ -248,9 +265,4 @@ function hasOverride({ node }: HttpModules, schedule: string, id: string): boole
 export function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: string): Response {
   const known = rostersOf(modules).map(({ schedule }) => schedule.name);
   return problem(c, 404, unknownName('schedule', name, known));
-}
-
-function tooMany(c: Context<HttpEnv>): Response {
-  const counted = `${OVERRIDES_PER_SCHEDULE_MAX} overrides, including those that ended within 30 days`;
-  return problem(c, 429, `not accepted: the schedule has ${counted}; cancel some`);
 }

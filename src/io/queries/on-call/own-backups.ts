@@ -1,47 +1,198 @@
-/** Warns of an override that makes a person their own backup: two steps of a policy then page the same person. */
+/**
+ * Finds the people whom a change makes their own backup, and words the warnings. A person is their own backup while two
+ * steps of one policy page that person.
+ */
 
-import { peopleOfOverride, type SetOverride } from '../../../commands/on-call/overrides.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import { directoryOf } from '../../../projections/on-call/directory.ts';
 import { namesText } from '../../../projections/on-call/schedules/names-text.ts';
-import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
+import {
+  listShifts,
+  RANGE_DAYS_MAX,
+  type Roster,
+} from '../../../projections/on-call/schedules/shifts.ts';
+import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
+import { newName, pairingOf } from '../../../projections/reload/pairing.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
-import { shiftsBetween } from './schedules.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
+import type { Period } from './replacement.ts';
 
-/** The most warnings about one override. Further schedules are not examined. */
+/** The most warnings about one change. More would hide the other warnings. */
 const WARNINGS_MAX = 8;
+/** The most other schedules and people with which one schedule is compared. Further names are not examined. */
+const COMPARED_MAX = 32;
+/** The most changed schedules of one edit that are examined, because each costs a year of shifts. */
+const EXAMINED_MAX = 64;
+/** How far ahead the turns of a changed rotation are examined. */
+export const LOOK_AHEAD_MS = 366 * DAY_MS;
+
+export type RosterOf = (schedule: string) => Roster | undefined;
+
+export interface OwnBackup {
+  readonly person: string;
+  readonly schedule: string;
+  /** The schedule of another step that has the person on call too, or null if another step names only the person. */
+  readonly other: string | null;
+  readonly policy: string;
+  /** The wall-clock time at which the person is their own backup for the first time. */
+  readonly from: number;
+  /** The time zone of `schedule`. */
+  readonly zone: string;
+}
+
+/** Returns who is their own backup if `schedule` has these `periods` on call. The periods are in the order of time. */
+export function* ownBackupsIn(
+  rosterOf: RosterOf,
+  schedule: string,
+  periods: readonly Period[],
+): Steps<readonly OwnBackup[]> {
+  const [own, from] = [rosterOf(schedule), periods[0]?.startsAt];
+  if (own === undefined || from === undefined) return [];
+  const to = Math.min(periods.at(-1)?.endsAt ?? from, from + RANGE_DAYS_MAX * DAY_MS);
+  const { zone } = own.schedule;
+  const found: OwnBackup[] = [];
+  for (const [name, policy] of yield* backupsOf(own.config, schedule)) {
+    const roster = rosterOf(name);
+    const always = [{ people: [name], startsAt: from, endsAt: to }];
+    const shifts = roster === undefined ? always : yield* listShifts(roster, from, to);
+    const other = roster === undefined ? null : name;
+    for (const [person, first] of yield* firstOverlaps(periods, shifts ?? []))
+      found.push({ person, schedule, other, policy, from: first, zone });
+  }
+  return found;
+}
 
 /**
- * Returns a warning for each schedule that shares a policy with the overridden schedule, is named by another step of
- * that policy, and has one of the override's people on call during the override.
+ * Returns the names that the other steps of the schedule's policies notify, each with its policy. A person counts only
+ * if the step names nobody else, because a last step that wakes the whole team is meant to page people again.
  */
-export function* ownBackupWarnings(
-  rosterOf: (schedule: string) => Roster | undefined,
-  override: Pick<SetOverride, 'endsAt' | 'people' | 'person' | 'schedule' | 'startsAt'>,
-): Steps<readonly string[]> {
-  const { endsAt, schedule, startsAt } = override;
+function* backupsOf(config: Config, schedule: string): Steps<ReadonlyMap<string, string>> {
+  const { schedules } = directoryOf(config);
   const policyByName = new Map<string, string>();
-  for (const { name, steps } of rosterOf(schedule)?.config.escalations ?? []) {
+  for (const { name, steps } of config.escalations ?? []) {
     yield;
     const others = steps.filter(({ notify }) => !notify.includes(schedule));
     if (others.length === steps.length) continue;
-    for (const other of others.flatMap(({ notify }) => notify)) policyByName.set(other, name);
+    for (const { notify } of others)
+      for (const other of notify.filter((each) => notify.length === 1 || schedules.has(each)))
+        if (policyByName.size < COMPARED_MAX) policyByName.set(other, name);
   }
-  const warnings: string[] = [];
-  for (const [other, policy] of policyByName) {
+  return policyByName;
+}
+
+/** Returns the people who are in both lists of periods at once, each with the first such time. */
+function* firstOverlaps(
+  these: readonly Period[],
+  those: readonly Period[],
+): Steps<ReadonlyMap<string, number>> {
+  const first = new Map<string, number>();
+  let [i, k] = [0, 0];
+  for (let [a, b] = [these[0], those[0]]; a && b; [a, b] = [these[i], those[k]]) {
     yield;
-    const roster = rosterOf(other);
-    const shifts = roster && (yield* shiftsBetween(roster, startsAt, endsAt));
-    if (shifts?.ok !== true) continue;
-    const onCall = new Set<string>();
-    for (const { people } of shifts.value) yield people.forEach((person) => onCall.add(person));
-    const inBoth = peopleOfOverride(override).filter((person) => onCall.has(person));
-    if (inBoth.length === 0) continue;
-    const who = `${namesText(inBoth.map((person) => JSON.stringify(person)))} ${inBoth.length === 1 ? 'is' : 'are'}`;
-    const where = JSON.stringify(other);
-    warnings.push(
-      `${who} also on call in ${where} during this override, so two steps of the policy ${JSON.stringify(policy)} ` +
-        `page the same person (hint: to keep a backup, add an override in ${where} too)`,
-    );
-    if (warnings.length === WARNINGS_MAX) break;
+    const start = Math.max(a.startsAt, b.startsAt);
+    if (start < Math.min(a.endsAt, b.endsAt))
+      for (const person of a.people)
+        if (b.people.includes(person) && !first.has(person)) first.set(person, start);
+    if (a.endsAt <= b.endsAt) i++;
+    else k++;
   }
-  return warnings;
+  return first;
+}
+
+/** Words the warnings. Two schedules that overlap get one warning for each person, and not one for each direction. */
+export function ownBackupTexts(found: readonly OwnBackup[], hint: string): readonly string[] {
+  const texts = new Map<string, string>();
+  for (const { from, other, person, policy, schedule, zone } of found) {
+    const key = JSON.stringify([person, ...[schedule, other ?? ''].sort()]);
+    if (texts.has(key) || texts.size === WARNINGS_MAX) continue;
+    const where =
+      other === null
+        ? `${quoted(schedule)}, and another step of the policy ${quoted(policy)} names only them`
+        : `both ${quoted(schedule)} and ${quoted(other)}, which are two steps of the policy ${quoted(policy)}`;
+    const day = timeTextIn(from, zone).slice(0, 10);
+    texts.set(
+      key,
+      `${quoted(person)} is their own backup, first on ${day}: they are on call in ${where} (hint: ${hint})`,
+    );
+  }
+  return [...texts.values()];
+}
+
+/** Returns a warning for each other schedule in which the people of new overrides are their own backup. */
+export function* ownBackupWarnings(
+  rosterOf: RosterOf,
+  schedule: string,
+  overrides: readonly Period[],
+): Steps<readonly string[]> {
+  const found = yield* ownBackupsIn(rosterOf, schedule, overrides);
+  const policyByOther = new Map(found.map(({ other, policy }) => [other, policy]));
+  const warnings = [...policyByOther].flatMap(([other, policy]) => {
+    if (other === null) return [];
+    const people = found.filter((each) => each.other === other).map(({ person }) => quoted(person));
+    return (
+      `${namesText(people)} ${people.length === 1 ? 'is' : 'are'} also on call in ${quoted(other)} during this override, ` +
+      `so two steps of the policy ${quoted(policy)} page the same person (hint: to keep a backup, add an override in ${quoted(other)} too)`
+    );
+  });
+  return warnings.slice(0, WARNINGS_MAX);
+}
+
+/**
+ * Returns who is their own backup in the next year after an edit of schedules, and was not before the edit. Overrides are
+ * ignored, because they end while the rotations go on.
+ */
+export function* newOwnBackups(
+  before: Config,
+  after: Config,
+  now: number,
+): Steps<readonly OwnBackup[]> {
+  const formerSchedules = directoryOf(before).schedules;
+  const found: OwnBackup[] = [];
+  let examined = 0;
+  for (const schedule of after.schedules ?? []) {
+    yield;
+    const former = formerSchedules.get(schedule.name);
+    if (former === undefined || former === schedule || isSameData(former, schedule)) continue;
+    if (++examined > EXAMINED_MAX) break;
+    const present = yield* ownBackupsOfRotations(after, schedule.name, now);
+    if (present.length === 0) continue;
+    const { receivers } = yield* pairingOf(before, after);
+    const known = yield* ownBackupsOfRotations(before, schedule.name, now);
+    const isKnown = ({ other, person }: OwnBackup): boolean =>
+      known.some((each) => each.other === other && newName(receivers, each.person) === person);
+    found.push(...present.filter((each) => !isKnown(each)));
+  }
+  return found;
+}
+
+/** Returns the warnings about {@link newOwnBackups}, for the answer to a change or a reload. */
+export function* newOwnBackupWarnings(
+  before: Config,
+  after: Config,
+  now: number,
+): Steps<readonly string[]> {
+  const hint =
+    'change the order of the people, so that different people are on call in the two steps';
+  return ownBackupTexts(yield* newOwnBackups(before, after, now), hint);
+}
+
+function* ownBackupsOfRotations(
+  config: Config,
+  name: string,
+  now: number,
+): Steps<readonly OwnBackup[]> {
+  const rosterOf: RosterOf = (wanted) => {
+    const schedule = directoryOf(config).schedules.get(wanted);
+    return schedule && { config, schedule, overrides: [], localTimeIn };
+  };
+  const roster = rosterOf(name);
+  if (roster === undefined || (yield* backupsOf(config, name)).size === 0) return [];
+  const shifts = yield* listShifts(roster, now, now + LOOK_AHEAD_MS);
+  return yield* ownBackupsIn(rosterOf, name, shifts ?? []);
+}
+
+function quoted(name: string): string {
+  return JSON.stringify(name);
 }

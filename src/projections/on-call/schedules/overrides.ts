@@ -112,6 +112,33 @@ export function* renameOverrides(
   }
 }
 
+interface HandOver extends Pick<SetOverride, 'actor'> {
+  readonly leaver: string;
+  readonly successor: string;
+  readonly isTaken: (override: Override) => boolean;
+}
+
+/** Puts the successor in the place of a person who leaves. Each override keeps its id, and its rank among the others. */
+export function* handOverOverrides(
+  tx: Transaction,
+  schedule: string,
+  { actor, isTaken, leaver, successor }: HandOver,
+): Steps<void> {
+  const list = [...listOf(tx, schedule)];
+  for (const [i, former] of list.entries()) {
+    yield;
+    if (!isTaken(former)) continue;
+    const override = withRenamedOverridePeople(former, (name) =>
+      name === leaver ? successor : name,
+    );
+    list[i] = override;
+    noteOverrideChange(tx, schedule, override, 'created');
+    tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
+  }
+  store(tx, schedule, list);
+  tx.changedSchedules.add(schedule);
+}
+
 export function overridesTimer(schedule: string): string {
   return `overrides:${schedule}`;
 }

@@ -48,11 +48,12 @@ export function redactChanges(
   changes: readonly DefinitionChange[],
   context: Context,
 ): readonly DefinitionChange[] {
-  return changes.filter(isExported).map(({ definition, expected, kind, name }) => ({
+  return changes.filter(isExported).map(({ definition, expected, kind, name, successor }) => ({
     kind,
     name: nameIn(kind, name, context),
     expected,
     definition: definition && definitionWith(kind, definition, context),
+    ...(successor !== undefined && { successor: nameIn(kind, successor, context) }),
   }));
 }
 

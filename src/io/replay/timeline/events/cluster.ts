@@ -144,6 +144,7 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   acceptClock: 'accepted the wall clock',
   backup: 'took a backup',
   finalizeUpgrade: 'finalized an upgrade',
+  endSessions: 'ended the sessions of a user',
   forceNewCluster: 'made a new cluster with one member from this data',
   mergeCluster: 'merged into this cluster from another',
 };

@@ -37,6 +37,7 @@ const WORDS: Readonly<Record<string, string>> = {
   acceptClock: 'accepted the clock',
   backup: 'took a backup',
   finalizeUpgrade: 'finalized an upgrade',
+  endSessions: 'ended the sessions of',
   forceNewCluster: 'began a new cluster out of a copy',
   mergeCluster: 'merged into this cluster from',
 };

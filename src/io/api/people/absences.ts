@@ -1,0 +1,102 @@
+/** The API schemas for a person who is away for a while, and for a person who leaves. */
+
+import { z } from 'zod';
+import { stringList, time } from '../common-schemas.ts';
+import { inPath, json, type Operations } from '../operation.ts';
+import { shiftSchema } from '../schedules.ts';
+
+const dryRun = z
+  .boolean()
+  .nullish()
+  .describe('If true, the answer is the same, but nothing changes.');
+
+export const postedAwaySchema = z.object({
+  startsAt: time.nullish().describe('Default: now. An earlier time counts as now.'),
+  endsAt: time.describe('At most 400 days after the start.'),
+  cover: z.string().describe('The person who takes the shifts.'),
+  author: z.string(),
+  comment: z.string().nullish().describe('The comment of the overrides. Default: `NAME is away`.'),
+  dryRun,
+});
+
+export type PostedAway = z.infer<typeof postedAwaySchema>;
+
+const calendarSchema = z.object({ name: z.string(), shifts: z.array(shiftSchema).readonly() });
+
+export type ResultingCalendar = z.infer<typeof calendarSchema>;
+
+export const awaySchema = z.object({
+  overrides: z
+    .array(
+      z.object({
+        schedule: z.string(),
+        id: z.string().nullable().describe('Null in a dry run.'),
+        people: stringList,
+        startsAt: time,
+        endsAt: time,
+      }),
+    )
+    .readonly()
+    .describe('Empty if the person has no shift in that time.'),
+  schedules: z
+    .array(calendarSchema)
+    .readonly()
+    .describe('The resulting shifts during the absence, for the first 20 changed schedules.'),
+  warnings: stringList.describe(
+    'Where the cover is their own backup, and which policies name the person directly.',
+  ),
+});
+
+export type AwayAnswer = z.infer<typeof awaySchema>;
+
+export const postedLeaveSchema = z.object({
+  successor: z.string().describe('The person who takes the place of the leaver.'),
+  dryRun,
+});
+
+export const leaveSchema = z.object({
+  changed: z
+    .array(z.object({ kind: z.string(), name: z.string() }))
+    .readonly()
+    .describe('The definitions that named the leaver.'),
+  handedOver: z
+    .object({ overrides: z.number(), pages: z.number() })
+    .describe('How many overrides and open pages by hand the successor takes.'),
+  ended: z
+    .object({ acknowledgements: z.number(), sessions: z.number(), calendarLinks: z.number() })
+    .describe('How many of these end. Held alerts count as acknowledgements.'),
+  schedules: z
+    .array(calendarSchema)
+    .readonly()
+    .describe('The resulting shifts of the next 12 weeks, for the first 20 changed schedules.'),
+  warnings: stringList.describe(
+    'Where the successor is their own backup, and each grant or password that still lets the leaver in.',
+  ),
+});
+
+export type LeaveAnswer = z.infer<typeof leaveSchema>;
+
+const NAME = inPath('name', 'The name of the person, percent-encoded.');
+
+export const ABSENCE_OPERATIONS = {
+  away: {
+    method: 'POST',
+    path: '/people/{name}/away',
+    scope: 'silence',
+    summary:
+      'Creates all the overrides, or none, that replace this person and nobody else in every schedule.',
+    parameters: [NAME],
+    body: json(postedAwaySchema),
+    answer: json(awaySchema),
+  },
+  leave: {
+    method: 'POST',
+    path: '/people/{name}/leave',
+    scope: 'admin',
+    summary:
+      'Deletes a person, gives their turns, overrides and pages to a successor, and ends their acknowledgements, sessions and links.',
+    parameters: [NAME],
+    body: json(postedLeaveSchema),
+    answer: json(leaveSchema),
+  },
+} satisfies Operations;

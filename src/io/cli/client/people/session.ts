@@ -1,0 +1,70 @@
+/** `tocsin session` shows who is signed in with the provider, and ends the sessions of a user on every member. */
+
+import { Command } from 'commander';
+import { z } from 'zod';
+import { TOCSIN_API } from '../../../api/operation.ts';
+import {
+  endedSessionsSchema,
+  signedInUserSchema,
+  type SignedInUser,
+} from '../../../api/people/sessions.ts';
+import { EXIT, type ExitCode } from '../../../daemon/process/exit.ts';
+import { counted } from '../../../lib/text/counted.ts';
+import { askNode, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
+import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
+import type { CommandIo, Terminals } from '../../shared/command-io.ts';
+import { Output } from '../../shared/render-output.ts';
+import { listLines, outputOption, type Column, type Format } from '../../shared/render-table.ts';
+
+const PATH = `${TOCSIN_API}/sessions`;
+
+interface ListFlags extends NodeFlags {
+  readonly output: Format;
+}
+
+export function sessionCommand(io: CommandIo): Command {
+  const command = new Command('session').addHelpText('after', HELP);
+  const sub = nodeSubcommands(command);
+  sub('list', 'show the users who are signed in')
+    .alias('ls')
+    .addOption(outputOption())
+    .action(async (flags: ListFlags) => io.finish(await list(flags, io)));
+  sub('end', 'end all sessions of a user, on every member')
+    .argument('<user>', 'name of the user, or of their person')
+    .action(async (user: string, flags: NodeFlags) => io.finish(await end(user, flags, io)));
+  return command;
+}
+
+const HELP = `
+Both commands need the scope admin. Only users who sign in with OpenID Connect have sessions. A user
+can sign in again for as long as the provider knows them, and a grant matches them.
+
+${CLIENT_EXIT_CODES}
+
+Examples:
+  tocsin session list
+  tocsin session end ana@example.com`;
+
+const COLUMNS: readonly Column<SignedInUser>[] = [
+  { title: 'USER', text: ({ user }) => user },
+  { title: 'PERSON', text: ({ person }) => person ?? '' },
+  { title: 'SESSIONS', text: ({ sessions }) => String(sessions) },
+  { title: 'SIGNED-IN', text: ({ signedInAt }) => signedInAt },
+];
+
+async function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
+  const asked = await askNode({ method: 'GET', path: PATH }, z.array(signedInUserSchema), flags);
+  if (!asked.ok) return printFailure(asked, io);
+  await new Output(io.stdout).lines(listLines('users', COLUMNS, asked.value, flags.output));
+  return EXIT.ok;
+}
+
+async function end(user: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
+  const path = `${PATH}/${encodeURIComponent(user)}`;
+  const asked = await askNode({ method: 'DELETE', path }, endedSessionsSchema, flags);
+  if (!asked.ok) return printFailure(asked, io);
+  const { ended, warnings } = asked.value;
+  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  await new Output(io.stdout).lines([`Ended ${counted(ended, 'session')} of ${user}.`]);
+  return EXIT.ok;
+}

@@ -1,0 +1,208 @@
+/**
+ * Serves `POST /people/{name}/leave`. One `define` command deletes the person, and puts the successor in their place in
+ * every definition. The fold then does the rest: see `projections/definitions/leavers.ts`.
+ */
+
+import type { Context } from 'hono';
+import type { Config } from '../../../../commands/config/config.ts';
+import { definitionKey } from '../../../../commands/config/definitions.ts';
+import { withRenamedOverridePeople } from '../../../../commands/on-call/overrides.ts';
+import {
+  isCalendarLinkOf,
+  isOverrideOf,
+  isPageTo,
+} from '../../../../projections/definitions/leavers.ts';
+import { titleOf } from '../../../../projections/definitions/references.ts';
+import { configOf, routingOf } from '../../../../projections/match/routing.ts';
+import { directoryOf, hasPerson } from '../../../../projections/on-call/directory.ts';
+import { suspendedAck } from '../../../../projections/on-call/dips.ts';
+import { overridesOf } from '../../../../projections/on-call/schedules/overrides.ts';
+import { listShifts } from '../../../../projections/on-call/schedules/shifts.ts';
+import { ruleRefusal } from '../../../../projections/rules.ts';
+import type { State } from '../../../../projections/state.ts';
+import type { Steps } from '../../../../projections/store/steps.ts';
+import { entries, get } from '../../../../projections/store/table.ts';
+import { postedLeaveSchema, type LeaveAnswer } from '../../../api/people/absences.ts';
+import { listText } from '../../../lib/text/message-words.ts';
+import { DAY_MS } from '../../../lib/time/durations.ts';
+import type { Declined, WantedChange } from '../../../ports/definitions.ts';
+import { referrersOf } from '../../../queries/dependents.ts';
+import {
+  LOOK_AHEAD_MS,
+  ownBackupsIn,
+  ownBackupTexts,
+  type OwnBackup,
+  type RosterOf,
+} from '../../../queries/on-call/own-backups.ts';
+import { resultingCalendars } from '../../../queries/on-call/resulting-shifts.ts';
+import { unknownName } from '../../../queries/on-call/schedules.ts';
+import type { WebSettings } from '../../auth/web-settings.ts';
+import { problem } from '../../body/answers.ts';
+import type { HttpEnv } from '../../env.ts';
+import { clientTime, logTimeNow, type HttpModules } from '../../modules.ts';
+import { personOf } from '../../sign-in/users.ts';
+import { waysInWarnings } from '../../sign-in/ways-in.ts';
+import { refusedChange } from '../definition-changes.ts';
+import { principalOf } from '../identity.ts';
+import { bodyProblem } from '../posted-override.ts';
+import { planSuccession } from '../renaming.ts';
+import { peopleOf } from '../schedules.ts';
+import { sessionsWhere } from './sessions.ts';
+
+const FORM = 'write {"successor": NAME, "dryRun"?: true}';
+/** How far ahead the answer shows the resulting shifts. */
+const CALENDAR_MS = 12 * 7 * DAY_MS;
+/** The most definitions of the file that a refusal names. */
+const NAMED_MAX = 10;
+
+interface Leaving {
+  readonly leaver: string;
+  readonly successor: string;
+}
+
+interface Rejection {
+  readonly status: 400 | 404 | 409;
+  readonly message: string;
+}
+
+export async function postLeave(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  settings: WebSettings,
+): Promise<Response> {
+  // Reject unknown keys. With a misspelt `dryRun`, the person would be deleted.
+  const parsed = postedLeaveSchema.strict().safeParse(c.get('body'));
+  if (!parsed.success) return problem(c, 400, `${bodyProblem(parsed.error)}; ${FORM}`);
+  const leaving = { leaver: c.req.param('name') ?? '', successor: parsed.data.successor };
+  const work = c.get('work');
+  let wanted: readonly WantedChange[] = [];
+  const changed = await modules.definitions.change<Rejection>(
+    async (state) => {
+      const planned = await work.steps(planLeaving(state, leaving));
+      if (!('declined' in planned)) wanted = planned;
+      return planned;
+    },
+    principalOf(c, modules),
+    { isDryRun: parsed.data.dryRun === true },
+  );
+  if ('declined' in changed) return problem(c, changed.declined.status, changed.declined.message);
+  if (!changed.ok) return refusedChange(c, changed);
+  const change = { ...leaving, wanted, before: changed.before, after: changed.config };
+  return c.json(await work.steps(answerOf(change, modules, settings)));
+}
+
+function* planLeaving(
+  state: State,
+  { leaver, successor }: Leaving,
+): Steps<readonly WantedChange[] | Declined<Rejection>> {
+  const decline = (status: Rejection['status'], message: string): Declined<Rejection> => ({
+    declined: { status, message },
+  });
+  const tooEarly = ruleRefusal(state, 'successors', 'a person who leaves with a successor');
+  if (tooEarly !== null) return decline(409, tooEarly);
+  if (!hasPerson(state, leaver))
+    return decline(404, unknownName('person', leaver, peopleOf(state)));
+  const key = definitionKey('people', leaver);
+  // The file can refer only to its own people. So for a person of the API, the API owns every reference.
+  if (get(state.definitions, key) === undefined) {
+    const users = (yield* referrersOf(state, key)).map(
+      ({ kind, name, owner }) =>
+        `${titleOf(kind, name)} of the ${owner === 'api' ? 'API' : 'file'}`,
+    );
+    const first =
+      users.length === 0
+        ? ''
+        : `write the successor's name in ${listText(users.slice(0, NAMED_MAX), users.length)}, then `;
+    const fix = `${first}remove the person from the file, and reload`;
+    return decline(409, `${titleOf('people', leaver)} is owned by the configuration file: ${fix}`);
+  }
+  if (successor === leaver)
+    return decline(400, 'successor is the person who leaves: name somebody else');
+  if (!hasPerson(state, successor))
+    return decline(400, `successor: ${unknownName('person', successor, peopleOf(state))}`);
+  const planned = yield* planSuccession(state, leaver, successor);
+  return 'declined' in planned ? decline(409, planned.declined) : planned;
+}
+
+interface Change extends Leaving {
+  readonly wanted: readonly WantedChange[];
+  /** The state that still has the leaver. */
+  readonly before: State;
+  readonly after: Config;
+}
+
+function* answerOf(
+  change: Change,
+  modules: HttpModules,
+  settings: WebSettings,
+): Steps<LeaveAnswer> {
+  const { before, leaver, wanted } = change;
+  const now = logTimeNow(modules.node);
+  const changed = wanted
+    .filter(({ value }) => value !== null)
+    .map(({ kind, name }) => ({ kind, name }));
+  const schedules = new Set(
+    changed.filter(({ kind }) => kind === 'schedules').map(({ name }) => name),
+  );
+  const sessions = yield* sessionsWhere(before, (each) => personOf(before, each) === leaver);
+  const handedOver = { overrides: 0, pages: 0 };
+  const ended = { acknowledgements: 0, sessions: sessions.size, calendarLinks: 0 };
+  for (const [schedule, { list }] of entries(before.overrides)) {
+    yield;
+    const count = list.filter((each) => isOverrideOf(leaver, each, now)).length;
+    handedOver.overrides += count;
+    if (count > 0) schedules.add(schedule);
+  }
+  for (const [fingerprint, alert] of entries(before.alerts)) {
+    yield;
+    if (isPageTo(before, leaver, alert)) handedOver.pages++;
+    const ack = get(before.acks, fingerprint) ?? suspendedAck(alert.dip, now);
+    if (ack?.author === leaver) ended.acknowledgements++;
+  }
+  for (const [, link] of entries(before.calendarLinks)) {
+    yield;
+    if (isCalendarLinkOf(leaver, link)) ended.calendarLinks++;
+  }
+  const person = routingOf(configOf(before).command.config).receivers.get(leaver);
+  const groups = sessions.size === 0 ? null : [...sessions.values()].flatMap((each) => each.groups);
+  const waysIn = waysInWarnings(settings, {
+    name: leaver,
+    email: person?.email ?? null,
+    login: person?.login,
+    groups,
+  });
+  const calendars = yield* calendarsOf(change, [...schedules].sort(), modules);
+  return { changed, handedOver, ended, ...calendars, warnings: [...calendars.warnings, ...waysIn] };
+}
+
+/** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor as their own backup. */
+function* calendarsOf(
+  { after: config, before, leaver, successor, wanted }: Change,
+  schedules: readonly string[],
+  { localTimeIn, node }: HttpModules,
+): Steps<Pick<LeaveAnswer, 'schedules' | 'warnings'>> {
+  const from = clientTime(node);
+  const rosterOf: RosterOf = (name) => {
+    const schedule = directoryOf(config).schedules.get(name);
+    const overrides = overridesOf(before, name).map((each) =>
+      withRenamedOverridePeople(each, (person) => (person === leaver ? successor : person)),
+    );
+    return schedule && { config, schedule, overrides, localTimeIn };
+  };
+  // A step that named the leaver now names the successor, who may be on call in the schedule of another step.
+  const inPolicies = wanted
+    .filter(({ kind }) => kind === 'escalations')
+    .flatMap(({ name }) => directoryOf(config).policies.get(name)?.steps ?? [])
+    .flatMap(({ notify }) => notify);
+  const found: OwnBackup[] = [];
+  for (const name of new Set([...schedules, ...inPolicies])) {
+    const roster = rosterOf(name);
+    const shifts = roster && (yield* listShifts(roster, from, from + LOOK_AHEAD_MS));
+    const all = yield* ownBackupsIn(rosterOf, name, shifts ?? []);
+    found.push(...all.filter(({ person }) => person === successor));
+  }
+  return {
+    schedules: yield* resultingCalendars(rosterOf, schedules, from, from + CALENDAR_MS),
+    warnings: ownBackupTexts(found, 'choose another successor, or change the rotations afterwards'),
+  };
+}
