@@ -5,8 +5,9 @@ import type { ListedShift } from '../../../../../api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { spanOf, Week } from '../../../components/time/week.tsx';
 import { messageOf } from '../../../core/data.ts';
-import { dayOf, daysAfter, dayText, momentText, mondayOf, startOf } from '../../../core/days.ts';
+import { dayOf, daysAfter, momentText, mondayOf, startOf } from '../../../core/days.ts';
 import { now, zoneName } from '../../../core/time.ts';
 import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
@@ -19,14 +20,6 @@ const PAUSE_MS = 250;
 const TONES = ['info', 'good', 'warn', 'calm'] as const;
 /** The number of shifts that are listed in words below the calendar. */
 const LISTED_MAX = 3;
-
-interface Span {
-  /** The names of the people on call, or '' if nobody is. */
-  readonly who: string;
-  readonly isShared: boolean;
-  readonly start: number;
-  readonly end: number;
-}
 
 /** Returns the draft without the rows in which no person is chosen yet, or null if it has no person at all. */
 export function withoutBlanks(schedule: Definition): Definition | null {
@@ -47,12 +40,7 @@ export function ShiftsPreview({ schedule }: { readonly schedule: Definition }) {
   const { error, isBusy, value } = useAnswer(draft && JSON.stringify(body), PAUSE_MS, (signal) =>
     request<readonly ListedShift[]>('POST', 'tocsin/v1/schedule-preview', { body, signal }),
   );
-  const spans = (value ?? []).map((shift): Span => ({
-    who: shift.people.join(' + '),
-    isShared: shift.people.length > 1,
-    start: Date.parse(shift.startsAt),
-    end: Date.parse(shift.endsAt),
-  }));
+  const spans = (value ?? []).map(spanOf);
   const coming = spans.filter(({ end }) => end > present);
   const names = [...new Set(coming.map(({ who }) => who))];
   const toneOf = (who: string): string =>
@@ -104,48 +92,5 @@ export function ShiftsPreview({ schedule }: { readonly schedule: Definition }) {
         </p>
       )}
     </section>
-  );
-}
-
-interface WeekProps {
-  readonly monday: string;
-  readonly spans: readonly Span[];
-  readonly toneOf: (who: string) => string;
-}
-
-/** One week as a time line, with a bar for each shift. */
-function Week({ monday, spans, toneOf }: WeekProps) {
-  const [from, to] = [startOf(monday), startOf(daysAfter(monday, 7))];
-  const today = dayOf(now.peek());
-  const percent = (at: number): number => (100 * (at - from)) / (to - from);
-  return (
-    <div class="week">
-      <div class="days" aria-hidden="true">
-        {Array.from({ length: 7 }, (_, i) => daysAfter(monday, i)).map((day, i) => (
-          <span key={day} class={day === today ? 'today' : undefined}>
-            {i === 0 ? dayText(day).slice(4) : dayText(day).slice(0, -4)}
-          </span>
-        ))}
-      </div>
-      <ol aria-label={`Week of ${dayText(monday)}`}>
-        {spans
-          .filter(({ end, start }) => start < to && end > from)
-          .map(({ end, start, who }) => {
-            const [left, right] = [percent(Math.max(start, from)), percent(Math.min(end, to))];
-            const times = `${momentText(Math.max(start, from))} to ${momentText(Math.min(end, to))}`;
-            return (
-              <li
-                key={start}
-                class={`tone-${toneOf(who)}`}
-                style={{ left: `${left}%`, width: `${right - left}%` }}
-                title={`${who || 'Nobody'}: ${times}`}
-              >
-                <bdi class={right - left < 8 ? 'hidden-text' : undefined}>{who || 'nobody'}</bdi>
-                <span class="hidden-text">, {times}</span>
-              </li>
-            );
-          })}
-      </ol>
-    </div>
   );
 }
