@@ -61,7 +61,10 @@ const ownBackupsSchema = z
       from: time.describe('When the person is their own backup for the first time.'),
     }),
   )
-  .describe('The people whom the edit makes their own backup within a year.');
+  .optional()
+  .describe(
+    'The people whom the edit makes their own backup within a year. Absent if there are none.',
+  );
 
 const onCallPreviewSchema = z.object({
   movedShifts: z.array(movedShiftSchema),

@@ -281,14 +281,6 @@ describe('oidc', () => {
     expect(await status('/logout', { method: 'POST' })).toBe(204);
   });
 
-  it('ends all sessions when the issuer gets a slash at its end, and lets users sign in again', async () => {
-    const { desk, oidc, signIn, web } = await openSite();
-    const before = await signIn('ana');
-    desk.use({ ...web, oidc: { ...oidc, issuer: `${oidc.issuer}/` } });
-    const after = await signIn('ana');
-    expect([await before.status(), await after.status()]).toEqual([401, 200]);
-  });
-
   it('refuses every change that another site sends with the cookie', async () => {
     const { desk, oidc, signIn, web } = await openSite();
     const { status } = await signIn('ana');

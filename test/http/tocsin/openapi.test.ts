@@ -94,6 +94,8 @@ async function busyDesk(): Promise<Desk> {
   const terms = { cluster: '', periodMs: 15_000, refreshMs: 1, settleMs: 1, shards: ['b'] };
   desk.node.fold([{ kind: 'sender', sender: 'b', signal: 'alive', terms }]);
   desk.node.fold([{ kind: 'page', labels: PAGE, to: 'ben', summary: 'help', author: 'ann' }]);
+  const user = { issuer: 'http://127.0.0.1:1', name: 'ann', email: null, groups: [] };
+  desk.node.fold([{ kind: 'signIn', id: 's1', ...user, endsAt: NOON + 600_000 }]);
   desk.node.takesRequestedSteps();
   return desk;
 }
@@ -162,6 +164,12 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     body: { person: 'ben', endsAt: new Date(NOON + 600_000).toISOString(), author: 'ann' },
   },
   'DELETE /schedules/{name}/overrides/{id}': { path: '/schedules/primary/overrides/o1' },
+  'POST /people/{name}/away': {
+    path: '/people/cy/away',
+    body: { cover: 'ben', endsAt: new Date(NOON + 600_000).toISOString(), author: 'ann' },
+  },
+  'POST /people/{name}/leave': { path: '/people/own/leave', body: { successor: 'ben' } },
+  'DELETE /sessions/{user}': { path: '/sessions/ann' },
   'POST /calendar-links': {
     path: '/calendar-links',
     body: { schedule: 'primary', person: 'ben', author: 'ann' },
@@ -248,6 +256,11 @@ describe('/tocsin/v1/openapi.json', () => {
           method === 'PUT' && path === operation.path.replace(/\/(?:rename|dependents)$/, ''),
       );
       if (put !== undefined) expect(await ask(desk, put)).toMatchObject({ status: 201 });
+      if (operation.path.endsWith('/leave'))
+        await desk.request('/tocsin/v1/definitions/people/own', {
+          method: 'PUT',
+          body: JSON.stringify(DEFINED.people),
+        });
       const answer = await ask(desk, operation);
       expect(answer).toMatchObject({ status: 200 });
       expectToBe(operation.answer['application/json'] ?? z.never(), answer.json());

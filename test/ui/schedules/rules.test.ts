@@ -1,4 +1,4 @@
-/** How the web interface rearranges rotations, and replaces one person in shared shifts. */
+/** How the web interface rearranges rotations, and joins the shared shifts of a person. */
 
 import { expect, test } from 'vitest';
 import {
@@ -6,7 +6,7 @@ import {
   movedUp,
 } from '../../../src/io/ui/web/views/definitions/forms/rotation-order.ts';
 import { namesText } from '../../../src/io/ui/web/views/definitions/sentences.ts';
-import { periodsOnCall, replacing } from '../../../src/io/ui/web/views/on-call/replacement.ts';
+import { periodsOnCall } from '../../../src/io/ui/web/views/on-call/periods.ts';
 
 /** In `a +b c`, the rotation b is on call together with the rotation a. */
 const rotations = (text: string) =>
@@ -49,15 +49,6 @@ const SHIFTS = [
   period(4, 5, 'raj'),
   period(5, 6, 'mia'),
 ];
-
-test('replacing a person keeps each colleague for exactly their own time', () => {
-  expect(replacing(SHIFTS, 'mia', ['noa'])).toEqual([
-    period(1, 2, 'noa', 'raj'),
-    period(2, 4, 'noa'),
-    period(5, 6, 'noa'),
-  ]);
-  expect(replacing(SHIFTS, 'raj', [])).toEqual([period(1, 2, 'mia'), period(4, 5)]);
-});
 
 test('the shift of a person goes on while their colleagues change', () => {
   expect(periodsOnCall(SHIFTS, 'mia')).toEqual([period(1, 4, 'mia'), period(5, 6, 'mia')]);

@@ -18,6 +18,7 @@ import { previewSchema } from '../../api/preview.ts';
 import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
 import { messageSchema } from '../../api/notifications.ts';
 import { calendarLinkSchema } from '../../api/calendar-links.ts';
+import { signedInUserSchema } from '../../api/people/sessions.ts';
 import { onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
 import { memberSchema } from '../../api/status.ts';
 import { storiesSchema } from '../../api/stories.ts';
@@ -42,6 +43,7 @@ const ROWS = {
   schedules: onCallNowSchema,
   shifts: shiftSchema,
   links: calendarLinkSchema,
+  sessions: signedInUserSchema,
   definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
   channels: ownOverviewSchema.shape.integrations.unwrap().element.extend({ number: z.number() }),

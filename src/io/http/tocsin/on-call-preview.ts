@@ -43,15 +43,16 @@ export async function postOnCallPreview(
     model: Model,
   ): Promise<Pick<OnCallPreview, 'movedShifts' | 'ownBackups'>> => {
     const edited = withDraft(config, name, model);
-    const ownBackups = await work.steps(newOwnBackups(config, edited, now));
+    const found = await work.steps(newOwnBackups(config, edited, now));
+    const ownBackups = found.map(({ from, other, person, policy }) => ({
+      person,
+      other,
+      policy,
+      from: timeText(from),
+    }));
     return {
       movedShifts: [...(await work.steps(movedShifts(config, edited, now)))],
-      ownBackups: ownBackups.map(({ from, other, person, policy }) => ({
-        person,
-        other,
-        policy,
-        from: timeText(from),
-      })),
+      ...(ownBackups.length > 0 && { ownBackups }),
     };
   };
   const preview: OnCallPreview = {

@@ -55,7 +55,7 @@ const COLUMNS: readonly Column<SignedInUser>[] = [
 async function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
   const asked = await askNode({ method: 'GET', path: PATH }, z.array(signedInUserSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
-  await new Output(io.stdout).lines(listLines('users', COLUMNS, asked.value, flags.output));
+  await new Output(io.stdout).lines(listLines('sessions', COLUMNS, asked.value, flags.output));
   return EXIT.ok;
 }
 

@@ -7,7 +7,7 @@ import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
 import { pathOf } from './overrides.tsx';
-import { periodsOnCall } from './replacement.ts';
+import { periodsOnCall } from './periods.ts';
 import { useShowMore } from './show-more.tsx';
 
 /** Shifts that begin within this many weeks are listed. */

@@ -15,8 +15,8 @@ import { momentText } from '../../core/days.ts';
 import { plainText } from '../../core/plain-text.ts';
 import { zoneName } from '../../core/time.ts';
 import { namesText } from '../definitions/sentences.ts';
-import { onCallText, OverrideItem, pathOf, postOverrides } from './overrides.tsx';
-import { replacing, type Period } from './replacement.ts';
+import { onCallText, OverrideItem, pathOf, postOverride } from './overrides.tsx';
+import { AwayDialog } from './people/dialogs.ts';
 
 type Span = readonly [startsAt: number, endsAt: number];
 
@@ -29,8 +29,6 @@ export interface Draft {
 
 /** The maximum number of people offered as buttons. A search field finds the others. */
 const PEOPLE_MAX = 12;
-/** The most overrides that replacing one person may create. Each is a request, and counts towards the schedule's limit. */
-const OVERRIDES_MAX = 100;
 /** The longest time for which the dialog loads the shifts. The server lists no longer range. */
 const LOADED_MS_MAX = 400 * 86_400_000;
 
@@ -42,12 +40,16 @@ interface DialogProps extends Draft {
   readonly onClose: () => void;
 }
 
-/** If people share a shift, the dialog proposes to replace only one of them: the user, or else the first. */
+/**
+ * If several people are on call in the chosen time, the dialog asks whom to replace. It proposes only one of the people
+ * of the clicked shift, or of a shared shift: the user, or else the first.
+ */
 export function OverrideDialog({ schedule, people, shift, part, onClose, ...first }: DialogProps) {
   const [span, setSpan] = useState(first.span);
   const [comment, setComment] = useState('');
   /** The person whom the user has chosen to replace, or null for everybody. Undefined until the user chooses. */
   const [wanted, setWanted] = useState<string | null>();
+  const [isAway, setAway] = useState(false);
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   const [start, end] = span;
@@ -55,25 +57,21 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
   const shifts = loaded.value ?? (shift ? [shift] : []);
   const onCall = [...new Set(shifts.flatMap((each) => each.people))];
   const isShared = shifts.some((each) => each.people.length > 1);
-  const proposed = isShared ? (onCall.find((name) => name === knownAuthor()) ?? onCall[0]) : null;
+  const hasSeveral = onCall.length > 1;
+  const candidates = shift?.people ?? (isShared ? onCall : []);
+  const proposed = hasSeveral
+    ? (candidates.find((name) => name === knownAuthor()) ?? candidates[0])
+    : null;
   // The user's choice stays when the times change, so that a click never replaces somebody else by surprise.
   const replaced = wanted === undefined ? (proposed ?? null) : wanted;
   const affected = shifts.filter((each) => replaced === null || each.people.includes(replaced));
-  const staying = [...new Set(affected.flatMap((each) => each.people))].filter(
-    (name) => replaced !== null && name !== replaced,
-  );
+  const staying = onCall.filter((name) => name !== replaced);
   const current = schedule.overrides.find(({ id }) => id === shift?.override);
   const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
-  const overridesFor = (takers: readonly string[]): readonly Period[] =>
-    replaced === null ? [{ people: takers, ...times }] : replacing(shifts, replaced, takers);
   const give = (takers: readonly string[]): void => {
     if (end <= start) return setProblem('The end must be after the start.');
-    const overrides = overridesFor(takers);
-    if (overrides.length === 0) return setProblem(`${replaced} is not on call in this time.`);
-    if (overrides.length > OVERRIDES_MAX || (replaced !== null && end - start > LOADED_MS_MAX))
-      return setProblem(
-        'This time has too many shifts to replace one person. Choose an earlier end.',
-      );
+    if (replaced !== null && affected.length === 0)
+      return setProblem(`${replaced} is not on call in this time.`);
     const outcome =
       replaced === null
         ? onCallText(takers)
@@ -82,8 +80,9 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
           : `${onCallText(takers)} in place of ${replaced}`;
     return withAuthor((author) => {
       setBusy(true);
-      const posted = overrides.map((each) => ({ ...each, author, comment }));
-      postOverrides(schedule, posted, outcome).then(onClose, (error) => {
+      const only = replaced === null ? {} : { replaces: replaced };
+      const posted = { people: takers, ...times, ...only, author, comment };
+      postOverride(schedule, posted, outcome).then(onClose, (error) => {
         setProblem(messageOf(error));
         setBusy(false);
       });
@@ -94,6 +93,9 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
     affected.length > 0 &&
     affected.every((each) => each.people.includes(name) && (replaced !== null || !isShared));
   const own = people.filter((name) => name === knownAuthor());
+  const traveller = replaced ?? (hasSeveral ? undefined : onCall[0]);
+  if (isAway && traveller !== undefined)
+    return <AwayDialog person={traveller} span={span} onClose={onClose} />;
   return (
     <Dialog title={`Override in ${schedule.name}`} onClose={onClose}>
       <div class="travel">
@@ -132,7 +134,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
             </label>
           </div>
         </details>
-        {(isShared || replaced !== null) && (
+        {(hasSeveral || replaced !== null) && (
           <>
             <h3>Who is replaced?</h3>
             <div class="choice wraps" role="group" aria-label="Who is replaced?">
@@ -155,7 +157,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
         <Takers
           offered={[...new Set([...own, ...schedule.people, ...people])]}
           isOnCallAnyway={isOnCallAnyway}
-          gap={overridesFor([]).find((each) => each.people.length === 0)}
+          gap={replaced === null ? times : affected.find((each) => each.people.length === 1)}
           isDisabled={isBusy || (end > start && !loaded.isCurrent)}
           onGive={give}
         />
@@ -167,6 +169,11 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
         )}
         <div class="actions">
           <Help page="schedules" section="overrides" />
+          {traveller !== undefined && (
+            <Button kind="quiet" onClick={() => setAway(true)}>
+              <bdi>Cover {traveller} in every schedule</bdi>
+            </Button>
+          )}
         </div>
       </div>
     </Dialog>
@@ -199,7 +206,7 @@ interface TakersProps {
   readonly offered: readonly string[];
   readonly isOnCallAnyway: (name: string) => boolean;
   /** The first period that would have nobody on call if nobody took over. Undefined if a colleague always stays. */
-  readonly gap: Period | undefined;
+  readonly gap: Pick<ListedShift, 'endsAt' | 'startsAt'> | undefined;
   readonly isDisabled: boolean;
   readonly onGive: (takers: readonly string[]) => void;
 }

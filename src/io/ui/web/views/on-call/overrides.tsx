@@ -12,7 +12,9 @@ import { namesText } from '../definitions/sentences.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
-type NewOverride = Pick<ListedOverride, 'author' | 'comment' | 'endsAt' | 'people' | 'startsAt'>;
+type NewOverride = Pick<ListedOverride, 'author' | 'comment' | 'endsAt' | 'people' | 'startsAt'> & {
+  readonly replaces?: string;
+};
 
 export function pathOf({ name }: ScheduleDetails): string {
   return `tocsin/v1/schedules/${encodeURIComponent(name)}`;
@@ -28,31 +30,23 @@ export function onCallText(people: readonly string[]): string {
 const WARNINGS_MAX = 3;
 
 /**
- * Creates overrides that follow each other in time, and confirms them in one message that begins with `outcome`. If one
- * override fails, the overrides before it are cancelled again.
+ * Creates an override, and confirms it in a message that begins with `outcome`. With `replaces`, the server creates as
+ * many overrides as it needs to replace only that person.
  */
-export async function postOverrides(
+export async function postOverride(
   schedule: ScheduleDetails,
-  overrides: readonly NewOverride[],
+  { people, ...rest }: NewOverride,
   outcome: string,
 ): Promise<void> {
-  const added: AddedOverride[] = [];
-  const path = `${pathOf(schedule)}/overrides`;
-  try {
-    for (const { people, ...rest } of overrides) {
-      // During an upgrade, a member of an earlier release knows only `person`.
-      const who = people.length === 1 ? { person: people[0] } : { people };
-      added.push((await send<AddedOverride>('POST', path, { ...who, ...rest })) ?? { id: '' });
-    }
-  } catch (error) {
-    await remove(schedule, added).catch(() =>
-      showError(new Error('Only a part of the time has an override. See the list of overrides.')),
-    );
-    throw error;
-  }
-  const warnings = [...new Set(added.flatMap((each) => each.warnings ?? []))];
-  const caveat = warnings.slice(0, WARNINGS_MAX).join('; and ');
-  const [from, until] = [overrides[0]?.startsAt ?? '', overrides.at(-1)?.endsAt ?? ''];
+  // During an upgrade, a member of an earlier release knows only `person`.
+  const who = people.length === 1 ? { person: people[0] } : { people };
+  const answer = await send<AddedOverride>('POST', `${pathOf(schedule)}/overrides`, {
+    ...who,
+    ...rest,
+  });
+  const added = answer?.overrides ?? [{ ...rest, id: answer?.id ?? '' }];
+  const caveat = (answer?.warnings ?? []).slice(0, WARNINGS_MAX).join('; and ');
+  const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
   showMessage(
     `${outcome} from ${momentText(from)} until ${momentText(until)}${caveat === '' ? '' : `, but ${caveat}`}.`,
     { isProblem: caveat !== '', undo: () => cancel(schedule, added) },
@@ -81,11 +75,9 @@ interface ItemProps {
 export function OverrideItem({ schedule, override, onCancel }: ItemProps) {
   const { author, comment, endsAt, id, ignored, missingPeople = [], people, startsAt } = override;
   const restore = () =>
-    postOverrides(
-      schedule,
-      [{ author, comment, endsAt, people, startsAt }],
-      onCallText(people),
-    ).catch(showError);
+    postOverride(schedule, { author, comment, endsAt, people, startsAt }, onCallText(people)).catch(
+      showError,
+    );
   return (
     <li>
       <p>

@@ -2,14 +2,19 @@
 
 import type { OnCallAnswer } from '../../../../api/schedules.ts';
 import { Icon } from '../../components/icon.tsx';
+import { lazy } from '../../components/lazy.tsx';
 import { Mark } from '../../components/mark.tsx';
+import { access } from '../../core/access.ts';
 import { watchedLink } from '../../core/attention.ts';
+import { pastPoint } from '../../core/past.ts';
 import { ChannelMarks, failingNames, useDeliveries } from '../definitions/list/channels.tsx';
 import { DefinitionList } from '../definitions/list/definition-list.tsx';
 import { Owner } from '../definitions/list/definition.tsx';
 import { ListItem, type TabProps } from '../definitions/list/listing.tsx';
 import { channelsText } from '../definitions/sentences.ts';
 import { useOnCall } from './data.ts';
+
+const Sessions = lazy(async () => (await import('./people/sessions.tsx')).Sessions);
 
 export function People({ query }: TabProps) {
   const deliveries = useDeliveries();
@@ -22,25 +27,28 @@ export function People({ query }: TabProps) {
     </>
   );
   return (
-    <DefinitionList kind="people" query={query} purpose={purpose} troubled={failing}>
-      {(item) => (
-        <ListItem key={item.name} id={item.name} isBad={failing.includes(item.name)}>
-          <a class="opener" href={watchedLink('people', item.name)}>
-            <span class="subject">
-              <span>
-                <bdi class="title">{item.name}</bdi> <Owner {...item} />
+    <>
+      <DefinitionList kind="people" query={query} purpose={purpose} troubled={failing}>
+        {(item) => (
+          <ListItem key={item.name} id={item.name} isBad={failing.includes(item.name)}>
+            <a class="opener" href={watchedLink('people', item.name)}>
+              <span class="subject">
+                <span>
+                  <bdi class="title">{item.name}</bdi> <Owner {...item} />
+                </span>
+                <span class="soft">{channelsText(item.definition)}</span>
               </span>
-              <span class="soft">{channelsText(item.definition)}</span>
-            </span>
-            <span class="counts">
-              <OnCallMark person={item.name} onCall={onCall} />
-              <ChannelMarks item={item} deliveries={deliveries} />
-            </span>
-            <Icon name="right" />
-          </a>
-        </ListItem>
-      )}
-    </DefinitionList>
+              <span class="counts">
+                <OnCallMark person={item.name} onCall={onCall} />
+                <ChannelMarks item={item} deliveries={deliveries} />
+              </span>
+              <Icon name="right" />
+            </a>
+          </ListItem>
+        )}
+      </DefinitionList>
+      {pastPoint === null && access.value?.scopes.includes('admin') === true && <Sessions />}
+    </>
   );
 }
 

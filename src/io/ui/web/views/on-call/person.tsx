@@ -1,9 +1,10 @@
 /** The page of a person: their channels, their next shifts, where they are used, what they hold now, and their recent pages. */
 
-import { useLayoutEffect } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../api/acks.ts';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { PageList } from '../../../../api/pages.ts';
+import { Button } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { LastTestMark, TestPanel } from '../../components/notifications/test-panel.tsx';
@@ -12,7 +13,7 @@ import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { useKeys } from '../../core/keys.ts';
-import { go, linkTo } from '../../core/router.ts';
+import { go, linkTo, route, setQuery } from '../../core/router.ts';
 import { useDependents, UserList } from '../definitions/dependents.tsx';
 import { editLink } from '../definitions/kinds.ts';
 import { ChannelList, useDeliveries } from '../definitions/list/channels.tsx';
@@ -24,6 +25,7 @@ import { Escalations } from './escalations.tsx';
 import { hasShifts, MyShifts } from './my-shifts.tsx';
 import { PageButton } from './pages.tsx';
 import { OnCallMark } from './people.tsx';
+import { AwayDialog, LeaveDialog } from './people/dialogs.ts';
 import { RecentPages } from './recent-pages.tsx';
 import { useShowMore } from './show-more.tsx';
 
@@ -66,6 +68,9 @@ export function PersonPage({ name }: { readonly name: string }) {
 
 function Person({ item }: { readonly item: DefinitionItem }) {
   const { definition, name, version } = item;
+  const [isAway, setAway] = useState(false);
+  // The dialog is in the URL, so that the editor can link to it.
+  const isLeaving = route.value.query.has('leave');
   const deliveries = useDeliveries();
   const { problem, value: onCall } = useOnCall();
   const paging = useData<PageList>('tocsin/v1/pages', ['config']).value;
@@ -83,10 +88,26 @@ function Person({ item }: { readonly item: DefinitionItem }) {
         <LastTestMark name={name} version={version} />
         <span class="end buttons">
           <EditButton kind="people" {...item} />
+          <span class="changes">
+            <Button needs="silence" onClick={() => setAway(true)}>
+              Away
+            </Button>
+          </span>
+          {item.owner === 'api' && (
+            <span class="changes">
+              <Button needs="admin" onClick={() => setQuery({ leave: 'now' }, { replace: true })}>
+                Leave
+              </Button>
+            </span>
+          )}
           {paging !== null && <PageButton targets={paging.targets} to={name} />}
         </span>
       </div>
       <Problem message={problem} />
+      {isAway && <AwayDialog person={name} onClose={() => setAway(false)} />}
+      {isLeaving && (
+        <LeaveDialog person={name} onClose={() => setQuery({ leave: null }, { replace: true })} />
+      )}
       {escalations.length > 0 && (
         <Escalations rows={escalations} total={escalations.length} people={onCall?.people ?? []} />
       )}
@@ -119,7 +140,7 @@ function Person({ item }: { readonly item: DefinitionItem }) {
   );
 }
 
-/** Lists where a person is used, so that somebody who leaves can be removed step by step. */
+/** Lists the schedules, policies, teams and overrides that name a person. */
 function Uses({ person }: { readonly person: string }) {
   const { problem, value } = useDependents('people', person);
   return (

@@ -1,10 +1,11 @@
 /** The dialog before a deletion. It says what still uses the definition, or else what ends with it. */
 
 import type { DefinitionKind } from '../../../../../api/definitions.ts';
-import { Button } from '../../../components/button.tsx';
+import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
+import { watchedLink } from '../../../core/attention.ts';
 import { useDependents, UserList } from '../dependents.tsx';
 import { KINDS } from '../kinds.ts';
 import type { Editing } from './editing.ts';
@@ -16,6 +17,7 @@ const ENDINGS: Readonly<Partial<Record<DefinitionKind, string>>> = {
   heartbeats: 'Its alerts resolve, and nobody notices when the job stops.',
   intakes: 'Its open alerts end, and its key stops working, so its tool pages nobody any more.',
   monitors: 'Checks of its series get no more readings.',
+  people: 'Their sessions end.',
   schedules: 'Its calendar links stop working.',
 };
 
@@ -33,20 +35,20 @@ export function DeleteDialog({ editing: { kind, name, remove }, onClose }: Delet
     </strong>
   );
   if (value !== null && value.count > 0) {
-    const isInRotation = value.usedBy.some((each) => each.kind === 'schedules' && !each.override);
     return (
       <Dialog title={`This ${noun} is still in use`} onClose={onClose}>
         <div class="deleting">
           <p>Before you can delete {subject}, remove the name from:</p>
           <UserList {...value} />
-          {kind === 'people' && isInRotation && (
-            <p class="soft small">
-              A rotation that has ended counts too. Saving its schedule removes that rotation.
-            </p>
-          )}
+          {kind === 'people' && <p>Or choose a successor, who takes all of this in one step.</p>}
         </div>
         <div class="actions">
           <Button onClick={onClose}>Cancel</Button>
+          {kind === 'people' && (
+            <ButtonLink kind="primary" href={`${watchedLink(kind, name)}&leave=now`}>
+              Choose a successor
+            </ButtonLink>
+          )}
         </div>
       </Dialog>
     );

@@ -8,6 +8,7 @@ import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { FormKind, MovedShift, OnCallPreview } from '../../../../../api/forms.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { momentText } from '../../../core/days.ts';
+import { linkTo } from '../../../core/router.ts';
 import type { Editing } from '../editor/editing.ts';
 import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
@@ -69,6 +70,9 @@ export function useRunningShift(editing: Editing) {
     isDeferring,
     setDeferring,
     moved,
+    name,
+    /** The people whom saving would make their own backup. */
+    ownBackups: (deferred ?? value)?.ownBackups ?? [],
     /** When the new list of people would apply, or undefined if no list needs to wait. */
     deferredFrom: value?.deferred?.from,
     /** The definition that saving would store. Until the server's first answer, it is the stored definition. */
@@ -122,6 +126,31 @@ export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) 
           </span>
         </p>
       )}
+      <OwnBackupNotice shift={shift} />
     </>
+  );
+}
+
+/** Warns that two steps of a policy would page the same person, and offers to edit both rotations together. */
+function OwnBackupNotice({ shift: { name, ownBackups } }: { readonly shift: RunningShift }) {
+  const [first] = ownBackups;
+  if (first === undefined) return null;
+  const { from, other, policy } = first;
+  const people = [...new Set(ownBackups.map(({ person }) => person))];
+  return (
+    <p class="notice tone-warn" role="status">
+      <Icon name="warning" />
+      <span>
+        <bdi>
+          Saving makes {namesText(people)} their own backup: two steps of the policy {policy} would
+          page the same person, first on {momentText(from)}.
+        </bdi>{' '}
+        {other !== null && (
+          <a href={linkTo(['setup', 'team'], { schedule: name })}>
+            Edit <bdi>{name}</bdi> and <bdi>{other}</bdi> together
+          </a>
+        )}
+      </span>
+    </p>
   );
 }
