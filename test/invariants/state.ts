@@ -10,6 +10,7 @@
 import { fingerprint } from '../../src/commands/labels.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
 import { SESSION_MS } from '../../src/commands/actor.ts';
+import { CODE_WINDOW_MS } from '../../src/commands/on-call/channel-codes.ts';
 import { sessionTimer } from '../../src/projections/cluster/sessions.ts';
 import { faultsOfConditions } from './conditions.ts';
 import { faultsOfDefinitions } from './definitions.ts';
@@ -186,6 +187,8 @@ export function checkTimers(state: State): void {
   }
   for (const [id, { wakeAt }] of entries(state.messages)) fold.take(`message:${id}`, wakeAt);
   for (const [id] of entries(state.answers)) fold.takeAny(`answer:${id}`);
+  for (const [person, { issuedAt }] of entries(state.channelCodes))
+    fold.take(`channelCode:${person}`, Math.max(...issuedAt) + CODE_WINDOW_MS);
   for (const [id, { at }] of entries(state.sessions)) fold.take(sessionTimer(id), at + SESSION_MS);
   for (const key of fold.keys('missing:')) {
     const series = Number(key.split(':')[2]);

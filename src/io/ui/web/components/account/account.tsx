@@ -5,6 +5,7 @@ import { access } from '../../core/access.ts';
 import { credentials, signOut } from '../../core/credentials.ts';
 import { messageOf } from '../../core/data.ts';
 import { fetchResponse } from '../../core/request.ts';
+import { linkTo } from '../../core/router.ts';
 import { Button } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { Problem } from '../notices.tsx';
@@ -50,14 +51,23 @@ export function Account() {
             </p>
             {signedIn.person === null ? (
               <p>
-                Tocsin cannot tell which person you are, so it shows no shifts of yours. To change
-                that, open your person under On call, and enter your verified address as{' '}
-                <code>email</code>.
+                Tocsin cannot tell which person you are, so it shows no shifts or channels of yours.{' '}
+                {scopes.includes('admin') ? 'Enter' : 'Ask an administrator to enter'} your verified
+                address as <code>email</code> in your person, under On call.
               </p>
             ) : (
               <p>
                 In schedules and acknowledgements, you are <bdi>{signedIn.person}</bdi>.
               </p>
+            )}
+            {signedIn.person !== null && (
+              <a
+                class="button primary"
+                href={linkTo(['on-call'], { show: 'me' })}
+                onClick={() => setOpen(false)}
+              >
+                My channels and shifts
+              </a>
             )}
             <Problem message={problem} />
             {signedIn.by !== 'oidc' ? (

@@ -19,7 +19,7 @@ import './test-panel.css';
 import { Time } from '../time/time.tsx';
 
 /** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
-const TIMEOUT_MS = 70_000;
+export const TEST_TIMEOUT_MS = 70_000;
 
 type Sent = LastTest['sent'];
 
@@ -69,7 +69,7 @@ export function TestPanel({ draft = null, kind, name, onInvalid, version }: Test
       </div>
       <div aria-live="polite">
         <Problem message={problem} />
-        {last && !isBusy && problem === null && <Result {...last} draft={draft} />}
+        {last && !isBusy && problem === null && <TestResult {...last} draft={draft} />}
       </div>
     </div>
   );
@@ -81,7 +81,7 @@ async function sendTest(name: string, body: object): Promise<Sent> {
   const path = `tocsin/v1/receivers/${encodeURIComponent(name.toWellFormed())}/test`;
   const headers = { Accept: 'application/json', 'Content-Type': 'application/json' };
   const init = { method: 'POST', headers, body: JSON.stringify(body) };
-  const answer = await fetchResponse(path, init, AbortSignal.timeout(TIMEOUT_MS));
+  const answer = await fetchResponse(path, init, AbortSignal.timeout(TEST_TIMEOUT_MS));
   return ((await answer.json()) as ReceiverTestAnswer).sent;
 }
 
@@ -93,7 +93,7 @@ function nameIn(draft: object | null, key: string): string {
   return all?.[Number(position)]?.type === 'call' ? 'Call' : 'SMS';
 }
 
-function Result({
+export function TestResult({
   at,
   draft,
   sent,

@@ -29,6 +29,7 @@ export const TABS: Readonly<Record<'Checks' | 'On call' | 'Notifications', reado
   Checks: [...tabsOf('checks'), tabOf('rules', 'Rules'), tabOf('series', 'Series')],
   'On call': [
     { name: 'now', title: 'Now', heading: 'On call', link: linkTo(['on-call']) },
+    { name: 'me', title: 'Me', link: linkTo(['on-call'], { show: 'me' }) },
     ...tabsOf('on-call'),
   ],
   Notifications: [

@@ -9,6 +9,7 @@ import type { ScheduleDetails } from '../../../../api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
+import { lazy } from '../../components/lazy.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { UnreachableOnCall } from '../../components/notifications/unreachable.tsx';
@@ -37,6 +38,8 @@ import { useShowMore } from './show-more.tsx';
 import { Subscriptions } from './subscriptions.tsx';
 import { Teams } from './teams.tsx';
 
+const Me = lazy(async () => (await import('./me/me.tsx')).Me);
+
 /** The search field appears once there are at least this many schedules or escalations. */
 const SEARCHED_FROM = 6;
 
@@ -52,6 +55,7 @@ const LISTS = [
 export function OnCall({ path, query }: Route) {
   const editor = editorOf(query);
   if (editor !== null) return editor;
+  if (query.get('show') === 'me') return <Me />;
   const list = LISTS.find(({ kind }) => kind === query.get('show'));
   if (list === undefined) return <Now path={path} query={query} />;
   const person = list.kind === 'people' && pastPoint === null ? query.get('open') : null;

@@ -24,20 +24,23 @@ const PATH = 'tocsin/v1/calendar-links';
 interface SubscribeProps {
   readonly schedule: ScheduleDetails;
   readonly people: readonly string[];
+  /** If set, the dialog creates and lists only the links to the shifts of this person. */
+  readonly only?: string;
   readonly onClose: () => void;
 }
 
-export function SubscribeDialog({ schedule, people, onClose }: SubscribeProps) {
+export function SubscribeDialog({ schedule, people, only, onClose }: SubscribeProps) {
   const links = useData<readonly ListedCalendarLink[]>(
     withQuery(PATH, { schedule: schedule.name }),
   );
-  const [person, setPerson] = useState('');
+  const [person, setPerson] = useState(only ?? '');
   const [comment, setComment] = useState('');
   const [created, setCreated] = useState<CreatedCalendarLink | null>(null);
   const [toRevoke, setToRevoke] = useState<ListedCalendarLink | null>(null);
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
-  const [shown, more] = useShowMore((links.value ?? []).toReversed(), 10, 'link');
+  const listed = (links.value ?? []).filter((link) => only === undefined || link.person === only);
+  const [shown, more] = useShowMore(listed.toReversed(), 10, 'link');
   const change = (request: Promise<unknown>): void => {
     setBusy(true);
     setProblem(null);
@@ -63,17 +66,19 @@ export function SubscribeDialog({ schedule, people, onClose }: SubscribeProps) {
           A secret link lets a calendar app read these shifts without a login. Anybody who has the
           link can read them, until the link is revoked.
         </p>
-        <label class="field">
-          <span>Shifts of</span>
-          <select
-            class="input"
-            value={person}
-            onChange={(event) => setPerson(event.currentTarget.value)}
-          >
-            <option value="">All people</option>
-            <Options names={[...new Set([...schedule.people, ...people])]} />
-          </select>
-        </label>
+        {only === undefined && (
+          <label class="field">
+            <span>Shifts of</span>
+            <select
+              class="input"
+              value={person}
+              onChange={(event) => setPerson(event.currentTarget.value)}
+            >
+              <option value="">All people</option>
+              <Options names={[...new Set([...schedule.people, ...people])]} />
+            </select>
+          </label>
+        )}
         <label class="field">
           <span>Comment</span>
           <input

@@ -13,6 +13,7 @@ export const SYNONYMS: Readonly<Record<string, string>> = {
   silences: 'maintenance windows downtime snooze mute suppress',
   'on-call': 'who is on-call oncall now my shifts calendar ical duty',
   people: 'users team members responders contacts methods phone numbers notification rules profile',
+  me: 'my channels phone number profile contact methods notification rules shifts calendar away holiday vacation',
   schedules: 'on-call rotations rota roster layers shifts handoff handover',
   escalations: 'escalation policy escalation policies escalations rules levels steps chains',
   subscriptions: 'services routing rules event orchestration',

@@ -1,0 +1,112 @@
+/** An engineer without the scope admin looks after her own channels on a phone. */
+
+import { writeFile } from 'node:fs/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { TwilioMock } from '../answers/phone/twilio-mock.ts';
+import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
+import { codeIn, HASH, NEW, OLD, otherThan, twilioProvider } from '../http/me/rig.ts';
+import { CHROMIUM, openBrowser, openPage, PHONE, show } from './browser.ts';
+import { expectMessage, expectUsable, textOf } from './expectations.ts';
+
+const USERS = ['root', 'ana', 'ben', 'shared'];
+const WEB = `basic_auth_users: {${USERS.map((user) => `${user}: '${HASH}'`).join(', ')}}
+basic_auth_scopes: {ana: [read, silence], ben: [read, silence], shared: [read, silence]}`;
+
+it.skipIf(CHROMIUM === '')('the page Me', async () => {
+  const twilio = await new TwilioMock().start();
+  onTestFinished(() => twilio.stop());
+  const folder = await scratch();
+  const source = `global: {${twilioProvider(twilio)}, ntfy_api_url: '${twilio.origin}'}
+route: {receiver: team}
+receivers: [{name: team}]
+people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
+  await writeFile(`${folder}/web.yml`, WEB);
+  const daemon = await start({
+    config: await configFile(folder, source),
+    dataDir: `${folder}/data`,
+    flags: ['--web-config', `${folder}/web.yml`],
+  });
+  await until(() => isReady(daemon));
+  const define = (path: string, body: object) =>
+    fetch(daemon.url(`/tocsin/v1/definitions/${path}`), {
+      method: 'PUT',
+      headers: { authorization: `Basic ${btoa('root:secret')}` },
+      body: JSON.stringify(body),
+    });
+  await define('people/ana', {
+    login: 'ana',
+    ntfy_configs: [{ topic: 'anas-topic' }],
+    webhook_configs: [{ url: twilio.origin, after: '10m' }],
+    twilio_configs: [
+      { to: OLD, urgency: 'high' },
+      { to: OLD, type: 'call', after: '5m' },
+    ],
+  });
+  const rotations = [{ people: ['ana', 'ben'], start: '2026-01-05T09:00', shift: '1w' }];
+  await define('schedules/primary', { rotations });
+  const browser = await openBrowser();
+  onTestFinished(() => browser.close());
+  const openAs = async (username: string) => {
+    const httpCredentials = { username, password: 'secret' };
+    const { page } = await openPage(browser, daemon.url('/#/on-call'), { httpCredentials });
+    await show(page, PHONE);
+    await page.getByRole('link', { name: 'Me', exact: true }).click();
+    return page;
+  };
+
+  const page = await openAs('ana');
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const channels = page.locator('.my-channels');
+  await press('Change SMS');
+  await page.getByLabel('Phone number').fill('0171 555');
+  await press('Send me a code');
+  await page.getByText('This is not a destination; write a phone number').waitFor();
+  await page.getByLabel('Phone number').fill(NEW);
+  await expectUsable(page, true);
+  await press('Send me a code');
+  await page.getByText('Nothing has changed yet.').waitFor();
+  // A phone often discards the page while its user reads the SMS.
+  await page.reload();
+  const code = codeIn(twilio.textsTo(NEW)[0]);
+  await page.getByLabel('Code').fill(otherThan(code));
+  await press('Confirm');
+  await page.getByText('you have 4 more tries').waitFor();
+  await expectUsable(page, true);
+  await page.getByLabel('Code').fill(code);
+  await press('Confirm');
+  await expectMessage(page, 'Your channels are saved.');
+  await textOf(channels).toContain(`Call ${NEW} After 5m`);
+
+  await press('Change Call');
+  await page.getByLabel('When a page reaches me').selectOption('2m');
+  await press('Save');
+  await textOf(channels).toContain(`Call ${NEW} After 2m`);
+  await press('Test SMS');
+  await until(() => twilio.textsTo(NEW).length === 2);
+  for (const message of twilio.messages) message.status = 'delivered';
+  await channels.getByText('delivered').waitFor();
+  expect(await page.content()).not.toContain('anas-topic');
+  await press('Link for primary');
+  await press('Create link');
+  await textOf(page.getByRole('list', { name: 'Links' })).toContain('ana, created');
+  await press('Close');
+  await press('Change ntfy');
+  await press('Remove');
+  await press('Remove channel');
+  await textOf(channels).not.toContain('ntfy');
+  await press('Add a channel');
+  await page.getByRole('dialog').getByLabel('Channel').selectOption('call');
+  await press('Save');
+  await textOf(channels).toContain(`Call ${NEW} After 5m`);
+  await expectUsable(page, true);
+  await press('I am away');
+  await page
+    .getByRole('dialog')
+    .getByRole('option', { name: 'ben' })
+    .waitFor({ state: 'attached' });
+
+  const ofFile = await openAs('ben');
+  await ofFile.getByText('Ask an administrator to change them there.').waitFor();
+  const withoutPerson = await openAs('shared');
+  await withoutPerson.getByText('Ask an administrator to enter shared in your person').waitFor();
+});
