@@ -84,7 +84,12 @@ const storyLineSchema = z.object({
   untilIndex: z.number(),
   times: z.number(),
   receiver: z.string().describe('Empty if the line is not about a receiver.'),
-  text: z.string(),
+  text: z.string().describe('A sentence, followed by what a person wrote and by details.'),
+  shortText: z.string().optional().describe('The sentence alone. If it is absent, use `text`.'),
+  note: z.string().optional().describe('What a person wrote.'),
+  isDetail: trueOrAbsent.describe(
+    'Present if the web interface shows the line only under Details, as it does for a decision to send nothing.',
+  ),
   latency: latencySchema
     .nullable()
     .describe('Set for the first notification of a firing alert, and null otherwise.'),

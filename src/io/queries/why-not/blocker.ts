@@ -65,6 +65,8 @@ export type Blocker =
       readonly detail?: string;
       readonly isBeforeRange?: true;
       readonly isQuiet?: boolean;
+      /** Whether the notification reported the end of the alert. */
+      readonly isEnding?: boolean;
     }
   | { readonly kind: 'group wait'; readonly decidesAt?: number }
   /** `waitsUntil` is present if the notification waits for a bundle. */

@@ -336,7 +336,6 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
       .slice(0, STORY_LINES_SHOWN)
       .map((line): readonly Cell[] => [
         times.span(Date.parse(line.at), Date.parse(line.until)),
-        line.receiver,
         needsCount(line) ? `${line.text} (×${line.times})` : line.text,
       ]);
     const ending =
@@ -355,7 +354,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
     return {
       kind: 'details',
       title,
-      blocks: [table(['When', 'Receiver', 'What'], rows, lines.length - rows.length), ...values],
+      blocks: [table(['When', 'What'], rows, lines.length - rows.length), ...values],
     };
   });
   const more = fired.length - stories.length + report.moreStories;

@@ -12,9 +12,10 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { comparedValueText, thresholdText } from '../../queries/checks/formula-text.ts';
 import { unrecoveredIn } from '../../queries/wording/endings.ts';
 import { alertsText } from '../../queries/wording/names.ts';
+import { actionSentence, firedSentence, worded } from '../../queries/wording/sentences.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { EDIT_KEY, type LineContent } from './story-lines.ts';
-import { closedText, endAtIntakeText, forgottenText } from '../timeline/events/alerts.ts';
+import { causeText } from '../timeline/events/alerts.ts';
 
 /** The parts of the state before the range that the first lines of a history need. */
 export interface Beginning {
@@ -31,23 +32,22 @@ export function firingLine(
   isAgain: boolean,
 ): LineContent {
   const { at, check, hasRisen, intake, pushedBy, replaces, startsAt } = event;
-  if (event.isPage) return { what: 'firing', text: 'fires as a page by hand', key: 'fires' };
+  const fired = firedSentence(isAgain);
+  const line = { what: 'firing', key: 'fires' } as const;
+  // The next line says who has paged whom.
+  if (event.isPage) return { ...line, text: `${fired} as a page by hand`, isDetail: true };
   if (replaces !== undefined) {
-    const cause = hasRisen ? 'a rise of the severity' : 'an edit';
-    const text = `fires after ${cause}, in place of ${alertsText(replaces, state)}`;
-    return { what: 'firing', text, key: EDIT_KEY };
+    const sentence = `it fired after ${hasRisen ? 'a rise of the severity' : 'an edit'}`;
+    const details = `in place of ${alertsText(replaces, state)}`;
+    return { ...line, ...worded(sentence, { details }), key: EDIT_KEY };
   }
-  const fires = isAgain ? 'fires again' : 'fires';
   if (intake !== undefined) {
-    const text = `${fires}, opened through the intake ${intake.name} with the id ${JSON.stringify(intake.id)}`;
-    return { what: 'firing', text, key: 'fires' };
+    const details = `opened through the intake ${intake.name} with the id ${JSON.stringify(intake.id)}`;
+    return { ...line, ...worded(fired, { details }) };
   }
+  if (check !== null) return { ...line, text: fired + sustainedText(event, state) };
   const began = startsAt !== 0 && startsAt < at ? `; it began at ${timeText(startsAt)}` : '';
-  const text =
-    check === null
-      ? `${fires}, pushed by ${pushedBy ?? 'somebody'}${began}`
-      : fires + sustainedText(event, state);
-  return { what: 'firing', text, key: 'fires' };
+  return { ...line, ...worded(fired, { details: `pushed by ${pushedBy ?? 'somebody'}${began}` }) };
 }
 
 /** Explains a firing at a value that only `recover` has kept in breach. Returns the empty string for any other firing. */
@@ -62,18 +62,20 @@ function sustainedText({ labels, value }: EventOf<'firing'>, state: AlertingStat
 
 export function resolvedLine(event: EventOf<'resolved'>, state: AlertingState | null): LineContent {
   const { cause, closedBy, forgottenBy, hasRisen, replacedBy } = event;
-  if (forgottenBy !== undefined)
-    return { what: 'resolved', text: `ended without a recovery: ${forgottenText(forgottenBy)}` };
-  if (closedBy !== undefined) return { what: 'resolved', text: `closed: ${closedText(closedBy)}` };
+  if (closedBy !== undefined)
+    return { what: 'resolved', text: actionSentence(closedBy, 'closed it') };
   if (replacedBy === undefined) {
     const isUnrecovered =
+      forgottenBy !== undefined ||
       unrecoveredIn(state, event.fingerprint) !== undefined ||
       (event.intake !== undefined && cause !== 'pushed');
-    const ending = isUnrecovered ? 'ended without a recovery' : 'resolved';
-    return { what: 'resolved', text: `${ending}: ${endAtIntakeText(event) ?? cause}` };
+    if (isUnrecovered)
+      return { what: 'resolved', text: `it ended without a recovery: ${causeText(event)}` };
+    return { what: 'resolved', ...worded('it resolved', { details: causeText(event) }) };
   }
-  const text = `${replacedText(hasRisen)}; its problem goes on as ${alertsText(replacedBy, state)}`;
-  return { what: 'resolved', text, key: EDIT_KEY };
+  const details = `its problem goes on as ${alertsText(replacedBy, state)}`;
+  const sentence = `it was ${replacedText(hasRisen)}`;
+  return { what: 'resolved', ...worded(sentence, { details }), key: EDIT_KEY };
 }
 
 export function replacedText(hasRisen: boolean | undefined): string {

@@ -35,8 +35,10 @@ import {
   receiverOf,
   roundedSpan,
 } from '../../queries/wording/names.ts';
+import { recipientOf } from '../../queries/wording/sentences.ts';
 import {
   addReceiverLine,
+  nothingSent,
   noticeLine,
   noteOutcome,
   noteOwed,
@@ -158,14 +160,15 @@ export class AlertStory {
     this.#begin('for', since);
     this.#check = check;
     this.#breach = waitsFor === undefined ? ENDED : { ...ENDED, waitsFor };
-    const text = `${readingText(words)} (before the range)`;
-    this.#lines.add({ at: since, index }, { what: 'breach', text, key: words.condition });
+    const [shortText, key] = [readingText(words), words.condition];
+    const text = `${shortText} (before the range)`;
+    this.#lines.add({ at: since, index }, { what: 'breach', text, shortText, key });
     // Gaps do not count towards the check's `for` duration.
     this.#clock?.pause(gapsMs, since + gapsMs);
     if (deferredAt === null || limit === null) return;
     this.#breach = { ...ENDED, limit };
     this.#clock?.move('deferred', deferredAt);
-    const why = `deferred before the range: ${deferredText({ limit })}`;
+    const why = `it was deferred before the range: ${deferredText({ limit })}`;
     this.#lines.add({ at: deferredAt, index }, { what: 'deferred', text: why });
   }
 
@@ -175,17 +178,17 @@ export class AlertStory {
     this.#clock?.move('deferred', event.at);
     this.#check = event.check;
     this.#breach = { ...ENDED, limit: event.limit };
-    this.#lines.add(event, { what: 'deferred', text: `deferred: ${deferredText(event)}` });
+    this.#lines.add(event, { what: 'deferred', text: `it was deferred: ${deferredText(event)}` });
   }
 
   onRecovered(event: EventOf<'recovered'>): void {
     const { at, isByReload = false } = event;
     this.#breach = { ...(this.#breach ?? ENDED), endedAt: isByReload ? null : timeText(at) };
-    const text = `${isByReload ? 'its check changed' : 'recovered'} before it fired`;
+    const text = `${isByReload ? 'its check changed' : 'it recovered'} before it fired`;
     this.#lines.add(event, { what: 'recovered', text });
     this.#end(
       event,
-      (times, longestMs) => `breached ${times} times, for ${roundedSpan(longestMs)} at most`,
+      (times, longestMs) => `it breached ${times} times, for ${roundedSpan(longestMs)} at most`,
     );
   }
 
@@ -228,7 +231,7 @@ export class AlertStory {
     this.#lines.add(event, resolvedLine(event, state));
     this.#end(
       event,
-      (times, longestMs) => `fired ${times} times, for ${roundedSpan(longestMs)} at most`,
+      (times, longestMs) => `it fired ${times} times, for ${roundedSpan(longestMs)} at most`,
     );
   }
 
@@ -236,7 +239,8 @@ export class AlertStory {
   onHeartbeatDown(event: EventOf<'overdue' | 'ping'>): void {
     const key = event.what === 'ping' ? 'failed' : event.reason;
     this.#check = event.heartbeat;
-    this.#lines.add(event, { what: 'breach', text: detailText(event), key });
+    const text = `${event.what === 'ping' ? 'the job ' : ''}${detailText(event)}`;
+    this.#lines.add(event, { what: 'breach', text, key });
   }
 
   /** Adds the line about an event of the alert's intake. Repeated events share one line. */
@@ -266,7 +270,7 @@ export class AlertStory {
       const blocker = mutedBlocker(by, state);
       addReceiverLine(this.#lines, progress, event, {
         what: 'held back',
-        text: `not notified: ${causes}`,
+        text: `${nothingSent(integration, state)}: ${causes}`,
         blocker,
       });
     } else if (what === 'notify') {
@@ -291,7 +295,7 @@ export class AlertStory {
 
   onAccepted(event: EventOf<'accepted'>, state: AlertingState | null): void {
     const progress = this.#progressOf(event.integration, state);
-    addReceiverLine(this.#lines, progress, event, noteAccepted(progress, event));
+    noteAccepted(this.#lines, progress, event, state);
   }
 
   onOutcome(event: EventOf<'outcome'>, state: AlertingState | null): void {
@@ -305,7 +309,7 @@ export class AlertStory {
     state: AlertingState | null,
   ): void {
     const row = state === null ? undefined : get(state.notifications, event.notification);
-    const line = event.what === 'outcome' ? noticeLine(event, row?.reason) : undefined;
+    const line = event.what === 'outcome' ? noticeLine(event, row?.reason, state) : undefined;
     const receiver = integrationName(event.integration, state);
     if (line !== undefined) this.#lines.add(event, { ...line, receiver });
   }
@@ -317,9 +321,10 @@ export class AlertStory {
     progress.clock?.move('routing', at);
     progress.owed = null;
     const text = `will not get its pending notification: ${GIVEN_UP[cause]}`;
+    const { byChannel, name } = recipientOf(integration, state);
     addReceiverLine(this.#lines, progress, event, {
       what: 'given up',
-      text,
+      text: `${name} will not get the pending message${byChannel}: ${GIVEN_UP[cause]}`,
       blocker: { kind: 'given up', text },
     });
   }
@@ -373,7 +378,7 @@ export class AlertStory {
     this.#clock?.pause(leaderlessMs, at);
     for (const { clock } of this.#progress.values()) clock?.pause(leaderlessMs, at);
     if (leaderlessMs < LEADERLESS_SHOWN_MS) return;
-    const text = `nobody led for ${roundedSpan(leaderlessMs)}, until ${node} did`;
+    const text = `the cluster had no leader for ${roundedSpan(leaderlessMs)}, until ${node} led`;
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
   }
 
@@ -402,7 +407,7 @@ export class AlertStory {
     this.#ending = replacementOf(state, row);
     this.#resolvedAt = isFiring ? null : (row?.endsAt ?? null);
     this.#receiversAtEnd = isFiring ? null : this.#receivers;
-    const text = `${isFiring ? 'fired' : 'resolved'} in the part that is not known`;
+    const text = `it ${isFiring ? 'fired' : 'resolved'} in the part that is not known`;
     this.#lines.add(event, { what: this.#state, text });
   }
 
@@ -416,7 +421,7 @@ export class AlertStory {
   onUnknownDecision(event: Decision): void {
     const { integration: receiver, reason, what } = event;
     const decided = what === 'notify' ? 'was to be notified' : 'was not to be notified';
-    const text = `${decided} (${reason}); whether it took effect is not known`;
+    const text = `${receiver} ${decided} (${reason}); whether it took effect is not known`;
     this.#lines.add(event, { what: 'not known', receiver, text });
   }
 

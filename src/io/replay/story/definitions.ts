@@ -9,6 +9,8 @@ import { directoryOf } from '../../../projections/on-call/directory.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import { bySuffix } from '../../queries/wording/sentences.ts';
+import { actorSuffix } from '../timeline/event-fields.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
 
@@ -32,7 +34,8 @@ export function definitionLine(
   const ownKinds = isOfIntake ? ['intakes'] : ['checks', 'heartbeats'];
   const isOwn = ownKinds.includes(kind) && name === check;
   if (!isOwn && (state === null || !isOnRoutes(event, labels, state))) return null;
-  return { what: 'config', text: `its ${singular(kind)} ${name} was ${detailText(event)}` };
+  const change = detailText(event).replace(actorSuffix(event.actor), () => bySuffix(event.actor));
+  return { what: 'config', text: `its ${singular(kind)} ${name} was ${change}` };
 }
 
 function isOnRoutes(

@@ -11,18 +11,13 @@ import { get } from '../../../projections/store/table.ts';
 import {
   movedText,
   pausedText,
+  reachedText,
   resumedText,
   stepText,
   stoppedText,
 } from '../timeline/events/escalations.ts';
-import {
-  ackText,
-  escalateText,
-  noteText,
-  reassignmentText,
-  pageText,
-  unackText,
-} from '../timeline/events/on-call.ts';
+import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
+import { passedOverText } from '../timeline/passed-over-steps.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { escalatesIn } from '../../../projections/on-call/directory.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
@@ -33,7 +28,8 @@ import {
   type EscalationProgress,
   type Reached,
 } from '../../queries/why-not/unreached.ts';
-import { receiverOf } from '../../queries/wording/names.ts';
+import { receiverOf, stepName } from '../../queries/wording/names.ts';
+import { ackEndSentence, noteWords, worded } from '../../queries/wording/sentences.ts';
 import type { LineContent } from './story-lines.ts';
 
 export type OnCallEvent = EventOf<
@@ -55,13 +51,13 @@ export type OnCallEvent = EventOf<
 export function onCallText(event: OnCallEvent): string {
   switch (event.what) {
     case 'ack':
-      return ackText(event);
+      return ackWords(event).text;
     case 'unack':
-      return unackText(event);
+      return ackEndSentence(event);
     case 'escalate':
       return escalateText(event);
     case 'noted':
-      return noteText(event);
+      return noteWords(event).text;
     case 'reassigned':
     case 'rerouted':
       return reassignmentText(event);
@@ -79,6 +75,18 @@ export function onCallText(event: OnCallEvent): string {
     case 'stopped':
       return `escalation ${event.escalation} ${stoppedText(event)}`;
   }
+}
+
+/** The first step is a detail, because the pages that follow it say the same. */
+function stepLine(event: EventOf<'step'>): LineContent {
+  const { escalation, passedOver = [], reached, round, step } = event;
+  const isFirst = round === 1 && step === 1;
+  const sentence = [
+    ...passedOver.map(passedOverText),
+    `it ${isFirst ? 'went' : 'escalated'} to ${reachedText(reached)}`,
+  ].join('; ');
+  const details = `${stepName(event)} of the policy ${escalation}`;
+  return { what: 'escalation', ...worded(sentence, { details }), isDetail: isFirst };
 }
 
 export class EscalationTrail {
@@ -141,13 +149,18 @@ export class EscalationTrail {
       if (event.what === 'ack') this.#ack = event;
       // After a resolution, the acknowledgement still explains why later steps reached nobody.
       else if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
-      return { what: 'acknowledged', text: onCallText(event) };
+      if (event.what === 'ack') return { what: 'acknowledged', ...ackWords(event) };
+      // For the other causes, another line says what has happened.
+      const isDetail = !['by hand', 'expired', 'hold ended'].includes(event.cause);
+      return { what: 'acknowledged', text: onCallText(event), isDetail };
     }
-    if (event.what === 'noted') return { what: 'note', text: onCallText(event) };
+    if (event.what === 'noted') return { what: 'note', ...noteWords(event) };
     if (event.what === 'step') {
       this.#last = event;
       this.#note(event.reached);
-    } else if (event.what === 'resumed') {
+      return stepLine(event);
+    }
+    if (event.what === 'resumed') {
       this.#last = event;
     } else if (
       'cause' in event &&
@@ -155,7 +168,7 @@ export class EscalationTrail {
     ) {
       this.#last = null;
     }
-    return { what: 'escalation', text: onCallText(event) };
+    return { what: 'escalation', text: onCallText(event), isDetail: 'escalation' in event };
   }
 
   /**

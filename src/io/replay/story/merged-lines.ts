@@ -20,8 +20,8 @@ export function mergeLines<L extends Mergeable>(
 ): readonly L[] {
   const byKey = new Map<string | L, L>();
   for (const line of lines) {
-    // A `flapped` line begins with "fired" or "breached".
-    const said = line.what === 'flapped' ? line.text.split(' ')[0] : line.key;
+    // A `flapped` line begins with "it fired" or "it breached".
+    const said = line.what === 'flapped' ? line.text.split(' ')[1] : line.key;
     // The length of an outage is the point of its line, so it is not ignored like other numbers.
     const pattern = line.what === 'no leader' ? line.text : line.text.replace(AMOUNT, '0');
     const key = apart?.has(line) ? line : `${line.what} ${line.receiver} ${said ?? pattern}`;

@@ -8,9 +8,9 @@ import {
   routesOfAlert,
   routingOf,
 } from '../../../projections/match/routing.ts';
-import { isQuiet } from '../../../projections/on-call/urgency.ts';
+import { isQuiet, isSilent } from '../../../projections/on-call/urgency.ts';
 import { isUnconfirmedAlert } from '../../../projections/notifications/followed.ts';
-import type { Alert, AlertingState } from '../../../projections/state.ts';
+import type { Alert, AlertingState, Notification } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { firstObstacleWords } from '../../lib/text/obstacle-text.ts';
@@ -24,6 +24,12 @@ import {
   receiverOf,
   roundedSpan,
 } from '../../queries/wording/names.ts';
+import {
+  deliverySentence,
+  recipientOf,
+  worded,
+  type DeliveryKind,
+} from '../../queries/wording/sentences.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';
 
@@ -58,8 +64,8 @@ export interface Progress {
   } | null;
   /** The ids of the notifications that have failed since the last delivery. */
   readonly failed: Set<string>;
-  /** For each notification that a service has accepted but not confirmed, its reason, keyed by notification id. */
-  accepted?: Map<string, string>;
+  /** For each notification that a service has accepted but not confirmed, its reason and its line, by notification id. */
+  accepted?: Map<string, { readonly reason: string; readonly line: Line }>;
 }
 
 /** The alert of the history, and the state after an event. The state is null if it is unknown. */
@@ -85,13 +91,30 @@ export function joinsLate(progress: Progress, all: ReadonlyMap<string, Progress>
 /** Stands for the reason of a notification whose decision is before the range, or in a thin file of the journal. */
 const UNKNOWN_REASON = 'the reason is not known';
 
-/** Records that a service has accepted the owed notification, and returns the line that says so. */
-export function noteAccepted(progress: Progress, event: EventOf<'accepted'>): LineContent {
+/** Records that a service has accepted the owed notification, and adds the line that says so. */
+export function noteAccepted(
+  lines: StoryLines,
+  progress: Progress,
+  event: EventOf<'accepted'>,
+  state: AlertingState | null,
+): void {
   const reason = progress.owed?.reason ?? UNKNOWN_REASON;
-  (progress.accepted ??= new Map()).set(event.notification, reason);
+  const { byChannel, name } = recipientOf(event.integration, state);
+  const sentence = `a message was sent to ${name}${byChannel}, and its delivery is unconfirmed`;
+  const line = addReceiverLine(lines, progress, event, {
+    what: 'unconfirmed',
+    ...worded(sentence, { details: `${reason}; ${event.detail}` }),
+    blocker: { kind: 'unconfirmed', at: event.at },
+  });
+  line.isDetail = false;
+  (progress.accepted ??= new Map()).set(event.notification, { line, reason });
   progress.owed = null;
-  const text = `tried, unconfirmed: ${reason}; ${event.detail}`;
-  return { what: 'unconfirmed', text, blocker: { kind: 'unconfirmed', at: event.at } };
+}
+
+/** Begins the sentence for a decision not to notify. `integration` is empty if the route's receiver has no channel. */
+export function nothingSent(integration: string, state: AlertingState | null): string {
+  const { byChannel, name } = recipientOf(integration, state);
+  return `nothing was sent${name && ` to ${name}${byChannel}`}`;
 }
 
 /**
@@ -136,7 +159,7 @@ export function noteWithheld(
   const blocker = withheldBlocker(reason, progress.receiver);
   addReceiverLine(lines, progress, event, {
     what: 'held back',
-    text: `not notified: ${readableReason(reason)}`,
+    text: `${nothingSent(event.integration, state)}: ${readableReason(reason)}`,
     blocker,
     ...(blocker.kind === 'no integrations' &&
       isTakenElsewhere(fingerprint, state) && { key: UNSHOWN_KEY }),
@@ -212,7 +235,10 @@ export function noteOutcome(
   progress.accepted?.delete(notification);
   // The line about the acceptance already says that the delivery is unconfirmed.
   if (acceptedFor !== undefined && result === 'unknown') return;
-  const reason = acceptedFor ?? progress.owed?.reason ?? UNKNOWN_REASON;
+  // The line about the outcome takes the place of the line about the acceptance.
+  if (acceptedFor?.line.times === 1) acceptedFor.line.isDetail = true;
+  const { byChannel, name } = recipientOf(event.integration, alert.state);
+  const reason = acceptedFor?.reason ?? progress.owed?.reason ?? UNKNOWN_REASON;
   // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
   if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
     progress.owed = null;
@@ -225,36 +251,38 @@ export function noteOutcome(
     case 'rejected': {
       const [problem = 'the message was rejected'] =
         (alert.state && firstObstacleWords(alert.state, event.integration)) ?? [];
-      const text =
-        acceptedFor === undefined ? `not reached: ${problem} (${answer})` : `tried: ${answer}`;
+      const why = acceptedFor === undefined ? `${problem} (${answer})` : answer;
+      const text = `${name} was not reached${byChannel}: ${why}`;
       const line = addReceiverLine(lines, progress, event, { what: 'refused', text });
-      line.blocker = { kind: 'refused', tries: line.times, lastResult: line.text };
+      const lastResult = `${acceptedFor === undefined ? 'not reached' : 'tried'}: ${why}`;
+      line.blocker = { kind: 'refused', tries: line.times, lastResult };
       return;
     }
     case 'retry':
     case 'unknown': {
       const what = result === 'retry' ? 'not reached' : 'no answer';
-      const text = result === 'retry' ? `not reached: ${answer}` : `may have got it: ${answer}`;
+      const lastResult = `${result === 'retry' ? 'not reached' : 'may have got it'}: ${answer}`;
+      const text = `${name} ${result === 'retry' ? 'was not' : 'may have been'} reached${byChannel}: ${answer}`;
       progress.failed.add(notification);
       const line = addReceiverLine(lines, progress, event, { what, text, key: what });
       const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
       line.text = line.times === 1 ? text : `${text} (${tries})`;
-      line.blocker = { kind: 'failed', tries: line.times, lastResult: text };
+      line.blocker = { kind: 'failed', tries: line.times, lastResult };
     }
   }
 }
 
-const NOTIFIED_OF: Readonly<Record<Unrecovered | 'resolved', string>> = {
-  resolved: ' of the resolution',
-  closed: ' that the alert was closed',
-  expired: ' that the alert expired',
-  ended: ' that the alert ended without a recovery',
+const ENDINGS: Readonly<Record<Unrecovered | 'resolved', string>> = {
+  resolved: 'it resolved',
+  closed: 'it was closed',
+  expired: 'it expired',
+  ended: 'it ended without a recovery',
 };
 
 /** Records a delivery, and returns the line that says so. */
 function noteDelivered(
   progress: Progress,
-  { at, firing, index, notification }: EventOf<'outcome'>,
+  { at, firing, index, integration, notification }: EventOf<'outcome'>,
   { fingerprint, state }: AlertInState,
   reason: string,
 ): LineContent {
@@ -262,20 +290,35 @@ function noteDelivered(
   const latency =
     isFirst && progress.hasWaited !== true ? (progress.clock?.latencyAt(at) ?? null) : null;
   const ending = progress.unrecovered ?? 'resolved';
-  const ended = firing.includes(fingerprint) ? '' : NOTIFIED_OF[ending];
+  const isEnding = !firing.includes(fingerprint);
   progress.knowsOfLastFiring = true;
   progress.isNotified ||= isFirst;
   if (isFirst) progress.clock = null;
   progress.failed.clear();
-  const detail = `with entry ${index} (${reason})${ended === '' ? '' : `, as ${ending}`}`;
+  const detail = `with entry ${index} (${reason})${isEnding ? `, as ${ending}` : ''}`;
   const row = state === null ? undefined : get(state.notifications, notification);
   const blocker = {
     kind: 'notified',
     at,
     detail,
     isQuiet: row !== undefined && isQuiet(row),
+    isEnding,
   } as const;
-  return { what: 'notified', text: `notified${ended}: ${reason}`, latency, blocker };
+  const recipient = recipientOf(integration, state);
+  const sentence = isEnding
+    ? `${recipient.name} was told${recipient.byChannel} that ${ENDINGS[ending]}`
+    : deliverySentence(recipient, deliveryKindOf(row));
+  // Such a message reports a change of other alerts in the group, and only lists this alert again.
+  const isDetail = !isFirst && !isEnding && row?.reason === 'some alerts resolved';
+  return { what: 'notified', ...worded(sentence, { details: reason }), isDetail, latency, blocker };
+}
+
+/** `row` is undefined if the notification is unknown. Nothing then says that it has paged somebody. */
+function deliveryKindOf(row: Notification | undefined): DeliveryKind {
+  if (row === undefined) return 'message';
+  if (isQuiet(row)) return 'quiet';
+  if (row.reason === 'repeat interval elapsed') return 'reminder';
+  return isSilent(row) ? 'message' : 'page';
 }
 
 /**
@@ -309,11 +352,12 @@ export function* owedLines(
     if (owed === null || failed.size > 0) continue;
     const receiver = integrationName(integration, state);
     const { at: decidedAt, reason, waitsUntil } = owed;
-    const wait = waitsUntil === undefined ? 'has not been yet' : 'waits for a bundle';
-    const text = `is to be notified (${reason}), and ${wait}`;
+    const wait = waitsUntil === undefined ? 'has not been delivered yet' : 'waits for a bundle';
+    const { byChannel, name } = recipientOf(integration, state);
+    const texts = worded(`a message to ${name}${byChannel} ${wait}`, { details: reason });
     yield [
       owed,
-      { what: 'owed', receiver, text, blocker: { kind: 'queued', decidedAt, waitsUntil } },
+      { what: 'owed', receiver, ...texts, blocker: { kind: 'queued', decidedAt, waitsUntil } },
     ];
   }
 }
@@ -334,12 +378,19 @@ export const GIVEN_UP = {
 
 /** Returns the line for the outcome of a notice with this `reason`, or undefined if the outcome does not end the notice. */
 export function noticeLine(
-  { resolved, result }: EventOf<'outcome'>,
+  { integration, resolved, result }: EventOf<'outcome'>,
   reason: string | undefined,
+  state: AlertingState | null,
 ): LineContent | undefined {
   const ended = resolved.length > 0 ? 'the resolution' : 'the end of the acknowledgement';
   const news = reason === ACK_ENDED ? ended : 'the acknowledgement';
-  if (result === 'delivered') return { what: 'notified', text: `told of ${news}` };
+  const { byChannel, name } = recipientOf(integration, state);
+  if (result === 'delivered')
+    return { what: 'notified', text: `${name} was told${byChannel} of ${news}`, isDetail: true };
   if (result !== 'rejected') return undefined;
-  return { what: 'refused', text: `did not get the notice of ${news}` };
+  return {
+    what: 'refused',
+    text: `${name} did not get the notice of ${news}${byChannel}`,
+    isDetail: true,
+  };
 }

@@ -57,8 +57,8 @@ function episodesOf<L extends Mergeable>(lines: readonly L[]): readonly (readonl
 
 /** Whether a line is usual while an alert flaps. What people did is not, and neither is an end without a recovery. */
 function isRoutine({ text, what }: Mergeable): boolean {
-  if (what === 'resolved') return text.startsWith('resolved:');
-  if (what === 'firing') return !text.startsWith('fires after');
+  if (what === 'resolved') return text.startsWith('it resolved');
+  if (what === 'firing') return !text.startsWith('it fired after');
   return !['acknowledged', 'silence', 'config', 'not known'].includes(what);
 }
 
@@ -69,9 +69,9 @@ function asFlap<L extends Mergeable>(episode: readonly L[]): readonly L[] {
   if (firing === undefined || resolved === undefined) return episode;
   const { until, untilIndex } = resolved;
   const ms = new Date(until).getTime() - new Date(firing.at).getTime();
-  const text = `fired 1 time, for ${roundedSpan(ms)} at most`;
+  const text = `it fired 1 time, for ${roundedSpan(ms)} at most`;
   return [
-    { ...firing, what: 'flapped', text, key: String(ms), until, untilIndex },
+    { ...firing, what: 'flapped', text, shortText: undefined, key: String(ms), until, untilIndex },
     ...episode.filter((line) => line !== firing && line !== resolved),
   ];
 }

@@ -17,6 +17,9 @@ const NEWEST_LINES = 500;
 /** The kinds of lines that describe a lasting condition, which can go on while the alert resolves and fires again. */
 const LASTING: ReadonlySet<Line['what']> = new Set(['held back', 'not reached', 'no answer']);
 
+/** The kinds of lines that are details, unless the line says otherwise. */
+const DETAILS: ReadonlySet<Line['what']> = new Set(['held back', 'config', 'intake', 'lost']);
+
 /** The key of a line that answers `--why-not`, but that the history does not show. */
 export const UNSHOWN_KEY = 'unshown';
 
@@ -29,6 +32,10 @@ export interface Line {
   times: number;
   readonly receiver: string;
   text: string;
+  readonly shortText?: string | undefined;
+  readonly note?: string | undefined;
+  /** Whether the line is about the machinery, so that most readers can skip it. */
+  isDetail?: boolean | undefined;
   /** Lines with the same key mean the same and can be merged, even if the numbers in their texts differ. */
   readonly key: string;
   readonly latency: Delay | null;
@@ -42,7 +49,9 @@ interface Position {
 }
 
 export type LineContent = Pick<Line, 'what' | 'text'> &
-  Partial<Pick<Line, 'receiver' | 'key' | 'latency' | 'blocker'>>;
+  Partial<
+    Pick<Line, 'receiver' | 'key' | 'latency' | 'blocker' | 'shortText' | 'note' | 'isDetail'>
+  >;
 
 export class StoryLines {
   #lines: Line[] = [];
@@ -73,7 +82,8 @@ export class StoryLines {
       this.#quiet = null;
     }
     const { blocker, receiver = '', key = content.text, latency = null } = content;
-    const about = { what: content.what, text: content.text, receiver, key, latency, blocker };
+    const { note, shortText, text, what, isDetail = DETAILS.has(what) } = content;
+    const about = { what, text, shortText, note, isDetail, receiver, key, latency, blocker };
     const line = { ...about, at, index, until: at, untilIndex: index, times: 1 };
     this.#lines.push(line);
     if (TURNS.has(line.what)) this.#turnIndex = index;
@@ -153,8 +163,11 @@ export function linesJson(lines: readonly Line[]): readonly StoryLine[] {
     timeText(at === 0 || (what === 'not known' && index === 1) ? earliest : at);
   return lines
     .filter(({ key }) => key !== UNSHOWN_KEY)
-    .map(({ blocker: _blocker, key: _key, ...line }) => ({
+    .map(({ blocker: _blocker, key: _key, isDetail, note, shortText, ...line }) => ({
       ...line,
+      ...(shortText !== undefined && shortText !== line.text && { shortText }),
+      ...(note !== undefined && { note }),
+      ...(isDetail === true && { isDetail }),
       ...latencyJson(line.latency),
       at: timeOf(line, line.at),
       until: timeOf(line, line.until),

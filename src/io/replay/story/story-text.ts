@@ -157,17 +157,16 @@ export function needsCount({ text, times }: StoryLine): boolean {
 }
 
 function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): string {
-  const { at, index, latency, receiver, text, times, until } = line;
+  const { at, index, latency, text, times, until } = line;
   const clock = (each: string): string => {
     const shown = timeTextIn(Date.parse(each), options.zone);
     return isOneDay ? shown.slice(11, 23) : shown.slice(0, 23);
   };
   const when = times === 1 ? clock(at) : `${clock(at)} – ${clock(until)}`;
-  const who = receiver === '' ? '' : `${receiver} `;
   const often = needsCount(line) ? `  ×${times}` : '';
   // A merged line has only the latency of its first notification.
   const took = latency === null || times > 1 ? '' : `  ${latencyText(line)}`;
-  return `  ${when.padEnd(isOneDay ? 27 : 49)}  #${String(index).padEnd(7)} ${who}${text}${often}${took}`;
+  return `  ${when.padEnd(isOneDay ? 27 : 49)}  #${String(index).padEnd(7)} ${text}${often}${took}`;
 }
 
 function dayOf(at: string, { zone }: TextOptions): string {

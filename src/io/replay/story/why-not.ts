@@ -169,8 +169,8 @@ function failuresIn(lines: readonly Line[]): Failures | undefined {
 }
 
 /** Whether the line reports the delivery of a message that is not quiet, and is about the firing alert. */
-function isPage({ blocker, text }: Line): boolean {
-  return blocker?.kind === 'notified' && blocker.isQuiet !== true && text.startsWith('notified:');
+function isPage({ blocker }: Line): boolean {
+  return blocker?.kind === 'notified' && blocker.isQuiet !== true && blocker.isEnding !== true;
 }
 
 function stopsEscalation({ blocker }: Line): boolean {

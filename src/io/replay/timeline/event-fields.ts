@@ -35,8 +35,3 @@ export const actorField = actorSchema.nullable();
 export function actorSuffix(actor: Actor | null | undefined): string {
   return actor === undefined ? '' : `, actor: ${actorText(actor)}`;
 }
-
-/** Like {@link actorSuffix}, but leaves out a bare address. It is for the short texts of events that name their author. */
-export function namedActorSuffix(actor: Actor | null): string {
-  return actor === null || actor.kind === 'address' ? '' : actorSuffix(actor);
-}

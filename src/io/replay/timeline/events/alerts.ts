@@ -14,6 +14,7 @@ import { listText } from '../../../lib/text/message-words.ts';
 import { alertTexts } from '../../../template/alert-texts.ts';
 import { replacementOf } from '../../../queries/why-not/replacement.ts';
 import { alertName } from '../../../queries/wording/names.ts';
+import { actionSentence, authorName } from '../../../queries/wording/sentences.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 import type { ForgottenBy } from '../../../../commands/input/series.ts';
@@ -141,29 +142,24 @@ const CAUSES_AT_INTAKE: Readonly<Partial<Record<ResolvedCause, string>>> = {
 };
 
 /** Says why the alert of an intake has ended. Returns undefined for any other alert, and for a close by hand. */
-export function endAtIntakeText(
-  event: OfIntake & { readonly cause: ResolvedCause },
-): string | undefined {
+function endAtIntakeText(event: OfIntake & { readonly cause: ResolvedCause }): string | undefined {
   if (event.hasRisen)
     return 'it has not recovered: its severity has risen, and a successor replaces it';
   return event.intake && CAUSES_AT_INTAKE[event.cause];
 }
 
-function causeText(
+/** Says why an alert has ended, unless a person has closed it. */
+export function causeText(
   event: OfIntake & {
     readonly cause: ResolvedCause;
     readonly forgottenBy?: ForgottenBy | undefined;
   },
 ): string {
-  if (event.forgottenBy) return forgottenText(event.forgottenBy);
+  if (event.forgottenBy) return actionSentence(event.forgottenBy, 'forgot its series');
   return endAtIntakeText(event) ?? CAUSES[event.cause];
 }
 
-export function forgottenText({ actor, author }: ForgottenBy): string {
-  return `${author} forgot its series${actorSuffix(actor ?? undefined)}`;
-}
-
-export function closedText({ actor, author }: ClosedBy): string {
+function closedText({ actor, author }: ClosedBy): string {
   return `${author || 'somebody'} closed it by hand${actorSuffix(actor ?? undefined)}`;
 }
 
@@ -196,9 +192,13 @@ export const resolved = defineEvent(
       return ENDING_WORDS[forgottenBy ? 'forgotten' : ENDINGS_BY_CAUSE[cause]];
     },
     text: (event) =>
-      (event.closedBy ? closedText(event.closedBy) : causeText(event)) + summarySuffix(event),
+      (event.closedBy ? closedText(event.closedBy) : causeText(event)) +
+      actorSuffix(event.forgottenBy?.actor ?? undefined) +
+      summarySuffix(event),
     shortText: (event) =>
-      event.closedBy ? `by ${event.closedBy.author}` : causeText(event) + shortSummarySuffix(event),
+      event.closedBy
+        ? `by ${authorName(event.closedBy)}`
+        : causeText(event) + shortSummarySuffix(event),
     fromTransition: {
       resolved({ kind, ...alert }, { at, index }, { after }) {
         const event = { index, at, what: kind, ...alert };

@@ -5,16 +5,19 @@
 import { z } from 'zod';
 import type { Actor } from '../../../../commands/actor.ts';
 import type { CalendarLink } from '../../../../projections/tables/on-call/calendar-links.ts';
+import { authorName, bySuffix } from '../../../queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 
-function linkText(event: {
-  readonly what: 'link' | 'revoke';
-  readonly actor: Actor | null;
-  readonly author: string;
-  readonly person: string | null;
-}): string {
-  const by = actorSuffix(event.actor ?? undefined);
+function linkText(
+  event: {
+    readonly what: 'link' | 'revoke';
+    readonly actor: Actor | null;
+    readonly author: string;
+    readonly person: string | null;
+  },
+  by: string,
+): string {
   if (event.what === 'revoke') return `is revoked${by}`;
   const shifts = event.person === null ? 'all shifts' : `the shifts of ${event.person}`;
   return `of ${event.author}${by} shows ${shifts}`;
@@ -34,8 +37,13 @@ export const calendarLink = defineEvent(
   {
     stage: 'input',
     subject: ({ id, schedule }) => schedule || id,
-    text: (event) => `calendar link ${event.id} ${linkText(event)}`,
-    shortText: (event) => `calendar link ${linkText(event)}`,
+    text: (event) =>
+      `calendar link ${event.id} ${linkText(event, actorSuffix(event.actor ?? undefined))}`,
+    label: ({ what }) => (what === 'link' ? 'calendar link' : 'revoked'),
+    shortText: (event) =>
+      event.what === 'link'
+        ? `the link ${linkText({ ...event, author: authorName(event) }, '')}`
+        : `a calendar link ${linkText(event, bySuffix(event.actor))}`,
     concerns: () => false,
     fromTransition: {
       calendarLinkCreated: ({ actor, id, link }, position) => [

@@ -121,7 +121,7 @@ export const lost = defineEvent(
     storyLine: (event, { check }): LineContent | null =>
       check === null
         ? null
-        : { what: 'lost', text: `${event.node}: ${lostText(event)}`, key: 'lost' },
+        : { what: 'lost', text: `the node ${event.node}: ${lostText(event)}`, key: 'lost' },
     fromTransition: {
       lost({ losses, node, withinMs }, position) {
         const count = losses.reduce((sum, each) => sum + each.count, 0);

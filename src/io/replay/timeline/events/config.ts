@@ -4,7 +4,6 @@
  */
 
 import { z } from 'zod';
-import { actorText } from '../../../../commands/actor.ts';
 import { withoutPeople, type Config } from '../../../../commands/config/config.ts';
 import {
   DEFINITION_KINDS,
@@ -20,6 +19,7 @@ import { counted } from '../../../lib/text/counted.ts';
 import { allChecks } from '../../../../projections/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
 import { changesInSteps, definitionChanges } from '../configuration-changes.ts';
+import { actorName, bySuffix } from '../../../queries/wording/sentences.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 
@@ -44,6 +44,9 @@ export const config = defineEvent(
     text: (event) =>
       (event.changes === null ? countsText(event) : changesText(event.changes)) +
       actorSuffix(event.actor),
+    shortText: (event) =>
+      (event.changes === null ? countsText(event) : changesText(event.changes)) +
+      bySuffix(event.actor),
     concerns: anySelected,
     fromTransition: {
       config({ actor, config: applied, origin }, position, entry) {
@@ -170,8 +173,8 @@ export const definition = defineEvent(
     shortText({ actor, change, changes, kind, name, replaced }) {
       if (change === 'taken over')
         return `by the configuration file${replaced ? ', and replaced with a different definition' : ''}`;
-      if (changes === null) return `by ${actorText(actor)}`;
-      return ownChangesText(changes, kind, name) + actorSuffix(actor);
+      if (changes === null) return `by ${actorName(actor)}`;
+      return ownChangesText(changes, kind, name) + bySuffix(actor);
     },
     concerns: ({ kind, name }, alerts) =>
       kind === 'checks' || kind === 'heartbeats'

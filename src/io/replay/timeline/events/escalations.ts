@@ -94,16 +94,21 @@ function reachedByLastStep({
   return [...schedules].map(([name, schedule]) => ({ name, schedule }));
 }
 
+/** Names the people and receivers whom a step tries to notify. */
+export function reachedText(reached: readonly Reached[]): string {
+  const names = reached.map(({ name, schedule }) =>
+    schedule === null ? name : `${name} (on call in ${schedule})`,
+  );
+  return names.join(', ') || 'nobody';
+}
+
 export function stepText(event: {
   readonly round: number;
   readonly step: number;
   readonly reached: readonly Reached[];
   readonly passedOver?: readonly PassedOverStep[] | undefined;
 }): string {
-  const names = event.reached.map(({ name, schedule }) =>
-    schedule === null ? name : `${name} (on call in ${schedule})`,
-  );
-  const taken = `${stepName(event)} tries ${names.join(', ') || 'nobody'}`;
+  const taken = `${stepName(event)} tries ${reachedText(event.reached)}`;
   return [...(event.passedOver ?? []).map(passedOverText), taken].join('; ');
 }
 

@@ -2,21 +2,21 @@
 
 import { z } from 'zod';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
-import { DIP_MS_MAX } from '../../../../projections/on-call/dips.ts';
 import type { AckEndCause, ReassignmentEndCause } from '../../../../projections/transitions.ts';
-import { durationText } from '../../../lib/time/durations.ts';
-import { timeText } from '../../../lib/time/time-text.ts';
 import { alertName } from '../../../queries/wording/names.ts';
-import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import {
-  actorField,
-  actorSuffix,
-  labelsField,
-  namedActorSuffix,
-  openEnum,
-  timeField,
-} from '../event-fields.ts';
-import { actorText, channelSuffix, type Actor } from '../../../../commands/actor.ts';
+  ackEndSentence,
+  ackSentence,
+  actionSentence,
+  bySuffix,
+  noteWords,
+  pageSentence,
+  worded,
+  type Authored,
+} from '../../../queries/wording/sentences.ts';
+import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
+import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
+import { channelSuffix, type Actor } from '../../../../commands/actor.ts';
 
 /** If the state is unknown, `labels` is empty. */
 const ACK_FIELDS = {
@@ -67,12 +67,8 @@ export const ack = defineEvent(
       if (isHeld) return 'held';
       return takenFrom === undefined || isRestored ? 'acknowledged' : 'taken over';
     },
-    text: (event) => ackText(event) + otherActorSuffix(event),
-    shortText(event) {
-      // The label already says "acknowledged".
-      const text = ackText(event, '').trimStart();
-      return event.actor?.kind === 'address' ? text : text + otherActorSuffix(event);
-    },
+    text: (event) => ackWords(event).text + otherActorSuffix(event),
+    shortText: (event) => ackWords(event).text,
     fromTransition: {
       acknowledged(
         {
@@ -107,41 +103,12 @@ export const ack = defineEvent(
   },
 );
 
-export function ackText(
-  {
-    actor,
-    author,
-    comment,
-    expiresAt,
-    isHeld,
-    isRestored,
-    takenFrom,
-  }: {
-    readonly actor: Actor | null;
-    readonly author: string;
-    readonly comment: string;
-    readonly expiresAt: number;
-    readonly isHeld?: true | undefined;
-    readonly isRestored?: true | undefined;
-    readonly takenFrom?: string | undefined;
-  },
-  verb = 'acknowledged',
-): string {
-  const until = expiresAt === 0 ? '' : ` until ${timeText(expiresAt)}`;
-  if (isHeld) return `held under the acknowledgement of ${author}${until}`;
-  const action = takenFrom === undefined ? verb : `taken over from ${takenFrom}`;
-  return `${isRestored ? 'still acknowledged' : action} by ${author}${channelSuffix(actor)}${until}${comment === '' ? '' : ` (${comment})`}`;
+/** Words an acknowledgement with its comment. A hold and a return only repeat the comment of an earlier event. */
+export function ackWords(event: Parameters<typeof ackSentence>[0] & { readonly comment: string }) {
+  return worded(ackSentence(event), {
+    note: event.isHeld || event.isRestored ? '' : event.comment,
+  });
 }
-
-const ACK_ENDS: Readonly<Record<AckEndCause, string>> = {
-  'by hand': 'was withdrawn',
-  escalated: 'ended because the alert was escalated',
-  reassigned: 'ended because the alert was reassigned',
-  expired: 'expired',
-  'hold ended': 'ended',
-  resolved: 'ended with the alert',
-  suspended: `applies again if the alert returns within ${durationText(DIP_MS_MAX)}`,
-};
 
 export const unack = defineEvent(
   'unack',
@@ -154,7 +121,8 @@ export const unack = defineEvent(
   {
     ...ABOUT_ACK,
     label: ({ isHeld }) => (isHeld ? 'hold ended' : 'unacknowledged'),
-    text: (event) => unackText(event) + otherActorSuffix(event),
+    text: (event) => ackEndSentence(event) + otherActorSuffix(event),
+    shortText: ackEndSentence,
     fromTransition: {
       unacknowledged: (
         { ack: { author, isHeld }, actor, cause, fingerprint, labels },
@@ -186,30 +154,12 @@ export const unack = defineEvent(
   },
 );
 
-export function unackText({
-  actor,
-  author,
-  cause,
-  isHeld,
-}: {
-  readonly actor: Actor | null;
-  readonly author: string;
-  readonly cause: AckEndCause;
-  readonly isHeld?: true | undefined;
-}): string {
-  const by = channelSuffix(actor) === '' ? '' : ` by ${actorText(actor)}`;
-  if (isHeld) {
-    const end = cause === 'expired' ? 'ended' : ACK_ENDS[cause];
-    return `the hold under the acknowledgement of ${author} ${end}${by}`;
-  }
-  return `the acknowledgement${author === '' ? '' : ` of ${author}`} ${ACK_ENDS[cause]}${by}`;
-}
-
 /** A person has asked for the next escalation step of an alert. A `step` event follows when the leader takes the step. */
 export const escalate = defineEvent('escalate', ACK_FIELDS, {
   ...ABOUT_ACK,
   label: () => 'next step requested',
   text: (event) => escalateText(event) + otherActorSuffix(event),
+  shortText: escalateText,
   fromTransition: {
     stepRequested: ({ actor, author, fingerprint, labels }, position) => [
       { ...position, what: 'escalate', fingerprint, labels, author, actor },
@@ -228,11 +178,8 @@ export const escalate = defineEvent('escalate', ACK_FIELDS, {
   },
 });
 
-export function escalateText(event: {
-  readonly author: string;
-  readonly actor: Actor | null;
-}): string {
-  return `${event.author} asked for the next escalation step${channelSuffix(event.actor)}`;
+export function escalateText(who: Authored): string {
+  return actionSentence(who, 'asked for the next escalation step');
 }
 
 /** A person has written a note on an alert. The comment of an `ack` event is a note too, and has no `noted` event. */
@@ -242,7 +189,8 @@ export const noted = defineEvent(
   {
     ...ABOUT_ACK,
     label: () => 'note',
-    text: (event) => noteText(event) + otherActorSuffix(event),
+    text: (event) => noteWords(event).text + otherActorSuffix(event),
+    shortText: (event) => noteWords(event).text,
     fromTransition: {
       noted: ({ kind: _kind, ...fields }, position) => [{ ...position, what: 'noted', ...fields }],
     },
@@ -254,10 +202,6 @@ export const noted = defineEvent(
     },
   },
 );
-
-export function noteText(event: { readonly author: string; readonly text: string }): string {
-  return `${event.author} wrote: ${event.text}`;
-}
 
 /** `author` has given an alert to `policy` (`reassigned`), or that has ended and the alert's routes apply again (`rerouted`). */
 export const reassigned = defineEvent(
@@ -272,6 +216,7 @@ export const reassigned = defineEvent(
     ...ABOUT_ACK,
     label: ({ what }) => (what === 'reassigned' ? what : 'back to its routes'),
     text: (event) => reassignmentText(event) + otherActorSuffix(event),
+    shortText: reassignmentText,
     fromTransition: {
       reassigned: ({ kind, ...fields }, position) => [{ ...position, what: kind, ...fields }],
       reassignmentEnded: ({ kind: _kind, ...fields }, position) => [
@@ -293,17 +238,12 @@ const REASSIGNMENT_ENDS: Readonly<Record<ReassignmentEndCause, string>> = {
   unstaffed: 'has nobody on call',
 };
 
-export function reassignmentText({
-  author,
-  cause,
-  policy,
-}: {
-  readonly author: string;
-  readonly policy: string;
-  readonly cause?: ReassignmentEndCause | undefined;
-}): string {
-  if (cause === undefined) return `${author} reassigned the alert to ${policy}`;
-  return `the alert went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
+export function reassignmentText(
+  event: Authored & { readonly policy: string; readonly cause?: ReassignmentEndCause | undefined },
+): string {
+  const { cause, policy } = event;
+  if (cause === undefined) return actionSentence(event, `reassigned it to ${policy}`);
+  return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
 }
 
 /**
@@ -316,8 +256,8 @@ export const page = defineEvent(
   {
     ...ABOUT_ACK,
     label: ({ what }) => (what === 'page' ? 'paged' : 'page closed'),
-    shortText: (event) => pageText(event) + namedActorSuffix(event.actor),
-    text: (event) => pageText(event) + actorSuffix(event.actor ?? undefined),
+    shortText: pageText,
+    text: (event) => pageText({ ...event, actor: null }) + actorSuffix(event.actor ?? undefined),
     fromTransition: {
       pageOpened: ({ kind: _kind, ...fields }, position) => [
         { ...position, what: 'page', ...fields },
@@ -338,15 +278,8 @@ export const page = defineEvent(
   },
 );
 
-export function pageText({
-  author,
-  to,
-  what,
-}: {
-  readonly author: string;
-  readonly to: string;
-  readonly what: 'page' | 'close';
-}): string {
-  if (what === 'page') return `${author} paged ${to}`;
-  return to === '' ? 'the page was closed' : `the page to ${to} was closed`;
+export function pageText(event: Authored & Readonly<Record<'to' | 'what', string>>): string {
+  if (event.what === 'page') return pageSentence(event);
+  const by = event.actor?.kind === 'address' ? '' : bySuffix(event.actor);
+  return `the page${event.to && ` to ${event.to}`} was closed${by}`;
 }

@@ -5,8 +5,9 @@ import { peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
 import { namesText } from '../../../../projections/on-call/schedules/names-text.ts';
 import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
+import { authorName, bySuffix } from '../../../queries/wording/sentences.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';
-import { actorField, actorSuffix, namedActorSuffix, timeField } from '../event-fields.ts';
+import { actorField, actorSuffix, timeField } from '../event-fields.ts';
 
 /** An override of a schedule was created, or cancelled. */
 export const override = defineEvent(
@@ -37,9 +38,9 @@ export const override = defineEvent(
     label: ({ what }) => (what === 'cancel' ? 'override cancelled' : what),
     shortText({ actor, author, comment, endsAt, people, startsAt, what }) {
       if (what === 'cancel')
-        return `override${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${actorSuffix(actor ?? undefined)}`;
+        return `override${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${bySuffix(actor)}`;
       const why = comment === '' ? '' : `: ${comment}`;
-      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, by ${author}${namedActorSuffix(actor)}${why}`;
+      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, by ${authorName({ author, actor })}${why}`;
     },
     concerns: anySelected,
     fromTransition: {

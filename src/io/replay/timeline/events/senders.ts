@@ -55,7 +55,7 @@ export const held = defineEvent(
     stage: 'alert',
     text: heldText,
     storyLine: (event, { labels }) =>
-      sameLabels(labels, event.labels) ? { what: 'held', text: heldText(event) } : null,
+      sameLabels(labels, event.labels) ? { what: 'held', text: `it ${heldText(event)}` } : null,
     fromTransition: {
       held: ({ isMoving, labels, sender: name }, position) => [
         { ...position, what: 'held', labels, sender: name, ...(isMoving && { isMoving }) },

@@ -1,6 +1,7 @@
 /** The timeline event for series that a person has forgotten. */
 
 import { z } from 'zod';
+import { actionSentence } from '../../../queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 
@@ -20,6 +21,8 @@ export const forget = defineEvent(
     concerns: () => false,
     text: ({ actor, author, count }) =>
       `${author} forgot ${count} series${actorSuffix(actor ?? undefined)}`,
+    label: () => 'forgotten',
+    shortText: (event) => actionSentence(event, `forgot ${event.count} series`),
     fromTransition: {
       seriesForgotten: ({ actor, author, count, subject }, position) => [
         { ...position, what: 'forget', series: subject, count, author, actor },

@@ -1,11 +1,12 @@
 /** The timeline events for a silence that is created, is edited or ends. */
 
 import { z } from 'zod';
-import { channelSuffix } from '../../../../commands/actor.ts';
+import type { Actor } from '../../../../commands/actor.ts';
 import { matcherText } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/match/matching.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
-import { roundedSpan, silenceName } from '../../../queries/wording/names.ts';
+import { silenceName } from '../../../queries/wording/names.ts';
+import { actionSentence, actorName, worded } from '../../../queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, openEnum, timeField } from '../event-fields.ts';
 
@@ -26,30 +27,37 @@ const SILENCE_FIELDS = {
   actor: actorField,
 };
 
-function silenceText(
-  { actor, comment, edits, endsAt, id, matchers }: z.input<z.ZodObject<typeof SILENCE_FIELDS>>,
-  idSuffix: string,
-): string {
+type SilenceFields = z.input<z.ZodObject<typeof SILENCE_FIELDS>>;
+
+function silenceText({ actor, comment, edits, endsAt, id, matchers }: SilenceFields): string {
   const what = `${matchers.map(matcherText).join(', ')} until ${timeText(endsAt)}`;
   const changes = edits === null ? '' : edits === id ? ', edited' : `, replaces ${edits}`;
-  const why = comment === '' ? '' : `: ${comment}`;
-  return `${what}${idSuffix}${changes}${actorSuffix(actor)}${why}`;
+  return `${what}, silence ${id}${changes}${actorSuffix(actor)}${comment && `: ${comment}`}`;
+}
+
+/** Says who has silenced `subject`, and for which time. */
+function silenceSentence(event: SilenceFields & { readonly at: number }, subject: string): string {
+  const { actor, at, createdBy: author, edits, endsAt, startsAt } = event;
+  const action = `${edits === null ? 'silenced' : 'changed the silence of'} ${subject}`;
+  const from = startsAt > at ? `from ${timeText(startsAt)} ` : '';
+  return `${actionSentence({ author, actor }, action)}, ${from}until ${timeText(endsAt)}`;
 }
 
 export const silence = defineEvent('silence', SILENCE_FIELDS, {
   stage: 'input',
   subject: ({ createdBy }) => createdBy,
   label: () => 'silenced',
-  text: (event) => silenceText(event, `, silence ${event.id}`),
-  shortText: (event) => silenceText(event, ''),
+  text: silenceText,
+  shortText(event) {
+    const sentence = silenceSentence(event, event.matchers.map(matcherText).join(', '));
+    return worded(sentence, { note: event.comment }).text;
+  },
   concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
-  storyLine({ actor, at, comment, createdBy, edits, endsAt, id, matchers, startsAt }, { labels }) {
+  storyLine(event, { labels }) {
+    const { comment: note, createdBy, id, matchers } = event;
     if (!matchesAll(matchers, labels)) return null;
-    const name = `${silenceName(id, createdBy)}${channelSuffix(actor)}${edits === null ? '' : ' was edited and'}`;
-    const span = roundedSpan(endsAt - Math.max(startsAt, at));
-    const begins = startsAt > at ? `, from ${roundedSpan(startsAt - at)} later on` : '';
-    const why = comment === '' ? '' : ` (${comment})`;
-    return { what: 'silence', text: `${name} holds for ${span}${begins}${why}` };
+    const details = silenceName(id, createdBy);
+    return { what: 'silence', ...worded(silenceSentence(event, 'it'), { note, details }) };
   },
   fromTransition: {
     silence({ actor, edits, id, silence: row }, position) {
@@ -67,6 +75,17 @@ export const silence = defineEvent('silence', SILENCE_FIELDS, {
     },
   },
 });
+
+function endSentence(event: {
+  readonly actor?: Actor | null | undefined;
+  readonly cause: string;
+  readonly createdBy: string;
+}): string {
+  const { actor = null, cause, createdBy } = event;
+  const name = `the silence${createdBy && ` of ${createdBy}`}`;
+  if (cause === 'its time was over') return `${name} ran out`;
+  return `${actorName(actor)} ${cause === 'replaced' ? cause : 'ended'} ${name}`;
+}
 
 /**
  * A silence ended. The fold reports no transition if a silence reaches its scheduled end, so `timeline.ts` creates
@@ -88,12 +107,15 @@ export const expired = defineEvent(
     subject: ({ createdBy }) => createdBy,
     text: ({ actor, cause, id }) => `silence ${id}: ${cause}${actorSuffix(actor)}`,
     label: () => 'silence ended',
-    shortText: ({ actor, cause }) => cause + actorSuffix(actor),
+    shortText: endSentence,
     concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
     // A replaced silence gets no line, because it continues under another id.
-    storyLine: ({ cause, createdBy, id, matchers }, { labels }) =>
-      cause !== 'replaced' && matchesAll(matchers, labels)
-        ? { what: 'silence', text: `${silenceName(id, createdBy)} ended: ${cause}` }
+    storyLine: (event, { labels }) =>
+      event.cause !== 'replaced' && matchesAll(event.matchers, labels)
+        ? {
+            what: 'silence',
+            ...worded(endSentence(event), { details: silenceName(event.id, event.createdBy) }),
+          }
         : null,
     fromTransition: {
       expired: ({ actor, cause, id, silence: { createdBy, matchers } }, position) => [
