@@ -106,15 +106,15 @@ describe('the story of an alert', () => {
         "HighCpu{series="servers.a.cpu", team="web"}  fired 2026-01-05T00:00:15.000Z, resolved 2026-01-05T00:03:00.000Z  [5b7e528e099d90c5]",
         "  HighCpu on servers.a.cpu: CPU at 99 %",
         "  00:00:05.000                 #4       99 is above 90",
-        "  00:00:15.000                 #5       fires",
-        "  00:00:17.000 – 00:00:59.932  #8       web not reached: 503 (33 tries of 5 notifications)",
+        "  00:00:15.000                 #5       it fired",
+        "  00:00:17.000 – 00:00:59.932  #8       web was not reached by webhook: 503 (33 tries of 5 notifications)",
         "  00:01:00.000                 #77      new configuration: goes to chat instead of web",
-        "  00:01:00.000                 #77      web will not get its pending notification: the new configuration has no such group for it",
-        "  00:01:00.000                 #80      chat notified: first notification  55.000 s after it began = 10.000 for + 45.000 routing",
+        "  00:01:00.000                 #77      web will not get the pending message by webhook: the new configuration has no such group for it",
+        "  00:01:00.000                 #80      chat was notified by webhook · first notification  55.000 s after it began = 10.000 for + 45.000 routing",
         "  00:02:00.000                 #81      new configuration: goes to web instead of chat",
-        "  00:02:00.000                 #84      web notified: first notification  115.000 s after it began = 10.000 for + 2.000 group wait + 60.000 routing + 43.000 receiver",
-        "  00:03:00.000                 #91      resolved: recovered",
-        "  00:03:10.000                 #94      web notified of the resolution: all alerts resolved",
+        "  00:02:00.000                 #84      web was notified by webhook · first notification  115.000 s after it began = 10.000 for + 2.000 group wait + 60.000 routing + 43.000 receiver",
+        "  00:03:00.000                 #91      it resolved · recovered",
+        "  00:03:10.000                 #94      web was told by webhook that it resolved · all alerts resolved",
       ]
     `);
     expect(exit).toBe(0);
@@ -132,12 +132,12 @@ describe('the story of an alert', () => {
         "HighCpu{series="servers.a.cpu", team="web"}  fired 2026-01-05T00:00:15.000Z, still fires  [5b7e528e099d90c5]",
         "  HighCpu on servers.a.cpu: CPU at 99 %",
         "  00:00:05.000                 #5       99 is above 90",
-        "  00:00:15.000                 #6       fires",
-        "  00:00:17.000 – 00:00:57.000  #7       web not notified: inhibited by DatacenterDown  ×5",
-        "  00:01:00.000                 #15      silence 5e1f1234 of alice holds for 1m",
-        "  00:01:07.000 – 00:01:57.000  #17      web not notified: muted by silence 5e1f1234 of alice  ×6",
-        "  00:02:00.000                 #23      silence 5e1f1234 of alice ended: its time was over",
-        "  00:02:07.000                 #25      web notified: first notification  122.000 s after it began = 10.000 for + 105.000 muted + 7.000 group interval",
+        "  00:00:15.000                 #6       it fired",
+        "  00:00:17.000 – 00:00:57.000  #7       nothing was sent to web by webhook: inhibited by DatacenterDown  ×5",
+        "  00:01:00.000                 #15      alice silenced it, until 2026-01-05T00:02:00.000Z · silence 5e1f1234 of alice",
+        "  00:01:07.000 – 00:01:57.000  #17      nothing was sent to web by webhook: muted by silence 5e1f1234 of alice  ×6",
+        "  00:02:00.000                 #23      the silence of alice ran out · silence 5e1f1234 of alice",
+        "  00:02:07.000                 #25      web was notified by webhook · first notification  122.000 s after it began = 10.000 for + 105.000 muted + 7.000 group interval",
       ]
     `);
   });
@@ -245,7 +245,7 @@ describe('the story of an alert', () => {
     expect(lines).toMatchInlineSnapshot(`
       [
         "HighCpu{series="servers.a.cpu", team="web"}  did not fire: the breach ended at 2026-01-05T00:39:05.000Z, before \`for\` had elapsed  [5b7e528e099d90c5]",
-        "  00:01:00.000 – 00:39:05.000  #4       breached 39 times, for 5s at most",
+        "  00:01:00.000 – 00:39:05.000  #4       it breached 39 times, for 5s at most",
       ]
     `);
   });

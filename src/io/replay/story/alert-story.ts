@@ -35,7 +35,7 @@ import {
   receiverOf,
   roundedSpan,
 } from '../../queries/wording/names.ts';
-import { recipientOf } from '../../queries/wording/sentences.ts';
+import { recipientWords } from '../../queries/wording/sentences.ts';
 import {
   addReceiverLine,
   nothingSent,
@@ -321,7 +321,7 @@ export class AlertStory {
     progress.clock?.move('routing', at);
     progress.owed = null;
     const text = `will not get its pending notification: ${GIVEN_UP[cause]}`;
-    const { byChannel, name } = recipientOf(integration, state);
+    const { byChannel, name } = recipientWords(integration, state);
     addReceiverLine(this.#lines, progress, event, {
       what: 'given up',
       text: `${name} will not get the pending message${byChannel}: ${GIVEN_UP[cause]}`,

@@ -11,13 +11,12 @@ import { get } from '../../../projections/store/table.ts';
 import {
   movedText,
   pausedText,
-  reachedText,
   resumedText,
+  stepSentence,
   stepText,
   stoppedText,
 } from '../timeline/events/escalations.ts';
 import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
-import { passedOverText } from '../timeline/passed-over-steps.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { escalatesIn } from '../../../projections/on-call/directory.ts';
 import type { Blocker } from '../../queries/why-not/blocker.ts';
@@ -79,14 +78,9 @@ export function onCallText(event: OnCallEvent): string {
 
 /** The first step is a detail, because the pages that follow it say the same. */
 function stepLine(event: EventOf<'step'>): LineContent {
-  const { escalation, passedOver = [], reached, round, step } = event;
-  const isFirst = round === 1 && step === 1;
-  const sentence = [
-    ...passedOver.map(passedOverText),
-    `it ${isFirst ? 'went' : 'escalated'} to ${reachedText(reached)}`,
-  ].join('; ');
-  const details = `${stepName(event)} of the policy ${escalation}`;
-  return { what: 'escalation', ...worded(sentence, { details }), isDetail: isFirst };
+  const details = `${stepName(event)} of the policy ${event.escalation}`;
+  const isDetail = event.round === 1 && event.step === 1;
+  return { what: 'escalation', ...worded(`it ${stepSentence(event)}`, { details }), isDetail };
 }
 
 export class EscalationTrail {

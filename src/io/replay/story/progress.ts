@@ -26,7 +26,7 @@ import {
 } from '../../queries/wording/names.ts';
 import {
   deliverySentence,
-  recipientOf,
+  recipientWords,
   worded,
   type DeliveryKind,
 } from '../../queries/wording/sentences.ts';
@@ -99,21 +99,20 @@ export function noteAccepted(
   state: AlertingState | null,
 ): void {
   const reason = progress.owed?.reason ?? UNKNOWN_REASON;
-  const { byChannel, name } = recipientOf(event.integration, state);
+  const { byChannel, name } = recipientWords(event.integration, state);
   const sentence = `a message was sent to ${name}${byChannel}, and its delivery is unconfirmed`;
   const line = addReceiverLine(lines, progress, event, {
     what: 'unconfirmed',
     ...worded(sentence, { details: `${reason}; ${event.detail}` }),
     blocker: { kind: 'unconfirmed', at: event.at },
   });
-  line.isDetail = false;
   (progress.accepted ??= new Map()).set(event.notification, { line, reason });
   progress.owed = null;
 }
 
 /** Begins the sentence for a decision not to notify. `integration` is empty if the route's receiver has no channel. */
 export function nothingSent(integration: string, state: AlertingState | null): string {
-  const { byChannel, name } = recipientOf(integration, state);
+  const { byChannel, name } = recipientWords(integration, state);
   return `nothing was sent${name && ` to ${name}${byChannel}`}`;
 }
 
@@ -237,7 +236,7 @@ export function noteOutcome(
   if (acceptedFor !== undefined && result === 'unknown') return;
   // The line about the outcome takes the place of the line about the acceptance.
   if (acceptedFor?.line.times === 1) acceptedFor.line.isDetail = true;
-  const { byChannel, name } = recipientOf(event.integration, alert.state);
+  const { byChannel, name } = recipientWords(event.integration, alert.state);
   const reason = acceptedFor?.reason ?? progress.owed?.reason ?? UNKNOWN_REASON;
   // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
   if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
@@ -304,7 +303,7 @@ function noteDelivered(
     isQuiet: row !== undefined && isQuiet(row),
     isEnding,
   } as const;
-  const recipient = recipientOf(integration, state);
+  const recipient = recipientWords(integration, state);
   const sentence = isEnding
     ? `${recipient.name} was told${recipient.byChannel} that ${ENDINGS[ending]}`
     : deliverySentence(recipient, deliveryKindOf(row));
@@ -353,7 +352,7 @@ export function* owedLines(
     const receiver = integrationName(integration, state);
     const { at: decidedAt, reason, waitsUntil } = owed;
     const wait = waitsUntil === undefined ? 'has not been delivered yet' : 'waits for a bundle';
-    const { byChannel, name } = recipientOf(integration, state);
+    const { byChannel, name } = recipientWords(integration, state);
     const texts = worded(`a message to ${name}${byChannel} ${wait}`, { details: reason });
     yield [
       owed,
@@ -384,7 +383,7 @@ export function noticeLine(
 ): LineContent | undefined {
   const ended = resolved.length > 0 ? 'the resolution' : 'the end of the acknowledgement';
   const news = reason === ACK_ENDED ? ended : 'the acknowledgement';
-  const { byChannel, name } = recipientOf(integration, state);
+  const { byChannel, name } = recipientWords(integration, state);
   if (result === 'delivered')
     return { what: 'notified', text: `${name} was told${byChannel} of ${news}`, isDetail: true };
   if (result !== 'rejected') return undefined;

@@ -6,6 +6,7 @@ import type { AdminAction } from '../../../../commands/cluster/admin.ts';
 import { leaderBegan, longGapBefore } from '../../../../projections/time/gaps.ts';
 import { counted } from '../../../lib/text/counted.ts';
 import { spanText, timeText } from '../../../lib/time/time-text.ts';
+import { actorName } from '../../../queries/wording/sentences.ts';
 import type { UnknownCause } from '../../recording/unknown.ts';
 import type { LineContent } from '../../story/story-lines.ts';
 import { anySelected, defineEvent, type EventIn } from '../event-definition.ts';
@@ -149,6 +150,12 @@ const ACTIONS: Readonly<Record<AdminAction, string>> = {
   mergeCluster: 'merged into this cluster from another',
 };
 
+function adminText(event: { action: AdminAction; subject: string; detail: string }): string {
+  const { action, detail, subject } = event;
+  const about = [subject, ...(detail === '' ? [] : [`(${detail})`])].join(' ');
+  return about === '' ? ACTIONS[action] : `${ACTIONS[action]}: ${about}`;
+}
+
 /** An administrator's request that takes effect outside of the log, such as a backup. */
 export const admin = defineEvent(
   'admin',
@@ -156,10 +163,8 @@ export const admin = defineEvent(
   {
     stage: 'input',
     subject: ({ actor }) => actorText(actor),
-    text({ action, detail, subject }) {
-      const about = [subject, ...(detail === '' ? [] : [`(${detail})`])].join(' ');
-      return about === '' ? ACTIONS[action] : `${ACTIONS[action]}: ${about}`;
-    },
+    text: adminText,
+    shortText: (event) => `${actorName(event.actor)} ${adminText(event)}`,
     concerns: () => false,
     fromTransition: {
       admin: ({ action, actor = null, detail, subject }, position) => [

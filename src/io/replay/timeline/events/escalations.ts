@@ -60,8 +60,7 @@ export const step = defineEvent(
     label: () => 'escalated',
     text: (event) =>
       `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
-    shortText: (event) =>
-      `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupName(event.group)}`,
+    shortText: (event) => `${groupName(event.group) || 'its alerts'} ${stepSentence(event)}`,
     fromTransition: {
       escalated({ escalation, group, previous }, position, entry) {
         const { alerts, name, nextAt, round, step } = escalation;
@@ -95,7 +94,7 @@ function reachedByLastStep({
 }
 
 /** Names the people and receivers whom a step tries to notify. */
-export function reachedText(reached: readonly Reached[]): string {
+function reachedText(reached: readonly Reached[]): string {
   const names = reached.map(({ name, schedule }) =>
     schedule === null ? name : `${name} (on call in ${schedule})`,
   );
@@ -110,6 +109,13 @@ export function stepText(event: {
 }): string {
   const taken = `${stepName(event)} tries ${reachedText(event.reached)}`;
   return [...(event.passedOver ?? []).map(passedOverText), taken].join('; ');
+}
+
+/** Says where a step has sent an alert. The words follow the name of the alert. */
+export function stepSentence(event: Parameters<typeof stepText>[0]): string {
+  const { passedOver = [], reached, round, step } = event;
+  const taken = `${round === 1 && step === 1 ? 'went' : 'escalated'} to ${reachedText(reached)}`;
+  return [taken, ...passedOver.map(passedOverText)].join('; ');
 }
 
 /** Says how far an escalation had come. `step` is 0 if a person had asked for step 1, and it was not taken yet. */

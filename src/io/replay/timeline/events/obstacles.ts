@@ -19,6 +19,10 @@ export const obstacle = defineEvent(
     label: ({ isGone }) => (isGone ? 'reachable' : 'unreachable'),
     text: (event) =>
       `${event.isGone ? 'no longer refused' : 'cannot be reached'}: ${event.obstacle}`,
+    shortText: (event) =>
+      event.isGone
+        ? 'can be reached again'
+        : `cannot be reached: ${event.obstacle.replace('-', ' ')}`,
     concerns: () => false,
     fromTransition: {
       obstacle: ({ kind: _kind, ...fields }, position) => [

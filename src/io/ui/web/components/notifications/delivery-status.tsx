@@ -58,7 +58,7 @@ function bundleText({ bundle, carries, status, waitsUntil }: NotificationAnswer)
 }
 
 /** Returns the reason alone. It says `resolved` only if all ended alerts are known to have recovered. */
-export function bareReasonText({ endings, reason }: NotificationAnswer): string {
+function bareReasonText({ endings, reason }: NotificationAnswer): string {
   return endings ? reason.replace('alerts resolved', 'alerts ended') : reason;
 }
 

@@ -65,8 +65,7 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
       <Instant event={event} logFrom={logFrom} />
       <div>
         <p>
-          <Word event={event} /> {event.what === 'silence' && 'by '}
-          {event.what === 'definition' && `${nounOf(event.kind ?? '')} `}
+          <Word event={event} /> {event.what === 'definition' && `${nounOf(event.kind ?? '')} `}
           {event.otherName !== undefined && (
             <>
               <bdi>{event.otherName}</bdi> to{' '}

@@ -7,10 +7,13 @@ import { inPageZone, spanText } from '../../core/time.ts';
 import { effectText } from '../definitions/intakes/words.ts';
 import { alertNameOf, type HistoryEvent } from './repeats.ts';
 
-/** Returns the name that an entry begins with: an alert, a receiver, a definition, or whoever acted. */
+/** Returns the name that an entry begins with: an alert, a receiver or a definition. */
 export function nameOf(event: HistoryEvent): string {
   const { integration, name, subject, what } = event;
   if (what === 'intakeEvent') return subject;
+  // The sentences of these events begin with whoever acted.
+  if (what === 'silence' || what === 'expired') return 'Silence';
+  if (what === 'admin') return 'Cluster';
   if (integration?.includes('/')) return integration.slice(0, integration.lastIndexOf('/'));
   return alertNameOf(event) ?? (what === 'definition' ? name : undefined) ?? subject;
 }

@@ -86,6 +86,11 @@ function Lifetime({ endsAt, startsAt, status }: SilenceDetails) {
       <progress aria-label="Time that is over" max={100} value={Math.round(percent)} />
       <strong>{words[status.state]}</strong>
       <span class="soft">
+        {status.state === 'pending' && (
+          <>
+            <Time at={startsAt} as="exact" /> until{' '}
+          </>
+        )}
         <Time at={endsAt} as="exact" />
       </span>
     </div>

@@ -10,6 +10,7 @@ import { closePage, escalate } from '../../../components/notifications/escalate.
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { lazy } from '../../../components/lazy.tsx';
+import { Problem } from '../../../components/notices.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { safeUrl, withQuery } from '../../../core/address.ts';
@@ -24,13 +25,11 @@ import { CloseButton } from '../actions/close-button.tsx';
 import { Annotations } from './annotations.tsx';
 import './detail.css';
 import { ForgetButton } from '../actions/forget-button.tsx';
-import { History } from './history.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
 import { canClose, type Row } from '../list/rows.ts';
 import { SilenceButton } from '../actions/silence-button.tsx';
 import { editLink } from '../../definitions/kinds.ts';
-import { WhyNot } from './why-not.tsx';
-import { Why } from './why.tsx';
+import { PresentTimeline } from './present.tsx';
 
 const Before = lazy(async () => (await import('./before.tsx')).Before);
 
@@ -143,14 +142,18 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         </dl>
       </section>
       <div class="reasons">
-        {pending === null ? (
-          <Why {...explanation} />
-        ) : (
+        <Problem message={explanation.problem} />
+        {pending !== null && (
           <section class="waiting" aria-label="Why">
             <Waiting {...pending} />
           </section>
         )}
-        <WhyNot fingerprint={fingerprint} since={since} groups={groups} />
+        <PresentTimeline
+          fingerprint={fingerprint}
+          since={since}
+          alert={pending === null ? explanation.value?.alerts[0] : undefined}
+          details={details}
+        />
         {origin !== null && (
           <OriginValues origin={origin} fingerprint={fingerprint} since={since} />
         )}
@@ -162,7 +165,6 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
             <Labels labels={labels} />
           </Fact>
         </dl>
-        <History fingerprint={fingerprint} />
       </section>
     </div>
   );

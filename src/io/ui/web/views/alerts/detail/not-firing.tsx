@@ -14,8 +14,8 @@ import { useData } from '../../../core/data.ts';
 import { linkTo } from '../../../core/router.ts';
 import { Annotations } from './annotations.tsx';
 import './detail.css';
-import { HistoryLines, useAlertHistory } from './history.tsx';
 import { Waiting } from './origin.tsx';
+import { Timeline, useAlertHistory } from './timeline.tsx';
 
 export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
   const { value } = useData<ExplanationAnswer>(
@@ -75,10 +75,7 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
           </Fact>
         </dl>
       )}
-      <details class="history" open>
-        <summary>History</summary>
-        <HistoryLines {...history} />
-      </details>
+      <Timeline history={history} />
     </section>
   );
 }

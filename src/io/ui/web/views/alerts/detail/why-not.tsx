@@ -21,16 +21,6 @@ interface WhyNotProps {
 }
 
 export function WhyNot(props: WhyNotProps) {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <details class="why-not" onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>Why was somebody not paged?</summary>
-      {isOpen && <Question {...props} />}
-    </details>
-  );
-}
-
-function Question(props: WhyNotProps) {
   const [name, setName] = useState('');
   const { problem, value: routing } = useData<RoutingAnswer>('tocsin/v1/routing', [
     'config',
@@ -41,7 +31,8 @@ function Question(props: WhyNotProps) {
     return <OptionGroup label={label} names={some.map((each) => each.name).sort()} />;
   };
   return (
-    <>
+    <div class="why-not">
+      <h4>Why was somebody not paged?</h4>
       <select
         class="input"
         aria-label="Person or receiver"
@@ -58,7 +49,7 @@ function Question(props: WhyNotProps) {
           <Answer key={name} {...props} name={name} routing={routing} />
         )}
       </div>
-    </>
+    </div>
   );
 }
 
