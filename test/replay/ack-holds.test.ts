@@ -51,9 +51,9 @@ test('explain shows the hold and the take-over, and says why somebody was not pa
   const told = async (...flags: readonly string[]) =>
     (await ask(explainCommand, folder, ...flags)).text;
   expect(await told('host=h2')).toMatch(
-    /held under the acknowledgement of anabel until \S+01:01:00[^]*notified: covered by acknowledgement/,
+    /it is held until \S+01:01:00\S+ because anabel acknowledged a similar alert[^]*got a quiet message by webhook · covered by acknowledgement/,
   );
-  expect(await told('host=h1')).toContain('taken over from anabel by benedict');
+  expect(await told('host=h1')).toContain('benedict took over from anabel');
   expect(await told('host=h3', '--why-not', 'anabel')).toContain(
     'the alert was held under the acknowledgement of benedict',
   );
@@ -150,9 +150,11 @@ test('tocsin test --record keeps what people did, and leaves the rest to the hol
 
 test('a later message to a person who took over does not count as a slow first notification', async () => {
   const { text } = await ask(explainCommand, await recorded(), 'host=h1', '--full');
-  expect(text).toMatch(/benedict notified: covered by acknowledgement$/m);
+  expect(text).toMatch(/benedict got a quiet message by webhook · covered by acknowledgement$/m);
   const held = await ask(explainCommand, await recorded(), 'host=h3', '--full');
-  expect(held.text).toMatch(/benedict notified: covered by acknowledgement.* after it began/);
+  expect(held.text).toMatch(
+    /benedict got a quiet message by webhook · covered by acknowledgement.* after it began/,
+  );
 });
 
 test('explain and replay say that a hold ended, and not that an acknowledgement expired', async () => {
@@ -170,5 +172,5 @@ test('explain says that the notice for the author of an acknowledgement was abou
   const desk = ack(deskWith(FILE).push(down('h1')).at('1:00'), down('h1'), 'benedict');
   desk.at('2:00').push(down('h1'), { from: '0:00', until: '2:00' }).at('7:00');
   const { text } = await ask(explainCommand, await recorded(desk), 'host=h1', '--full');
-  expect(text).toContain('benedict told of the resolution');
+  expect(text).toContain('benedict was told by webhook of the resolution');
 });

@@ -62,7 +62,7 @@ test('explain shows the wait and the bundle, and says if the bundle only counted
   const folder = await recorded();
   const told = async (alert: string) => (await ask(explainCommand, folder, alert)).text;
   expect(await told('id=7')).toMatch(
-    /anabel notified: .*it waited 50s and left in bundle [\d.]+ of 25 alerts$/m,
+    /anabel was paged by .*it waited 50s and left in bundle [\d.]+ of 25 alerts$/m,
   );
   expect(await told('Slow')).toContain('of 25 alerts, which only counted this alert');
   const waiting = await recorded(incident().at('0:30'));

@@ -374,7 +374,7 @@ describe('a redacted export', () => {
 
     expect(names).toEqual(['critical', 'lisbon', 'warning', 'zurich']);
     expect((await ask(explainCommand, out, 'dc=lisbon')).text).toContain(
-      'notified: first notification',
+      'was notified by webhook · first notification',
     );
   });
 });

@@ -43,7 +43,7 @@ describe('the history', () => {
     expect(disk).toMatch(
       /sender's clock[^]*message is missing[^]*its sender closed it[^]*no alert with this id/,
     );
-    expect(await story('fan')).toContain('ana closed it by hand');
+    expect(await story('fan')).toContain('ana closed it');
     expect(await story('b')).toContain('without a recovery: its intake was removed');
     expect(await story('link')).toMatch(
       /last trigger came at 20:00.*close_after \(20m\) ends it at 40:00/,
@@ -61,11 +61,11 @@ describe('the history', () => {
 
   test('calls no alert resolved that was closed, has expired, or has ended with its intake', async () => {
     const [fan, load] = [await story('fan'), await story('load')];
-    expect(fan).toMatch(/, closed 05:00[^]*notified that the alert was closed: all alerts ended/);
-    expect(load).toMatch(/, expired 26:00[^]*notified that the alert expired: all alerts ended/);
+    expect(fan).toMatch(/, closed 05:00[^]*that it was closed · all alerts ended/);
+    expect(load).toMatch(/, expired 26:00[^]*that it expired · all alerts ended/);
     expect(fan + load).not.toMatch(/resol/);
     expect(await story('b')).toContain(', ended 08:00');
-    expect(await story('disk')).toContain('notified of the resolution: all alerts resolved');
+    expect(await story('disk')).toContain('that it resolved · all alerts resolved');
     const { text } = await ask(reportCommand, folder, '-o', 'md');
     expect(text).toMatch(/\| closed: private \{\{.* \| all alerts ended \|/);
     expect(text).toMatch(/\| expired: private load.* \| all alerts ended \|/);

@@ -37,7 +37,7 @@ test.each([1, 6, 12])(
     resolve(desk, '7:10').at('7:13').push(MEMORY).at('20:00');
     const lines = await story(desk);
     expect(lines.join('\n')).toMatch(
-      /acknowledged by ana[^]* resolved: pushed[^]*the acknowledgement of ana ended with the alert[^]*00:07:13\.000 +#\d+ +fires again[^]*eli\S* notified/,
+      /ana acknowledged[^]* it resolved[^]*the acknowledgement of ana ended with the alert[^]*00:07:13\.000 +#\d+ +it fired again[^]*eli was paged/,
     );
     expect(lines.length).toBeLessThanOrEqual(28);
   },
@@ -46,7 +46,7 @@ test.each([1, 6, 12])(
 test('does not count the pages of a second firing in a line of the first', async () => {
   const source = onCall(1).replaceAll("/0'}", "/0', send_resolved: false}");
   const desk = resolve(deskWith(source).push(MEMORY), '2:00').at('3:00:00').push(MEMORY);
-  expect((await story(desk.at('3:01:00'))).join('\n')).toMatch(/fires again[^]*ana notified/);
+  expect((await story(desk.at('3:01:00'))).join('\n')).toMatch(/it fired again[^]*ana was paged/);
 });
 
 test.each([
@@ -59,9 +59,9 @@ test.each([
   const lines = await story(desk.at('120:00').push(MEMORY).at('122:00'));
   expect(lines.length).toBeLessThanOrEqual(24);
   expect(lines.join('\n')).toMatch(
-    /fired 11 times, for 3m at most[^]*02:00:00\.000 +#\d+ +fires again/,
+    /fired 11 times, for 3m at most[^]*02:00:00\.000 +#\d+ +it fired again/,
   );
-  expect(lines.slice(lines.findIndex((line) => line.includes('fires again'))).join()).not.toContain(
-    'resolved:',
-  );
+  expect(
+    lines.slice(lines.findIndex((line) => line.includes('it fired again'))).join(),
+  ).not.toContain('resolved:');
 });

@@ -115,12 +115,12 @@ describe('the record', () => {
     ).toEqual([
       'step 1 tries anabel (on call in frontline)',
       'step 2 tries benedict',
-      'acknowledged by benedict',
+      'benedict acknowledged',
       'ended after step 2: its alerts are acknowledged',
     ]);
     const told = (await ask(explainCommand, folder, 'Disk')).text;
     expect(told).toMatch(
-      /step 1 tries anabel[^]*02:00.*anabel\/webhook\[1\] notified: escalation step \(step 1, on call in frontline\)\n.*acknowledged by anabel[^]*every alert is acknowledged/,
+      /it went to anabel[^]*02:00.*anabel was paged by webhook 2 · escalation step \(step 1, on call in frontline\)\n.*anabel acknowledged[^]*every alert is acknowledged/,
     );
     const report = reportSchema.parse(
       JSON.parse((await ask(reportCommand, folder, '-o', 'json')).text),
@@ -209,10 +209,12 @@ describe('the record', () => {
   test('has fallbacks and digests', async () => {
     const own = await recorded(STORM);
     expect((await ask(explainCommand, own, 'Disk', '--full')).text).toContain(
-      'mailbox notified: fallback (in place of chatroom/webhook[0])',
+      'mailbox was notified by webhook · fallback (in place of chatroom/webhook[0])',
     );
     const { text } = await ask(explainCommand, own, 'Swap', '--full');
-    expect(text).toMatch(/chatroom not notified: held for the digest[^]*chatroom notified: digest/);
+    expect(text).toMatch(
+      /nothing was sent to chatroom by webhook: held for the digest[^]*chatroom was notified by webhook · digest/,
+    );
     expect(text).not.toContain('has not been yet');
   });
 

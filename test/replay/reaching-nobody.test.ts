@@ -75,7 +75,7 @@ describe('explain', () => {
     (await ask(explainCommand, await recorded(desk), 'Down', ...flags)).text;
 
   test('mentions the receiver without a channel only while no subscription pages', async () => {
-    const noise = 'default not notified';
+    const noise = 'nothing was sent';
     expect(await explained(deskWith(RIGHT).push(DOWN).at('9:00'))).not.toContain(noise);
     expect(await explained(slip())).toContain(noise);
   });

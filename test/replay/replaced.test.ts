@@ -28,7 +28,7 @@ it('`explain` names the successor, and calls the edit no recovery', async () => 
   expect(text).toContain(`its problem goes on as Load{series="a", team="db"} [${NEW}]`);
   expect(text).not.toMatch(/resolved|recovered/);
   expect((await ask(explainCommand, folder, NEW)).text).toContain(
-    'fires after an edit, in place of',
+    'it fired after an edit · in place of',
   );
   const json = await ask(explainCommand, folder, OLD, '-o', 'json');
   expect(storiesSchema.parse(JSON.parse(json.text)).stories[0]?.replacedBy).toEqual([NEW]);
@@ -78,6 +78,6 @@ it('an escalation that goes on after an edit is not said to have ended', async (
   });
   const desk = new Desk({ config: escalating('web') }).reading('a', 9).at('1:00');
   const { text } = await ask(explainCommand, await recorded(desk.config(escalating('db'))), OLD);
-  expect(text).toContain('replaced by an edit; its problem goes on');
+  expect(text).toContain('replaced by an edit · its problem goes on');
   expect(text).not.toMatch(/ended after|resolved/);
 });

@@ -80,7 +80,7 @@ test('replay and explain show what was pending, and when the rule failed', async
   expect(fired.lines[1]).toContain('a result of its rule [');
   const explained = (await ask(explainCommand, folder, 'instance="private-a"')).lines.join('\n');
   expect(explained).toMatch(
-    /00:00.*result of its rule[^]*02:00.*fires[^]*03:00.*its rule fails[^]*05:00.*resolved/,
+    /00:00.*result of its rule[^]*02:00.*it fired[^]*03:00.*its rule fails[^]*05:00.*resolved/,
   );
   const range = ['--from', '2026-01-05T00:01:10Z', '--to', '2026-01-05T00:01:50Z'];
   const pending = await ask(explainCommand, folder, 'instance="private-b"', ...range, '-o', 'json');

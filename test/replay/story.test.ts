@@ -65,11 +65,11 @@ describe('the story of an alert', () => {
     desk.commit({ kind: 'obstacle', ...about, isGone: false });
     const { text } = await explained(desk.push({ alertname: 'Down' }).at('1:00'), 'Down');
     expect(text).toContain(
-      'team not reached: the service refuses the credentials as wrong or revoked (401)',
+      'team was not reached by webhook: the service refuses the credentials as wrong or revoked (401)',
     );
     const other = new Desk().answers('team', 404).push({ alertname: 'Down' }).at('1:00');
     expect((await explained(other, 'Down')).text).toContain(
-      'team not reached: the message was rejected (404)',
+      'team was not reached by webhook: the message was rejected (404)',
     );
   });
 
@@ -90,12 +90,12 @@ describe('the story of an alert', () => {
     desk.reading('servers.a.cpu', 5).at('5:00').reading('servers.a.cpu', 99).at('6:50');
     expect(desk.withheld().join()).toContain('resolved before anyone was told');
     const { text } = await explained(desk, 'HighCpu');
-    expect(text).toContain('team/webhook[0] notified of the resolution');
+    expect(text).toContain('team was told by webhook that it resolved');
     expect(text).not.toContain('resolved before');
 
     desk.at('7:05').reading('servers.a.cpu', 5).at('9:00');
     expect((await explained(desk, 'HighCpu')).text).toContain(
-      'team/webhook[0] not notified: resolved before this channel was told',
+      'nothing was sent to team by webhook: resolved before this channel was told',
     );
   });
 
@@ -148,7 +148,9 @@ describe('the story of an alert', () => {
     const losses = [{ reason: 'queue-full', count: 1200 }];
     desk.append({ kind: 'lost', node: 'n2', withinMs: 60_000, losses });
     const { lines } = await explained(desk, 'HighCpu');
-    expect(lines.at(-1)).toMatch(/#\d+ +n2: 1200 readings lost within 1m \(1200 queue-full\)$/);
+    expect(lines.at(-1)).toMatch(
+      /#\d+ +the node n2: 1200 readings lost within 1m \(1200 queue-full\)$/,
+    );
   });
 
   test('says that an alert was deferred, also as the reason why nobody was notified', async () => {
@@ -163,7 +165,7 @@ describe('the story of an alert', () => {
     const desk = new Desk({ config: config({ checks }) });
     desk.reading('servers.a.cpu', 91).at('0:30').reading('servers.a.cpu', 75).at('2:00');
     const { text } = await explained(desk, 'HighCpu');
-    expect(text).toMatch(/fires, although 75 is not above 90[^]*`recover`/);
+    expect(text).toMatch(/it fired, although 75 is not above 90[^]*`recover`/);
   });
 
   const breached = (): Desk => new Desk({ config: WEB }).reading('servers.a.cpu', 99);
@@ -255,11 +257,11 @@ describe('the story of an alert', () => {
     desk.reading('servers.a.cpu', 99).at('1:00').reading('servers.a.cpu', 5);
     desk.at('1:01').reading('servers.a.cpu', 99).at('2:00');
     const { lines } = await explained(desk, 'HighCpu');
-    const notified = lines.filter((line) => line.includes(' web notified'));
+    const notified = lines.filter((line) => / web was (notified|told)/.test(line));
     const split = / 12\.000 s after it began = 10\.000 for \+ 2\.000 group wait$/;
     expect(notified).toEqual([
       expect.stringMatching(split),
-      expect.stringContaining('web notified of the resolution: '),
+      expect.stringContaining('web was told by webhook that it resolved'),
       expect.stringMatching(split),
     ]);
   });
@@ -272,7 +274,7 @@ describe('the story of an alert', () => {
     const { lines } = await explained(desk, 'HighCpu');
     expect(lines.slice(-3)).toEqual([
       expect.stringMatching(/ 99 is above 90$/),
-      expect.stringMatching(/ nobody led for 30s, until n2 did$/),
+      expect.stringMatching(/ the cluster had no leader for 30s, until n2 led$/),
       expect.stringMatching(/ recovered before it fired$/),
     ]);
   });
@@ -415,6 +417,6 @@ test('the only integration of a receiver can be named', async () => {
     '[0]: the receiver was notified',
   );
   expect((await asked('--why-not', 'chat/webhook[0]')).text).toContain('no route leads there');
-  expect((await asked('--receiver', 'web/webhook[0]')).text).toContain('web notified');
+  expect((await asked('--receiver', 'web/webhook[0]')).text).toContain('web was notified');
   expect((await asked('--why-not', 'web/webhook[1]')).talk).toContain('there is no channel');
 });

@@ -134,14 +134,16 @@ describe('a sentence', () => {
 
   test('of a history says what mutes the alert, and that a resolution was sent', async () => {
     expect(await printed(explainCommand, 'Backup')).toContain(
-      'chat not notified: muted by time interval always',
+      'nothing was sent to chat by webhook: muted by time interval always',
     );
-    expect(await printed(explainCommand, 'Load')).toContain('chat notified of the resolution: ');
+    expect(await printed(explainCommand, 'Load')).toContain(
+      'chat was told by webhook that it resolved',
+    );
   });
 
   test('of a report counts attempts once, and names the setting that stops flapping', async () => {
     const text = await printed(reportCommand, '-o', 'md');
-    expect(text).toContain('not reached: 503 (3 tries of 1 notification) |');
+    expect(text).toContain('not reached by webhook: 503 (3 tries of 1 notification) |');
     expect(text).toContain('| 1 (0 with for: 31s) |');
   });
 

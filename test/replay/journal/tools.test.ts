@@ -99,7 +99,7 @@ it('a thin day comes from the log, and without the log it is reported as unknown
   await dropLog();
   expect(await run('explain', SECOND)).toMatchObject({
     code: 3,
-    stdout: expect.stringContaining('notified: the reason is not known'),
+    stdout: expect.stringContaining('was notified · the reason is not known'),
     stderr: expect.stringContaining('unknown:'),
   });
 });
@@ -140,7 +140,7 @@ it('the time between a backup and its restore is unknown, and the times around i
   });
   expect(await run('noise', '--to', String(secondDay.base.index))).toMatchObject({ code: 0 });
   expect(await run('explain', 'HighCpu', '--from', '2026-01-08')).toMatchObject({ code: 0 });
-  expect((await run('explain', SECOND)).stdout).toContain('web-pager notified');
+  expect((await run('explain', SECOND)).stdout).toContain('web-pager was notified');
 });
 
 it('a replay of a range that only the journal has says which tools read the journal', async () => {

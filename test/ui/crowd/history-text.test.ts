@@ -50,11 +50,23 @@ const SPAN = { startsAt: 1_000, endsAt: 2_000 };
 const [START, END] = ['1970-01-01T00:00:01.000Z', '1970-01-01T00:00:02.000Z'];
 
 it.each<[label: string, shortText: string, fields: object]>([
-  ['acknowledged', 'by ana', { what: 'ack', ...ALERT, ...BY_ADDRESS, expiresAt: 0 }],
+  ['acknowledged', 'ana acknowledged', { what: 'ack', ...ALERT, ...BY_ADDRESS, expiresAt: 0 }],
   [
     'acknowledged',
-    'by ana, actor: token ci',
+    'ana (with the token ci) acknowledged',
     { what: 'ack', ...ALERT, ...BY_ADDRESS, ...BY_TOKEN, expiresAt: 0 },
+  ],
+  ['note', 'ana wrote: hi', { what: 'noted', ...ALERT, ...BY_ADDRESS, text: 'hi' }],
+  [
+    'admin',
+    'ana took a backup',
+    {
+      what: 'admin',
+      action: 'backup',
+      subject: '',
+      detail: '',
+      actor: { kind: 'user', name: 'ana' },
+    },
   ],
   ['paged', 'ana paged ben', { what: 'page', ...ALERT, ...BY_ADDRESS, to: 'ben' }],
   ['closed', 'by ana', { what: 'resolved', ...ALERT, cause: 'closed', closedBy: BY_ADDRESS }],
@@ -65,23 +77,28 @@ it.each<[label: string, shortText: string, fields: object]>([
   ],
   [
     'silenced',
-    `a="b" until ${END}, actor: token ci: why`,
+    `ana (with the token ci) silenced a="b", from ${START} until ${END}: why`,
     {
       what: 'silence',
       id: ID,
       edits: null,
       matchers: [{ name: 'a', op: '=', value: 'b' }],
+      createdBy: 'ana',
       comment: 'why',
       ...SPAN,
       ...BY_TOKEN,
     },
   ],
-  ['silence ended', 'its time was over', { what: 'expired', id: ID, cause: 'its time was over' }],
-  ['created', 'by token ci', { ...CHECK, change: 'created' }],
-  ['renamed', 'by token ci', { ...CHECK, change: 'created', otherName: 'Cpu' }],
+  [
+    'silence ended',
+    'the silence of ana ran out',
+    { what: 'expired', createdBy: 'ana', cause: 'its time was over' },
+  ],
+  ['created', 'by the token ci', { ...CHECK, change: 'created' }],
+  ['renamed', 'by the token ci', { ...CHECK, change: 'created', otherName: 'Cpu' }],
   [
     'changed',
-    'above 1 → 2, actor: token ci',
+    'above 1 → 2, by the token ci',
     { ...CHECK, change: 'changed', changes: ['check Load: above 1 → 2'] },
   ],
   [

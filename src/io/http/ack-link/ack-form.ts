@@ -6,7 +6,6 @@
  * acknowledge until the same time of the next day.
  */
 
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import { ackTimeoutMsOf } from '../../../projections/on-call/acks.ts';
@@ -62,8 +61,11 @@ interface FormData {
   readonly own: Ack | undefined;
 }
 
-/** Renders the form. It has no `action`, so it posts to the page's own URL, which also works behind a proxy. */
-export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: FormData): Markup {
+/** Renders the buttons that acknowledge, and then `commentField` and the list of durations. */
+export function ackFields(
+  { alerts, author, clock, hasOpen, now, own, state }: FormData,
+  commentField: Markup,
+): Markup {
   const rows = alerts.map((each) => existing(state.alerts, each));
   const timeoutMs = Math.max(0, ...rows.map((each) => ackTimeoutMsOf(state, each)));
   // The default option is not the same as choosing the duration of `ack_timeout` from the list: only an explicit
@@ -89,20 +91,12 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
     An alert keeps returning after it was acknowledged. An acknowledgement until a time also covers
     its returns.
   </p>`;
-  // Enter in the comment presses the first submit button, which must not overrule the chosen duration.
-  const enterButton = html`<input type="submit" hidden />`;
   // The end of one alert's acknowledgement must not spread to the other alerts.
   const isShared = alerts.every((each) => get(state.acks, each)?.expiresAt === own?.expiresAt);
   const currentEnd = isShared ? chosenEnd(own, now, clock) : null;
-  return html`<form method="post">
-    ${isMorningFirst ? [enterButton, advice, morningButton, usualButton] : [usualButton, morningButton]}
-    <label for="comment">Comment (optional)</label>
-    <input
-      id="comment"
-      name="comment"
-      maxlength="${ACK_COMMENT_MAX}"
-      value="${own?.comment ?? ''}"
-    />
+  return html`${isMorningFirst ? [advice, morningButton, usualButton] : [usualButton, morningButton]}
+    ${commentField}
+    <input type="hidden" name="formerComment" value="${own?.comment ?? ''}" />
     <label for="duration">Duration</label>
     <select id="duration" name="duration">
       ${currentEnd === null ? html`<option value="">${usual}</option>` : html`<option value="${currentEnd.instant}" selected>${currentEnd.text} (unchanged)</option>`}
@@ -110,8 +104,7 @@ export function ackForm({ alerts, author, clock, hasOpen, now, own, state }: For
       <optgroup label="Time in ${clock.zone}">
         ${hours.map(({ instant, text }) => html`<option value="${instant}">until ${text}</option>`)}
       </optgroup>
-    </select>
-  </form>`;
+    </select>`;
 }
 
 /** Returns the end that a person has chosen for an acknowledgement, with words such as `until 09:00 tomorrow`, or null. */
@@ -122,8 +115,13 @@ export function chosenEnd(
 ): Readonly<Record<'instant' | 'text', string>> | null {
   if (ack?.outlastsDips !== true) return null;
   const end = clock.at + ack.expiresAt - now;
-  const text = `until ${timeText(Math.round(end / MINUTE_MS) * MINUTE_MS, clock)}`;
+  const text = `until ${readerTimeText(ack.expiresAt, now, clock)}`;
   return { instant: new Date(end).toISOString(), text };
+}
+
+/** Words the log time `at` by the reader's clock, to the nearest minute. `now` is the present log time. */
+export function readerTimeText(at: number, now: number, clock: ReaderClock): string {
+  return timeText(Math.round((clock.at + at - now) / MINUTE_MS) * MINUTE_MS, clock);
 }
 
 /** Words an instant by the reader's clock, such as `09:00 tomorrow`. */
@@ -150,7 +148,9 @@ function comingHours({ at, zone }: ReaderClock): readonly { instant: string; tex
 
 /** Reads the submitted form at the wall-clock time `now`. `valueOf` returns an empty string for a missing field. */
 export function readAckForm(valueOf: (field: string) => string, now: number): Query<AckTerms> {
-  const [comment, duration] = [valueOf('comment'), valueOf('duration').trim()];
+  // A person who changes only the duration keeps the comment of their acknowledgement.
+  const comment = valueOf('comment') || valueOf('formerComment');
+  const duration = valueOf('duration').trim();
   // The list of durations also has times, and only a time has a colon.
   const until = valueOf('until').trim() || (duration.includes(':') ? duration : '');
   if (until === '') return readTerms(comment, duration || undefined);

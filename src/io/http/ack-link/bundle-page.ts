@@ -13,7 +13,8 @@ import { counted } from '../../lib/text/counted.ts';
 import { oneLine } from '../../lib/text/message-words.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
 import { html, type Markup } from '../../template/markup.ts';
-import { newerWarning, outcomeLine, page, summaryOf, type PageData } from './page.ts';
+import { summaryOf } from './alert-item.ts';
+import { newerWarning, outcomeLine, page, type PageData } from './page.ts';
 
 /** The most alerts that the page lists singly, and the most sets. The buttons of a set and of all alerts cover the rest. */
 const LISTED_MAX = { alerts: 2_000, sets: 500 };

@@ -1,47 +1,40 @@
 /**
  * Renders the web page behind an acknowledgement link: the buttons Acknowledge, Take over, Escalate, Silence 1h and
- * Close, the alerts, and who has acknowledged them.
+ * Close, a field for a comment or a note, and the alerts. The page needs no login, so it shows no earlier firing.
  *
  * The page has no script and loads no other resource. All text is escaped, and the size of the page does not grow with
  * the group.
  */
 
 import { createHash } from 'node:crypto';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
+import type { Labels } from '../../../commands/labels.ts';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { byAlertLabels } from '../../../projections/alerts/alert-order.ts';
 import { DIP_MS_MAX } from '../../../projections/on-call/dips.ts';
 import { hasRule } from '../../../projections/rules.ts';
-import type { Alert, State } from '../../../projections/state.ts';
+import type { State } from '../../../projections/state.ts';
 import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
 import { existing } from '../../../projections/store/table.ts';
 import { matchingSilences } from '../../../projections/suppressors/silence.ts';
 import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Ack } from '../../../projections/tables/on-call/acks.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
-import { labelsObject, textsOf } from '../../../projections/views.ts';
-import { isOfIntake, placeLabels } from '../../lib/text/alert-places.ts';
-import { titleAmong } from '../../lib/text/alert-title.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { severityBeforeRise } from '../../lib/text/intake-text.ts';
 import { listText } from '../../lib/text/message-words.ts';
-import { shortened } from '../../lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { NextSteps } from '../../queries/on-call/next-steps.ts';
 import { ackInForce } from '../../queries/on-call/acks.ts';
-import { problemOfAlert } from '../../queries/alerts/alert-details.ts';
 import { canClose } from '../../queries/alerts/closing.ts';
-import { alertTexts } from '../../template/alert-texts.ts';
+import { ackSentence } from '../../queries/wording/sentences.ts';
 import { html, Markup } from '../../template/markup.ts';
 import type { Coverage } from '../../answers/coverage.ts';
-import { endingText, HELD_RETURN } from '../../answers/wording.ts';
-import { ackForm, chosenEnd, type ReaderClock } from './ack-form.ts';
+import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
+import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';
+import { alertItem, cut, notesList, summaryOf, webLink, type ActiveSilence } from './alert-item.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
-/** An alert's summary, and its list of labels, are each truncated to this many characters. */
-const TEXT_MAX = 400;
-/** A runbook URL that is longer than this is shown as truncated text. */
-const URL_MAX = 2_048;
 
 const STYLE = `
 :root{color-scheme:light dark;--page:#fff;--text:#16181d;--dim:#565c68;--line:#c9cdd6;--go:#0b57d0;--on-go:#fff;--good:#146c2e;--bad:#b3261e}
@@ -60,6 +53,11 @@ button{margin:1rem 0;min-height:4rem;font-size:1.25rem;font-weight:600}
 .minor{min-height:3rem;font-size:1rem}
 .others{display:flex;gap:.5rem}.others button{margin:1rem 0 .5rem;min-height:3rem;font-size:1rem}
 a{color:var(--go)}
+.comment{display:flex;gap:.5rem}.comment button{flex:none;width:auto;margin:0;padding:0 .75rem;min-height:3rem;font-size:1rem}
+.note{margin:.75rem 0;padding:.1rem .75rem;border-left:3px solid var(--go)}.text{white-space:pre-wrap}
+.story{list-style:none;margin:.5rem 0 0;padding:0}.story li{padding:.1rem 0;border:0}.story span{white-space:nowrap}
+.story li::first-letter,.note .dim::first-letter{text-transform:uppercase}
+.links{display:flex;flex-wrap:wrap;gap:0 1.25rem}.links>*{padding:.6rem 0}
 .bundle li button{margin:.5rem 0 0;min-height:3rem;font-size:1rem}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
 .dim{color:var(--dim)}.good{color:var(--good)}.bad{color:var(--bad)}
 `;
@@ -87,25 +85,14 @@ export interface PageData extends Coverage {
   readonly index: number;
   /** What Escalate would do. If it would notify nobody, the page has no such button. */
   readonly next: NextSteps;
+  /** The comment that the request has posted, if it was not saved. The page shows it in its field again. */
+  readonly draft: string;
 }
 
-export function* ackPage({
-  alerts,
-  author,
-  clock,
-  hasReplaced,
-  index,
-  isEscalating,
-  newer,
-  next,
-  now,
-  othersInBundle,
-  outcome,
-  reached,
-  state,
-  tried,
-}: PageData): Steps<string> {
-  const silencedBy = yield* silenceAuthors(state, alerts, now);
+export function* ackPage(data: PageData): Steps<string> {
+  const { alerts, author, clock, hasReplaced, index, newer, next, now } = data;
+  const { othersInBundle, outcome, reached, reassigned, state, tried } = data;
+  const silencedBy = yield* activeSilences(state, alerts, now);
   const [open, held, silenced, taken]: [string[], string[], string[], string[]] = [[], [], [], []];
   const [holders, others] = [new Set<string>(), new Set<string>()];
   let own: Ack | undefined;
@@ -140,12 +127,14 @@ export function* ackPage({
   else if (held.length > 0)
     heading = `${counted(held.length, 'alert')} held by ${namesText([...holders])}`;
   else if (silenced.length > 0)
-    heading = `${counted(silencedBy.size, 'alert')} silenced by ${namesText([...new Set(silencedBy.values())])}`;
-  const items = shown.map((each, i) =>
-    alertItem(state, existing(state.alerts, each), now, {
+    heading = `${counted(silencedBy.size, 'alert')} silenced by ${namesText([...new Set([...silencedBy.values()].map((each) => each.author))])}`;
+  const items = shown.map((fingerprint, i) =>
+    alertItem(data, {
+      fingerprint,
       summary: summaries[i] ?? '',
-      ack: ackInForce(state, now, each),
-      silencedBy: silencedBy.get(each),
+      ack: ackInForce(state, now, fingerprint),
+      silence: silencedBy.get(fingerprint),
+      count: shown.length,
     }),
   );
   const canAcknowledge = open.length + held.length + silenced.length > 0;
@@ -153,21 +142,22 @@ export function* ackPage({
   const hasForm = canAcknowledge || own !== undefined;
   const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
   const body = html`<h1 class="${canAcknowledge || newer > 0 ? '' : 'good'}">${heading}</h1>
-    ${newerWarning({ isEscalating, newer })} ${outcomeLine(outcome)}
+    ${newerWarning(data)} ${outcomeLine(outcome)}
     ${othersInBundle > 0 ? html`<p class="bad"><a href="?">${counted(othersInBundle, 'other alert')}</a> to acknowledge</p>` : ''}
     <p>${lead}</p>
     ${hasReplaced ? replacementLine(state, shown) : ''}
-    ${hasForm ? ackForm({ state, now, clock, author, alerts: shown, hasOpen: canAcknowledge, own }) : ''}
-    ${canTakeOver ? takeOverForm(index, author, names) : ''}
-    ${otherActions(index, escalateLabel(next, author))}
+    ${reassigned.length > 0 ? html`<p class="dim">This page leaves out ${counted(reassigned.length, 'reassigned alert')}.</p>` : ''}
+    ${notesList(data, shown)}
+    ${hasForm ? ackFields({ ...data, alerts: shown, hasOpen: canAcknowledge, own }, commentField(data)) : commentField(data)}
+    ${canTakeOver ? takeOverButton(author, names) : ''} ${otherActions(escalateLabel(next, author))}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
     ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
     <ul>
       ${items}
     </ul>
     ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}
-    ${closable > 0 ? closeForm(index, closable, alerts.length) : ''}`;
-  return page(heading, body);
+    ${closable > 0 ? closeButton(closable, alerts.length) : ''}`;
+  return page(heading, answerForm(index, hasForm, body));
 }
 
 /** Says why the page has other alerts than the message had. `shown` has the fingerprints of the alerts on the page. */
@@ -178,22 +168,28 @@ function replacementLine(state: State, shown: readonly string[]): Markup {
   return html`<p class="dim">${text}</p>`;
 }
 
-/** Returns the author of an active silence for each of the `alerts` that is silenced, by the alert's fingerprint. */
-function* silenceAuthors(
+/** Returns an active silence for each of the `alerts` that is silenced, by the alert's fingerprint. */
+function* activeSilences(
   state: State,
   alerts: readonly string[],
   now: number,
-): Steps<ReadonlyMap<string, string>> {
+): Steps<ReadonlyMap<string, ActiveSilence>> {
   const silences = yield* matchingSilences(state.silences, now);
-  const authors = new Map<string, string>();
+  const found = new Map<string, ActiveSilence>();
   for (const fingerprint of alerts) {
     yield;
     const { labels } = existing(state.alerts, fingerprint);
     yield* silences.lookInto(labels);
     const active = silences.of(labels).find(([, each]) => silenceStatus(each, now) === 'active');
-    if (active !== undefined) authors.set(fingerprint, cut(active[1].createdBy));
+    if (active === undefined) continue;
+    const [, silence] = active;
+    const [startsAt, endsAt] = [
+      logTimeOf(silence.startsAt, silence),
+      logTimeOf(silence.endsAt, silence),
+    ];
+    found.set(fingerprint, { author: cut(silence.createdBy), startsAt, endsAt });
   }
-  return authors;
+  return found;
 }
 
 export function outcomeLine(outcome: Outcome): Markup | string {
@@ -203,32 +199,54 @@ export function outcomeLine(outcome: Outcome): Markup | string {
     : html`<p class="bad" role="alert">${outcome.problem}</p>`;
 }
 
-function takeOverForm(index: number, author: string, formerAuthors: string): Markup {
+/**
+ * Puts the page into one form, so that every button sends the comment. The form has no `action`, so it posts to the
+ * page's own URL, which also works behind a proxy.
+ *
+ * Enter in the comment presses the form's first button, which is hidden. It acknowledges if the page offers that, and
+ * otherwise adds a note. So Enter never escalates, takes over or closes.
+ */
+function answerForm(index: number, canAcknowledge: boolean, content: Markup): Markup {
   return html`<form method="post">
+    <input type="submit" name="action" value="${canAcknowledge ? 'acknowledge' : 'note'}" hidden />
     <input type="hidden" name="shown" value="${index}" />
-    <button name="action" value="take">Take over as ${author}</button>
-    <p class="dim">Take over if you handle this in place of ${formerAuthors}.</p>
+    ${content}
   </form>`;
 }
 
-/** Renders Escalate and Silence 1h. They have a form of their own, so that Enter in the comment never presses them. */
-function otherActions(index: number, label: string): Markup {
+function commentField({ draft, state }: PageData): Markup {
+  const button = html`<button name="action" value="note">Add note</button>`;
+  const hasNotes = hasRule(state, 'notes');
+  return html`<label for="comment">Comment (optional)</label>
+    <div class="comment">
+      <input id="comment" name="comment" maxlength="${ACK_COMMENT_MAX}" value="${draft}" />
+      ${hasNotes ? button : ''}
+    </div>
+    ${draft === '' ? '' : html`<p class="bad">This comment is not saved.</p>`}
+    ${hasNotes ? html`<p class="dim">Every button saves the comment as a note. Add note does nothing else.</p>` : ''}`;
+}
+
+function takeOverButton(author: string, formerAuthors: string): Markup {
+  return html`<button name="action" value="take">Take over as ${author}</button>
+    <p class="dim">Take over if you handle this in place of ${formerAuthors}.</p>`;
+}
+
+/** Renders Escalate and Silence 1h. */
+function otherActions(label: string): Markup {
   const escalate = html`<button name="action" value="escalate">${label}</button>`;
-  return html`<form method="post" class="others">
-    <input type="hidden" name="shown" value="${index}" />
+  return html`<div class="others">
     ${label === '' ? '' : escalate}
     <button name="action" value="silence">Silence 1h</button>
-  </form>`;
+  </div>`;
 }
 
 /** Renders Close. It is below the alerts and far from Acknowledge, because nothing pages for a closed alert again. */
-function closeForm(index: number, closable: number, all: number): Markup {
+function closeButton(closable: number, all: number): Markup {
   const label = all === 1 ? 'Close' : `Close ${counted(closable, 'alert')}`;
-  return html`<form method="post">
-    <input type="hidden" name="shown" value="${index}" />
-    <p class="dim">Close an alert when its problem is over. A closed alert pages nobody.</p>
-    <div class="others"><button name="action" value="close">${label}</button></div>
-  </form>`;
+  return html`<p class="dim">
+      Close an alert when its problem is over. A closed alert pages nobody.
+    </p>
+    <div class="others"><button name="action" value="close">${label}</button></div>`;
 }
 
 /** Returns the label of the button Escalate, or an empty string if the button would notify nobody. */
@@ -266,19 +284,20 @@ export interface AnswerInDip {
 }
 
 /** Renders the page for a link whose alerts have all resolved or expired. */
-export function endedPage(
-  { clock, now, outcome, state, ...coverage }: PageData,
-  answer: AnswerInDip | undefined,
-): string {
-  const [title, text] =
-    answer === undefined ? endedTexts(coverage, now) : answeredTexts(coverage, answer);
-  const [{ author }, alerts] = [coverage, coverage.inDip.slice(0, ALERTS_SHOWN)];
+export function endedPage(data: PageData, answer: AnswerInDip | undefined): string {
+  const { draft, inDip, index, isPaused, outcome, reassigned, resolved, state } = data;
+  const [title, text] = answer === undefined ? endedTexts(data) : answeredTexts(data, answer);
+  const alerts = inDip.slice(0, ALERTS_SHOWN);
+  const noted = [...reassigned, ...resolved].slice(0, ALERTS_SHOWN);
+  const hasField = draft !== '' || (noted.length > 0 && hasRule(state, 'notes'));
+  const field = hasField ? commentField(data) : '';
   const body = html`<h1>${title}</h1>
     ${outcomeLine(outcome)}
     <p>${text}</p>
-    ${newerWarning(coverage)}
-    ${coverage.isPaused ? ackForm({ state, now, clock, author, alerts, hasOpen: true, own: undefined }) : ''}`;
-  return page(title, body);
+    ${newerWarning(data)} ${notesList(data, noted)}
+    ${isPaused ? ackFields({ ...data, alerts, hasOpen: true, own: undefined }, commentField(data)) : field}
+    ${noted[0] === undefined ? '' : html`<p class="links">${webLink(noted[0])}</p>`}`;
+  return page(title, isPaused || hasField ? answerForm(index, isPaused, body) : body);
 }
 
 type TitleAndText = readonly [title: string, text: string];
@@ -303,8 +322,12 @@ function answeredTexts(
   ];
 }
 
-function endedTexts(coverage: Coverage, now: number): TitleAndText {
-  const { ending, hasFiredAgain, isPaused, newer, waitingAck } = coverage;
+function endedTexts(coverage: PageData): TitleAndText {
+  const { clock, ending, hasFiredAgain, isPaused, newer, now, reassigned, waitingAck } = coverage;
+  if (reassigned.length > 0 && !isPaused) {
+    const text = reassignedText(coverage.state, reassigned);
+    return ['Reassigned', `${text} This link can only add a note.`];
+  }
   if (isPaused) {
     return [
       ending === 'closed' ? 'Closed' : 'Escalation paused',
@@ -321,97 +344,13 @@ function endedTexts(coverage: Coverage, now: number): TitleAndText {
   const onReturn =
     waitingAck === undefined
       ? ''
-      : ` An acknowledgement still covers a return after less than ${DIP_TEXT}. ${ackText(waitingAck, now)}`;
+      : ` An acknowledgement still covers a return after less than ${DIP_TEXT}: ${ackSentence(waitingAck, (at) => readerTimeText(at, now, clock))}.`;
   return ['Nothing to acknowledge', ended + onReturn];
-}
-
-interface ItemData {
-  readonly summary: string;
-  readonly ack: Ack | undefined;
-  readonly silencedBy: string | undefined;
-}
-
-function alertItem(
-  state: State,
-  alert: Alert,
-  now: number,
-  { ack, silencedBy, summary }: ItemData,
-): Markup {
-  const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
-  return html`<li>
-    <p><strong>${summary}</strong></p>
-    <p>${ageText(alert, now)}</p>
-    ${isOfIntake(alert.labels) ? senderLines(state, alert, now) : ''} ${runbookLine(state, alert)}
-    <p class="dim">${cut(labels.join(', '))}</p>
-    ${ack === undefined ? '' : html`<p class="good">${ackText(ack, now)}</p>`}
-    ${silencedBy === undefined ? '' : html`<p class="good">Silenced by ${silencedBy}</p>`}
-  </li>`;
-}
-
-function ageText(alert: Alert, now: number): string {
-  const minutes = Math.floor((now - logTimeOf(alert.startsAt, alert)) / MINUTE_MS);
-  const age = minutes < 1 ? 'less than a minute' : durationText(minutes * MINUTE_MS);
-  return alert.page === undefined
-    ? `Firing for ${age}`
-    : `Paged by ${alert.page.author} ${age} ago`;
-}
-
-/** Renders the description and the source of an intake's alert, and the link to the problem in the sender's tool. */
-function senderLines(state: State, alert: Alert, now: number): Markup {
-  const { description = '', source = '' } = problemOfAlert(state, alert, now).annotations;
-  const url = URL.parse(alert.generatorUrl);
-  const isLink = /^https?:$/.test(url?.protocol ?? '');
-  return html`${description === '' ? '' : html`<p>${cut(description)}</p>`}
-  ${source === '' ? '' : html`<p>Source: ${cut(source)}</p>`}
-  ${isLink ? html`<p><a href="${url?.href ?? ''}" rel="noreferrer">Open at ${url?.host ?? ''}</a></p>` : ''}`;
-}
-
-/** Renders the annotation `runbook_url` or `runbook`. Only an http or https URL becomes a link. */
-function runbookLine(state: State, alert: Alert): Markup | string {
-  const annotations = alertTexts(textsOf(state, alert));
-  const runbook = annotations['runbook_url'] || annotations['runbook'];
-  if (!runbook) return '';
-  const url = URL.parse(runbook);
-  const isLink = /^https?:$/.test(url?.protocol ?? '') && runbook.length <= URL_MAX;
-  return isLink
-    ? html`<p><a href="${url?.href ?? ''}" rel="noreferrer">Runbook</a></p>`
-    : html`<p>Runbook: ${cut(runbook)}</p>`;
 }
 
 /** Words a duration, rounded up to whole minutes. */
 function roundedText(ms: number): string {
   return durationText(Math.ceil(ms / MINUTE_MS) * MINUTE_MS);
-}
-
-function ackText({ at, author, comment, expiresAt, isHeld }: Ack, now: number): string {
-  const when = now - at < MINUTE_MS ? 'just now' : `${roundedText(now - at)} ago`;
-  const until =
-    expiresAt === 0 ? 'until it resolves' : `for another ${roundedText(expiresAt - now)}`;
-  if (isHeld === true)
-    return `Held by ${author} ${until}. After that it escalates, unless somebody acknowledges it.`;
-  return `Acknowledged by ${author} ${when}, ${until}${comment === '' ? '' : `: ${comment}`}`;
-}
-
-/** Says what is wrong, and where. The place tells the alert apart from the other alerts in `shown`. */
-export function summaryOf(
-  state: State,
-  alert: Alert,
-  shown: readonly Alert[],
-  now: number,
-): string {
-  const { headline, text } = problemOfAlert(state, alert, now);
-  // The page names the author of a page by hand on another line.
-  if (alert.page !== undefined) return cut(text);
-  const name = labelValue(alert.labels, 'alertname');
-  const namesakes = shown
-    .map(({ labels }) => labels)
-    .filter((each) => labelValue(each, 'alertname') === name);
-  const title = headline ?? titleAmong(alert.labels, placeLabels(namesakes));
-  return cut(text === '' ? title : `${title}: ${text}`);
-}
-
-function cut(text: string): string {
-  return shortened(text, TEXT_MAX);
 }
 
 export function noticePage(title: string, text: string): string {

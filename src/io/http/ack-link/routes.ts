@@ -7,7 +7,12 @@
 
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
+import { notesOf } from '../../../projections/on-call/work/notes.ts';
 import { hasRule } from '../../../projections/rules.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { get } from '../../../projections/store/table.ts';
 import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { takeAnswer } from '../../answers/answer.ts';
 import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';
@@ -26,8 +31,8 @@ import { readAckForm, zoneOfRecipient } from './ack-form.ts';
 import { answerCall } from './call.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
 
-/** The maximum size of the form, enough for the longest comment in any alphabet. */
-const FORM_BYTES_MAX = 16_384;
+/** The maximum size of the form, enough for the longest new and former comment in any alphabet. */
+const FORM_BYTES_MAX = 20_480;
 
 export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
@@ -61,6 +66,7 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   const covered = (part = link.part): Promise<Coverage> =>
     c.get('work').steps(coverageOf(node.view().state, logTimeNow(node), { ...link, part }));
   let answerInDip: AnswerInDip | undefined = undefined;
+  let comment = '';
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
     const coverage = await covered(listsBundle ? ALL_ALERTS : link.part);
     if (coverage.hasLeft) return notice(c, 410, 'This link no longer works', HAS_LEFT_TEXT);
@@ -77,7 +83,10 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
       at: clientTime(node),
       zone: zoneOfRecipient(moment.state, link, coverage.author),
     };
-    const shown = { ...moment, clock, index, next, outcome, ...coverage };
+    const draft = (await c.get('work').steps(isSaved(moment.state, coverage, comment)))
+      ? ''
+      : comment;
+    const shown = { ...moment, clock, draft, index, next, outcome, ...coverage };
     if (coverage.alerts.length === 0)
       return c.html(
         endedPage(shown, answerInDip),
@@ -91,15 +100,22 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   // The button of ntfy posts no part, and so answers only what the bundle has named.
   if (listsBundle) link = { ...link, part: form.value('part') || undefined };
   const action = form.value('action');
-  if (action === 'take' || action === 'escalate' || action === 'silence')
-    return show(...(await takeOtherAction(c, modules, link, action, form.value('shown'))));
+  comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
+  const posted = { link, comment, shown: form.value('shown') };
+  if (action === 'take' || action === 'escalate' || action === 'silence' || action === 'note')
+    return show(...(await takeOtherAction(c, modules, action, posted)));
   if (action === 'close') {
-    const [outcome, status] = await takeOtherAction(c, modules, link, action, form.value('shown'));
+    const [outcome, status] = await takeOtherAction(c, modules, action, posted);
     const isAllClosed = 'done' in outcome && (await covered()).alerts.length === 0;
-    return isAllClosed ? notice(c, 200, 'Closed', outcome.done) : show(outcome, status);
+    return isAllClosed && comment === ''
+      ? notice(c, 200, 'Closed', outcome.done)
+      : show(outcome, status);
   }
   if (action !== '' && action !== 'acknowledge')
-    return show({ problem: 'action must be acknowledge, take, escalate, silence or close' }, 400);
+    return show(
+      { problem: 'action must be acknowledge, take, escalate, silence, close or note' },
+      400,
+    );
   const terms = readAckForm((field) => form.value(field), clientTime(node));
   if (!terms.ok) return show({ problem: terms.message }, 400);
   const { inDip, isPaused } = await covered();
@@ -125,22 +141,37 @@ function hasTakenEffect(outcome: Outcome, answer: AnswerInDip | undefined): bool
   return typeof outcome !== 'string' && 'done' in outcome;
 }
 
+/** Whether one of the link's alerts has the comment as a note, or in its acknowledgement. An empty comment counts as saved. */
+function* isSaved(state: State, coverage: Coverage, comment: string): Steps<boolean> {
+  if (comment === '') return true;
+  for (const each of [...coverage.alerts, ...coverage.resolved, ...coverage.reassigned]) {
+    const texts = [get(state.acks, each)?.comment, ...notesOf(state, each).map(({ text }) => text)];
+    if (texts.some((text) => text?.trim() === comment)) return true;
+    yield;
+  }
+  return false;
+}
+
 /**
- * Takes over, escalates, silences or closes the alerts of a link. `shown` identifies the page on which the button was
+ * Takes over, escalates, silences or closes the alerts of a link, or only adds a note. `shown` identifies the page on which the button was
  * pressed. Without it, reloading the page after Escalate would submit the form again, and wake another person.
  */
 async function takeOtherAction(
   c: Context<HttpEnv>,
   modules: HttpModules,
-  link: AckLink,
-  action: 'take' | 'escalate' | 'silence' | 'close',
-  shown: string,
+  action: 'take' | 'escalate' | 'silence' | 'close' | 'note',
+  {
+    comment,
+    link,
+    shown,
+  }: { readonly link: AckLink; readonly comment: string; readonly shown: string },
 ): Promise<readonly [Exclude<Outcome, string>, ContentfulStatusCode]> {
-  const id = `${link.notification} ${link.decidedAt} ${action} ${shown}${link.part ?? ''}`;
+  const id = `${link.notification} ${link.decidedAt} ${action} ${shown}${link.part ?? ''}${action === 'note' ? ` ${comment}` : ''}`;
   const { refusal, result, text } = await takeAnswer(modules, {
     link,
     action,
     channel: 'link',
+    terms: { comment, durationMs: null },
     ...(hasRule(modules.node.view().state, 'answers') && { id }),
     formerActor: c.get('actor'),
   });

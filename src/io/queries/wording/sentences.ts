@@ -78,6 +78,25 @@ export function noteWords(note: Authored & { readonly text: string }): Worded {
   return worded(`${authorName(note)} wrote`, { note: note.text });
 }
 
+export function reassignedSentence(who: Authored, policy: string): string {
+  return actionSentence(who, `reassigned it to ${policy}`);
+}
+
+interface Silence extends Authored {
+  readonly endsAt: number;
+  /** When the silence begins, if that is later than the event. */
+  readonly plannedAt?: number | undefined;
+  readonly isEdit?: boolean;
+}
+
+/** Says who has silenced `subject`, and for which time. `time` words the times. */
+export function silenceSentence(silence: Silence, subject: string, time = timeText): string {
+  const { endsAt, isEdit, plannedAt } = silence;
+  const action = `${isEdit ? 'changed the silence of' : 'silenced'} ${subject}`;
+  const from = plannedAt === undefined ? '' : `from ${time(plannedAt)} `;
+  return `${actionSentence(silence, action)}, ${from}until ${time(endsAt)}`;
+}
+
 interface Acknowledgement extends Authored {
   /** 0 if the acknowledgement lasts until the alert resolves. */
   readonly expiresAt: number;

@@ -91,6 +91,8 @@ export class EscalationTrail {
   readonly #reached = new Map<string, Reached>();
   #integrations: EscalationProgress['integrations'] = [];
   #ack: EscalationProgress['ack'];
+  /** The comment of the last acknowledgement in the history. */
+  #comment = '';
 
   /** Starts a new episode of the alert, with the acknowledgement and the escalation that `state` has for it. */
   begin(state: AlertingState, fingerprint: string): void {
@@ -139,11 +141,15 @@ export class EscalationTrail {
 
   /** Records an event and returns its line. */
   take(event: OnCallEvent): LineContent {
-    if (event.what === 'ack' || event.what === 'unack') {
-      if (event.what === 'ack') this.#ack = event;
+    if (event.what === 'ack') {
+      // A person who changes the duration of an acknowledgement sends its comment again.
+      const isRepeated = this.#ack?.author === event.author && this.#comment === event.comment;
+      [this.#ack, this.#comment] = [event, event.comment];
+      return { what: 'acknowledged', ...ackWords(isRepeated ? { ...event, comment: '' } : event) };
+    }
+    if (event.what === 'unack') {
       // After a resolution, the acknowledgement still explains why later steps reached nobody.
-      else if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
-      if (event.what === 'ack') return { what: 'acknowledged', ...ackWords(event) };
+      if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
       // For the other causes, another line says what has happened.
       const isDetail = !['by hand', 'expired', 'hold ended'].includes(event.cause);
       return { what: 'acknowledged', text: onCallText(event), isDetail };

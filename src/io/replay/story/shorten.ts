@@ -15,6 +15,7 @@ export const TURNS: ReadonlySet<Mergeable['what']> = new Set([
   'recovered',
   'flapped',
   'acknowledged',
+  'note',
   'escalation',
   'silence',
   'config',
@@ -59,7 +60,7 @@ function episodesOf<L extends Mergeable>(lines: readonly L[]): readonly (readonl
 function isRoutine({ text, what }: Mergeable): boolean {
   if (what === 'resolved') return text.startsWith('it resolved');
   if (what === 'firing') return !text.startsWith('it fired after');
-  return !['acknowledged', 'silence', 'config', 'not known'].includes(what);
+  return !['acknowledged', 'note', 'silence', 'config', 'not known'].includes(what);
 }
 
 /** Returns the lines of an episode with one `flapped` line in place of its firing and its resolution. */
@@ -101,7 +102,7 @@ function mergeExceptLast<L extends Mergeable>(lines: readonly L[]): readonly L[]
 
 /**
  * Returns the lines that fit on a screen, with a remark in place of each run of omitted lines. Beyond `linesMax` lines,
- * it keeps the lines that explain the present state of the alert: the last firing, resolution and acknowledgements.
+ * it keeps the lines that explain the present state of the alert: the last firing, resolution, acknowledgements and notes.
  */
 export function shorten<L extends Mergeable>(
   lines: readonly L[],
@@ -117,6 +118,7 @@ export function shorten<L extends Mergeable>(
     ...(['flapped', 'firing', 'resolved'] as const).flatMap((kind) => last(kind, 1)),
     // The last acknowledgement, and its end.
     ...last('acknowledged', 2),
+    ...last('note', half),
     ...folded.slice(-half),
   ]);
   const shown: (L | string)[] = [];

@@ -11,6 +11,7 @@ import {
   bySuffix,
   noteWords,
   pageSentence,
+  reassignedSentence,
   worded,
   type Authored,
 } from '../../../queries/wording/sentences.ts';
@@ -242,7 +243,7 @@ export function reassignmentText(
   event: Authored & { readonly policy: string; readonly cause?: ReassignmentEndCause | undefined },
 ): string {
   const { cause, policy } = event;
-  if (cause === undefined) return actionSentence(event, `reassigned it to ${policy}`);
+  if (cause === undefined) return reassignedSentence(event, policy);
   return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
 }
 

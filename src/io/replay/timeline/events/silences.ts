@@ -6,7 +6,7 @@ import { matcherText } from '../../../../commands/matchers.ts';
 import { matchesAll } from '../../../../projections/match/matching.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
 import { silenceName } from '../../../queries/wording/names.ts';
-import { actionSentence, actorName, worded } from '../../../queries/wording/sentences.ts';
+import { actorName, silenceSentence, worded } from '../../../queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, openEnum, timeField } from '../event-fields.ts';
 
@@ -35,12 +35,10 @@ function silenceText({ actor, comment, edits, endsAt, id, matchers }: SilenceFie
   return `${what}, silence ${id}${changes}${actorSuffix(actor)}${comment && `: ${comment}`}`;
 }
 
-/** Says who has silenced `subject`, and for which time. */
-function silenceSentence(event: SilenceFields & { readonly at: number }, subject: string): string {
+function sentenceOf(event: SilenceFields & { readonly at: number }, subject: string): string {
   const { actor, at, createdBy: author, edits, endsAt, startsAt } = event;
-  const action = `${edits === null ? 'silenced' : 'changed the silence of'} ${subject}`;
-  const from = startsAt > at ? `from ${timeText(startsAt)} ` : '';
-  return `${actionSentence({ author, actor }, action)}, ${from}until ${timeText(endsAt)}`;
+  const plannedAt = startsAt > at ? startsAt : undefined;
+  return silenceSentence({ author, actor, endsAt, plannedAt, isEdit: edits !== null }, subject);
 }
 
 export const silence = defineEvent('silence', SILENCE_FIELDS, {
@@ -49,7 +47,7 @@ export const silence = defineEvent('silence', SILENCE_FIELDS, {
   label: () => 'silenced',
   text: silenceText,
   shortText(event) {
-    const sentence = silenceSentence(event, event.matchers.map(matcherText).join(', '));
+    const sentence = sentenceOf(event, event.matchers.map(matcherText).join(', '));
     return worded(sentence, { note: event.comment }).text;
   },
   concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
@@ -57,7 +55,7 @@ export const silence = defineEvent('silence', SILENCE_FIELDS, {
     const { comment: note, createdBy, id, matchers } = event;
     if (!matchesAll(matchers, labels)) return null;
     const details = silenceName(id, createdBy);
-    return { what: 'silence', ...worded(silenceSentence(event, 'it'), { note, details }) };
+    return { what: 'silence', ...worded(sentenceOf(event, 'it'), { note, details }) };
   },
   fromTransition: {
     silence({ actor, edits, id, silence: row }, position) {

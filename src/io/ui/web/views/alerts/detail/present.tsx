@@ -30,8 +30,10 @@ interface PresentProps {
 }
 
 export function PresentTimeline({ alert, details, fingerprint, since }: PresentProps) {
-  const history = useAlertHistory(fingerprint, since - LEAD_MS);
-  useRefreshAfterChange(alert && changeKeyOf(alert), history.refresh);
+  // Notes outlast a brief recovery, so they can be older than the alert.
+  const notedAt = Date.parse(details?.notes?.[0]?.at ?? '') || Infinity;
+  const history = useAlertHistory(fingerprint, Math.min(since, notedAt) - LEAD_MS);
+  useRefreshAfterChange(alert && changeKeyOf(alert, details), history.refresh);
   const isMuted = alert?.groups.every(({ blocker }) => blocker?.kind === 'muted');
   // The state forgets a notification after a day, and a reload may begin a new group.
   const wasNotified = history.value?.stories[0]?.lines.some(
@@ -55,10 +57,11 @@ export function PresentTimeline({ alert, details, fingerprint, since }: PresentP
 }
 
 /** Returns a text that changes whenever the history of the alert may have a new line. */
-function changeKeyOf({ ack, groups, notifications, silencedBy, state }: ExplainedAlert): string {
+function changeKeyOf(alert: ExplainedAlert, details: AlertDetails | undefined): string {
+  const { ack, groups, notifications, silencedBy, state } = alert;
   const decisions = groups.map(({ last }) => last?.index);
   const deliveries = notifications.map(({ id, status, tries }) => [id, status, tries]);
-  return JSON.stringify([state, ack, silencedBy, decisions, deliveries]);
+  return JSON.stringify([state, ack, silencedBy, decisions, deliveries, details?.notes?.at(-1)]);
 }
 
 /** Calls `refresh` whenever `key` changes. An undefined key is not loaded yet. */
@@ -166,7 +169,9 @@ function Next({ alert: { ack, groups, notifications }, details }: NextProps) {
     const unless = 'Unless somebody acknowledges, Tocsin';
     const verb = urgency === 'low' ? 'sends a quiet message to' : 'pages';
     if (next.length > 0) due.set(`${unless} ${verb} ${next.join(' and ')}`, nextAt);
-    for (const each of groups.flatMap(({ escalation }) => escalation?.reached ?? [])) {
+    // A reassigned alert has left the escalations of its routes.
+    const own = groups.filter(({ policy = '' }) => details?.policies?.includes(policy));
+    for (const each of own.flatMap(({ escalation }) => escalation?.reached ?? [])) {
       if (each.status === 'waiting')
         due.set(`${unless} tries ${integrationName(each.integration)}`, each.dueAt);
     }

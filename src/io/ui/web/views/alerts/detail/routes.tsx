@@ -29,7 +29,8 @@ export function Routes({ groups, page }: ExplainedAlert) {
   );
 }
 
-function routeName({ routeMatchers }: ExplainedGroup) {
+function routeName({ receiver, routeMatchers }: ExplainedGroup) {
+  if (receiver === '(reassigned)') return 'a reassignment';
   const own = routeMatchers.replace(/^\{\}\/?/, '');
   if (own === '') return 'the root route';
   const [, subscription] = /^\{subscription="(.*)"\}$/s.exec(own) ?? [];

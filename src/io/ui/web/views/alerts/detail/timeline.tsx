@@ -40,6 +40,7 @@ const LOOKS: Readonly<Partial<Record<StoryLine['what'], readonly [IconName, Tone
   silence: ['silences', 'calm'],
   config: ['edit', 'calm'],
   acknowledged: ['person', 'good'],
+  note: ['edit', 'info'],
   escalation: ['up', 'warn'],
 };
 
