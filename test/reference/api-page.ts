@@ -34,7 +34,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'GET /ack/{token}':
     'The page of the link in a message; it changes nothing. The token is the credential.',
   'POST /ack/{token}':
-    'Acknowledges the alerts of that message; takes a form with `comment` and `duration`, or no body.',
+    'Acknowledges the alerts of that message; takes a form with `comment`, `duration` and `action`, or no body.',
   'POST /ack/{token}/call':
     'Takes a [key that was pressed in a call](../guides/answers.md#calls). Twilio must have signed the request.',
   'GET /calendar/{file}':

@@ -110,7 +110,7 @@ describe('the record', () => {
           line
             .split(' | ')
             .at(-1)
-            ?.split(/;| until/)[0],
+            ?.split(/;|,? until/)[0],
       ),
     ).toEqual([
       'step 1 tries anabel (on call in frontline)',
@@ -501,10 +501,10 @@ describe('a request for the next step, and a page by hand', () => {
   test('are in explain and in the report', async () => {
     const folder = await recorded(byHand());
     expect((await ask(explainCommand, folder, 'Disk')).text).toMatch(
-      /anabel asked for the next escalation step[^]*step 2 tries benedict/,
+      /anabel asked for the next escalation step[^]*it escalated to benedict/,
     );
     const { text } = await ask(explainCommand, folder, 'TocsinPage');
-    expect(text).toMatch(/benedict paged cyrus[^]*step 1 tries cyrus[^]*to cyrus was closed/);
+    expect(text).toMatch(/benedict paged cyrus[^]*it went to cyrus[^]*to cyrus was closed/);
     expect(text).not.toContain('no channels');
     const report = await ask(reportCommand, folder, '-o', 'json');
     expect(reportSchema.parse(JSON.parse(report.text)).onCall?.map(({ what }) => what)).toEqual(

@@ -42,13 +42,15 @@ async function recorded({ log }: Desk): Promise<string> {
 /** Returns what `tocsin explain` says about each step that the escalation took. */
 async function stepsOf(desk: Desk): Promise<readonly string[]> {
   const { text } = await ask(explainCommand, await recorded(desk), 'Disk', '--full');
-  return text.match(/(?<=escalation ops: ).*/g) ?? [];
+  return text.match(/(?<=it )(?:went|escalated) to .*(?= of the policy ops)/g) ?? [];
 }
 
 test('explain, report and replay say that a step was passed over in an empty turn', async () => {
   const folder = await recorded(firing(['data', 'zoe']).at('1:00'));
   const sentence = 'step 1 was passed over because nobody was on call in data; step 2 tries zoe';
-  expect((await ask(explainCommand, folder, 'Disk')).text).toContain(sentence);
+  expect((await ask(explainCommand, folder, 'Disk')).text).toContain(
+    'it escalated to zoe; step 1 was passed over because nobody was on call in data',
+  );
   expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain(`${sentence}; reached zoe`);
   const { text } = await ask(replayCommand, folder, '--what', 'step', '-o', 'json');
   expect(replaySchema.parse(JSON.parse(text)).moments).toMatchObject([
@@ -61,9 +63,9 @@ test('explain, report and replay say that a step was passed over in an empty tur
 
 test('only the steps since the last step that was taken count as passed over', async () => {
   expect(await stepsOf(firing(['data', 'zoe', 'data, web', 'ana']).at('21:00'))).toEqual([
-    'step 1 was passed over because nobody was on call in data; step 2 tries zoe',
-    'step 3 was passed over because nobody was on call in data or web; step 4 tries ana',
-    'step 1 of round 2 was passed over because nobody was on call in data; step 2 of round 2 tries zoe',
+    'escalated to zoe; step 1 was passed over because nobody was on call in data · step 2',
+    'escalated to ana; step 3 was passed over because nobody was on call in data or web · step 4',
+    'escalated to zoe; step 1 of round 2 was passed over because nobody was on call in data · step 2 of round 2',
   ]);
 });
 
@@ -72,15 +74,14 @@ test('a request for the next step passes over an empty last step', async () => {
   const alerts = [fingerprint(labelsFrom([['alertname', 'Disk']]))];
   desk.append({ kind: 'escalate', alerts, author: 'zoe', before: desk.log.length + 1 });
   expect(await stepsOf(desk.at('2:00'))).toEqual([
-    'step 1 tries zoe',
-    'step 2 was passed over because nobody was on call in data; step 1 of round 2 tries zoe',
+    'went to zoe · step 1',
+    'escalated to zoe; step 2 was passed over because nobody was on call in data · step 1 of round 2',
   ]);
 });
 
 test('a schedule is not called empty if its person may only have lacked a channel', async () => {
   expect(await stepsOf(firing(['quiet', 'data, quentin', 'zoe'], 'low').at('1:00'))).toEqual([
-    'step 1 was passed over because nobody with a channel for this urgency was on call in quiet; ' +
-      'step 2 was passed over because nobody was on call in data, and quentin had no channel for this urgency; ' +
-      'step 3 tries zoe',
+    'escalated to zoe; step 1 was passed over because nobody with a channel for this urgency was on call in quiet; ' +
+      'step 2 was passed over because nobody was on call in data, and quentin had no channel for this urgency · step 3',
   ]);
 });

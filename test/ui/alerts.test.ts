@@ -62,8 +62,8 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.keyboard.press('Escape');
     await page.keyboard.press('j');
     await page.keyboard.press('o');
-    const why = page.getByRole('region', { name: 'Why' });
-    await why.getByText('First notification').waitFor();
+    const why = page.getByRole('region', { name: 'Timeline' });
+    await why.getByText('database-pager was notified').waitFor();
     expect(await why.innerText()).toContain('database-pager');
     expect(await why.innerText()).not.toMatch(/#\d+/);
     await page.keyboard.press('?');
@@ -92,11 +92,11 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
   it('heads an inhibited alert by its inhibitor, with a link', async () => {
     await open('#/alerts');
     await page.locator('button.open', { hasText: 'ReplicationLagHigh' }).first().click();
-    const heading = page.getByRole('region', { name: 'Why' }).getByRole('heading');
-    expect(await heading.innerText()).toBe('Inhibited by DatabaseDown: not sent to database-pager');
+    const heading = page.getByRole('region', { name: 'Timeline' }).getByRole('heading');
+    await expect.poll(() => heading.innerText()).toBe('Inhibited by DatabaseDown');
     await expectUsable(page);
     await heading.getByRole('link', { name: 'DatabaseDown' }).click();
-    await expect.poll(() => heading.innerText()).toBe('Notified: database-pager');
+    await expect.poll(() => heading.innerText()).toBe('What happened');
   });
 
   it('asks before it expires a silence', async () => {
@@ -170,7 +170,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
   it('does not show the reasons of one alert for the next one that is opened', async () => {
     await open('#/alerts');
     await page.getByRole('button', { name: 'DatabaseDown' }).click();
-    const why = page.getByRole('region', { name: 'Why' });
+    const why = page.getByRole('region', { name: 'Timeline' });
     await why.getByText('database-pager').waitFor();
     let answer = (): void => undefined;
     const held = new Promise<void>((resolve) => {
@@ -314,7 +314,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.goto('about:blank');
     await open(`#/alerts/${alert?.fingerprint}?sort=name`);
     await page.getByRole('heading', { name: /active alerts/ }).waitFor();
-    await page.getByRole('region', { name: 'Why' }).waitFor();
+    await page.getByRole('region', { name: 'Timeline' }).waitFor();
   });
 
   it.each(thorough([360, 1280], [360]))(

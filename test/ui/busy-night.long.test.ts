@@ -81,7 +81,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open('#/alerts?q=h150');
     await page.getByRole('button', { name: 'Load', exact: true }).click();
     await open((await hashOf(page)).replace('q=h150', 'by=alertname'));
-    await page.getByRole('region', { name: 'Why' }).waitFor();
+    await page.getByRole('region', { name: 'Timeline' }).waitFor();
   });
 
   it('moves the cursor among the rows to which the user has scrolled', async () => {
@@ -104,7 +104,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open('#/alerts?sort=name&by=none');
     await page.evaluate('scrollTo(0, 5000)');
     await page.locator('tr[aria-rowindex="112"] button.open').click();
-    await page.getByRole('region', { name: 'Why' }).waitFor();
+    await page.getByRole('region', { name: 'Timeline' }).waitFor();
     await fire('Burst', 50);
     await page.locator('tr.is-open[aria-rowindex="162"]').waitFor();
   });

@@ -77,8 +77,8 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await textOf(page.locator('.definition pre')).toContain('above: {warning: 8, critical: 16}');
     await expectUsableOnScreens(page);
     await page.getByRole('link', { name: 'Show the alert' }).last().click();
-    await textOf(page.getByRole('region', { name: 'Why' }).getByRole('heading')).toBe(
-      'Inhibited by its higher level critical: not sent to team',
+    await textOf(page.getByRole('region', { name: 'Timeline' }).getByRole('heading')).toBe(
+      'Inhibited by its higher level critical',
     );
   });
 

@@ -49,11 +49,13 @@ receivers: [{name: team}]`,
     await textOf(row('web-2')).toMatch(/held until .*\d\d:\d\d/);
     await expectUsableOnScreens(page);
     await row('web-2').getByText('HostDown').click();
-    await textOf(page.locator('.why')).toMatch(/Quiet message about the hold.*Held by ana/);
+    await textOf(page.locator('.story')).toMatch(
+      /is held until .*, because ana acknowledged.*got a quiet message/,
+    );
     await expectUsableOnScreens(page);
 
     await row('web-1').getByText('HostDown').click();
-    await page.locator('.why').getByText('Acknowledged by ana').waitFor();
+    await page.locator('.story').getByText('ana acknowledged', { exact: true }).waitFor();
     await button('Take over').click();
     await field('Your name').fill('ben');
     await button('Continue').click();

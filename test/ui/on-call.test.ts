@@ -120,11 +120,13 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await expect.poll(acked).toEqual([]);
   });
 
-  it('names the policy in the heading of an alert, beside the receiver', async () => {
+  it('names the policy in the details of an alert, beside the receiver', async () => {
     await open('#/alerts', 1280);
     await row('db-1').getByText('DatabaseDown').click();
-    const heading = page.getByRole('region', { name: 'Why' }).getByRole('heading');
-    await expect.poll(() => heading.innerText()).toBe('Notified: chat (policy ops)');
+    await button('Details').click();
+    await expect
+      .poll(() => page.locator('.story .route').innerText())
+      .toMatch(/chat: notified.*ops/s);
   });
 
   it('says who was first, and keeps a comment as text', async () => {
@@ -137,7 +139,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge' }).click();
     await expectMessage(page, 'Somebody else was first: omar has DiskFull on web-1.');
     await row('web-1').getByText(MARKUP).waitFor();
-    await page.locator('.why').getByText('Acknowledged by omar').waitFor();
+    await page.locator('.story').getByText('omar acknowledged').waitFor();
     await expectUsable(page);
   });
 
@@ -163,11 +165,10 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
   it('explains each step, and acknowledges only the alerts of an escalation', async () => {
     await open('#/alerts', 1280);
     await row('db-1').getByText('DatabaseDown').click();
-    const why = page.locator('.why');
-    await why.getByText('Escalation step 1 (on call in primary) to ana/webhook').waitFor();
-    await why.getByText('Escalation step 2 to ben/webhook').waitFor();
-    await why.getByText(/Notifies ana\/webhook 2 in/).waitFor();
-    expect(await why.getByText('earlier configuration').count()).toBe(0);
+    const why = page.locator('.story');
+    await why.getByText('ana was paged by webhook').waitFor();
+    await why.getByText('it escalated to ben').waitFor();
+    await why.getByText('Tocsin tries ana/webhook 2').waitFor();
     await open('#/on-call', 360);
     await page.getByText('ana, ben reached').waitFor();
     await page.getByText('1 schedule has nobody').waitFor();

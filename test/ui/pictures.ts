@@ -51,7 +51,7 @@ const OF_NIGHT: readonly Picture[] = [
     address: '#/alerts/2ce10c860f6ccedb',
     screen: { width: 1280, colorScheme: 'dark' },
     prepare: async (page) => {
-      await page.getByText('First notification').waitFor();
+      await page.getByText('was notified').first().waitFor();
       await page.locator('.readings canvas').waitFor();
     },
   },

@@ -51,7 +51,7 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     await send('POST', 'tocsin/v1/definitions/people/ana/rename', { name: 'ana.k' });
     await open('history?show=changes');
     const entries = page.locator('.entries > li', { hasText: 'person' });
-    await textOf(entries.first()).toMatch(/ renamed person ana to ana\.k by address [\d.]+$/);
+    await textOf(entries.first()).toMatch(/ renamed person ana to ana\.k by somebody at [\d.]+$/);
     await textOf(entries.nth(1)).toMatch(/ created person ana by /);
     expect(await entries.count()).toBe(2);
     expect(await link('ana.k').getAttribute('href')).toContain('open=ana.k');

@@ -11,12 +11,15 @@ export interface Channel {
   readonly url: string;
   /** One line for each request so far, such as `/ana firing HighLoad`. */
   readonly ledger: readonly string[];
+  /** The path of the acknowledgement link in each request that has one. */
+  readonly links: readonly string[];
   readonly close: () => void;
 }
 
 /** Starts a webhook that accepts every request, except at the path `/broken`. */
 export async function startChannel(): Promise<Channel> {
   const ledger: string[] = [];
+  const links: string[] = [];
   const server = createServer((request, response) => {
     let text = '';
     request.on('data', (part) => (text += part));
@@ -26,6 +29,7 @@ export async function startChannel(): Promise<Channel> {
         readonly commonLabels: { readonly alertname: string };
       };
       ledger.push(`${request.url} ${status} ${commonLabels.alertname}`);
+      links.push(...(/\/ack\/\w+/.exec(text) ?? []));
       response.writeHead(request.url === '/broken' ? 503 : 200).end();
     });
   });
@@ -36,7 +40,7 @@ export async function startChannel(): Promise<Channel> {
     server.closeAllConnections();
     server.close();
   };
-  return { url, ledger, close };
+  return { url, ledger, links, close };
 }
 
 /** Returns functions that find the controls of `page` by their accessible names. */

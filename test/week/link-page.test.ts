@@ -11,7 +11,9 @@ test('the page names the alert and its host, in the first line and in each item'
   const page = ledger.slice(ledger.indexOf('03:02:00'));
   expect(page).toMatch(/to acknowledge HostDown on node-1: No answer to ping, and 5 more/);
   for (const n of [1, 2, 3, 4, 5, 6])
-    expect(page).toContain(`HostDown on node-${n}: No answer to ping Firing for 2m`);
+    expect(page).toMatch(
+      new RegExp(`HostDown on node-${n}: No answer to ping [^:]* it fired 2m ago`),
+    );
 });
 
 test('the first line does not count acknowledged alerts among the alerts to acknowledge', async () => {
@@ -39,7 +41,7 @@ test('the page says who has silenced an alert, until the silence ends', async ()
     '03:04': (week) => week.opensLink('ana'),
   });
   expect(ledger).toMatch(
-    /03:02:00 .* reads: 1 alert silenced by cem .*Acknowledge as ana.*Silenced by cem/,
+    /03:02:00 .* reads: 1 alert silenced by cem .*Acknowledge as ana.*cem silenced it, until/,
   );
   expect(ledger).toMatch(/03:04:00 .* reads: 1 alert to acknowledge/);
 });

@@ -162,5 +162,7 @@ it('lets Enter in the comment submit the chosen duration, also if 09:00 is offer
   const page = await show();
   expect(buttonsOf(page)[0]).toContain('until 09:00');
   // Enter presses the first submit button of the form.
-  expect(/<button[^>]*>|<input type="submit"[^>]*>/.exec(page)?.[0]).not.toContain('name=');
+  expect(/<button[^>]*>|<input type="submit"[^>]*>/.exec(page)?.[0]).toContain(
+    'name="action" value="acknowledge"',
+  );
 });

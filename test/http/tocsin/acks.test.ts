@@ -206,7 +206,7 @@ describe('a link', () => {
     const headers = { origin: 'https://ntfy.example.com', 'sec-fetch-site': 'cross-site' };
     const page = await desk.request(link, { method: 'POST', headers });
     expect([page.status, await authors(desk)]).toEqual([200, { A: '<ana>', B: '<ana>' }]);
-    expect(page.text).toContain('Acknowledged by &#60;ana&#62;');
+    expect(page.text).toContain('&#60;ana&#62; acknowledged');
     expect(page.text).toContain('<h1 class="">1 newer alert not acknowledged</h1>');
   });
 
@@ -248,9 +248,74 @@ describe('a link', () => {
     await push(desk, 'B', { annotations: { runbook: 'javascript:alert(1)' } });
     desk.clock.advance(7 * MINUTE);
     const { text } = await desk.get(linkOf(desk));
-    expect(text).toContain('Firing for 7m');
+    expect(text).toMatch(/it fired <span class="dim">7m ago/);
     expect(text).toContain('<a href="https://wiki.example.com/a?x=%22y%22" rel="noreferrer">');
-    expect(text).toContain('<p>Runbook: javascript:alert(1)</p>');
+    expect(text).toContain('<span>Runbook: javascript:alert(1)</span>');
+  });
+
+  it('shows the description and the dashboard, and leads into the web interface', async () => {
+    const desk = await escalating();
+    const annotations = { summary: 'full', description: '<i>97 %', dashboard_url: 'http://g/d' };
+    await push(desk, 'A', { annotations });
+    const { text } = await desk.get(linkOf(desk));
+    expect(text).toContain('&#60;i&#62;97 %');
+    expect(text).toContain('<a href="http://g/d" rel="noreferrer">Dashboard</a>');
+    expect(text).toContain(`<a href="../#/alerts/${print('A')}"`);
+  });
+
+  it.each(['acknowledge', 'take', 'escalate', 'silence', 'close', 'note'])(
+    'keeps the comment that was typed before %s, and shows it once',
+    async (action) => {
+      const desk = await escalating();
+      const body = new URLSearchParams({ action, comment: ' <b>ask cem ' });
+      await desk.request(linkOf(desk), { method: 'POST', body });
+      const noted = { notes: [{ author: '<ana>' }] };
+      expect((await desk.get('/tocsin/v1/alerts/details')).json()).toMatchObject([noted, noted]);
+      const { text } = await desk.get(linkOf(desk));
+      expect(text.replace(/<input[^>]*>/g, '').match(/&#60;b&#62;ask cem/g)).toHaveLength(1);
+      expect(text.match(/<form/g)).toHaveLength(1);
+      const isAcknowledged = action === 'acknowledge' || action === 'take';
+      expect(Object.keys(await authors(desk))).toHaveLength(isAcknowledged ? 2 : 0);
+    },
+  );
+
+  it('gives a comment back if it was not saved', async () => {
+    const desk = await escalating();
+    const post = (fields: Record<string, string>) =>
+      desk.request(linkOf(desk), { method: 'POST', body: new URLSearchParams(fields) });
+    const kept = /value="ask cem"[^]*This comment is not saved/;
+    expect((await post({ duration: 'soon', comment: 'ask cem' })).text).toMatch(kept);
+    await post({ action: 'escalate', shown: '1' });
+    expect((await post({ action: 'escalate', shown: '1', comment: 'ask cem' })).text).toMatch(kept);
+  });
+
+  it('keeps the comment of an acknowledgement whose duration is changed, and notes it once', async () => {
+    const desk = await escalating();
+    const post = (fields: Record<string, string>) =>
+      desk.request(linkOf(desk), { method: 'POST', body: new URLSearchParams(fields) });
+    const { text } = await post({ comment: 'on it' });
+    expect(text).toContain('name="formerComment" value="on it"');
+    await post({ action: 'note', comment: 'found it', formerComment: 'on it' });
+    await post({ duration: '2h', formerComment: 'on it' });
+    expect((await desk.get(ACKS)).json()).toMatchObject([{ comment: 'on it' }, {}]);
+    expect((await desk.get('/tocsin/v1/alerts/details')).json()).toMatchObject([
+      { notes: [{ text: 'on it' }, { text: 'found it' }] },
+      {},
+    ]);
+  });
+
+  it('shows no note of an earlier firing', async () => {
+    const desk = await escalating();
+    await desk.post('/tocsin/v1/alerts/notes', {
+      alerts: [print('A')],
+      author: 'cem',
+      text: 'old',
+    });
+    expect((await desk.get(linkOf(desk))).text).toMatch(/cem wrote just now, about A/);
+    await push(desk, 'A', { startsAt: time(-MINUTE), endsAt: time(0) });
+    desk.clock.advance(2 * HOUR);
+    await push(desk, 'A');
+    expect((await desk.get(linkOf(desk))).text).not.toContain('cem wrote');
   });
 
   it('escalates once for each page that was shown, also after an acknowledgement', async () => {
@@ -344,7 +409,7 @@ describe('a link', () => {
     const post = () =>
       desk.request(link, { method: 'POST', body: new URLSearchParams({ duration: '8h' }) });
     expect((await post()).text).toContain('within 30m, they stay acknowledged until 8h from now');
-    expect((await post()).text).toMatch(/still covers a return.*just now, for another 8h/);
+    expect((await post()).text).toMatch(/still covers a return.*acknowledged, until 20:00 today/);
     await push(desk, 'A');
     expect(await authors(desk)).toEqual({ A: '<ana>' });
   });
@@ -424,7 +489,7 @@ describe('a link', () => {
     expect(await authors(desk)).toEqual({});
     await desk.post(ACKS, { alerts: [print('B')], author: 'ben' });
     const page = await post(new URLSearchParams({ comment: 'größer', duration: '1h' }));
-    expect(page.text).toContain('Acknowledged by ben');
+    expect(page.text).toContain('ben acknowledged');
     const mine = (more: object) => expect.objectContaining({ author: '<ana>', ...more }) as object;
     const acks = async () => (await desk.get(ACKS)).json();
     expect(await acks()).toContainEqual(mine({ comment: 'größer', expiresAt: time(HOUR) }));

@@ -37,7 +37,7 @@ it('counts only messages with the same content as repeats', () => {
 it('says that the service, and not the person, accepted a message', () => {
   const event = { what: 'accepted', group: '', firing: ['a'], resolved: [] };
   expect(textsOf(event).shortText).toBe(
-    'was sent 1 firing alert; the service accepted the message, and had not yet confirmed its delivery',
+    'was sent a message about 1 firing alert; the service accepted the message, and had not yet confirmed its delivery',
   );
 });
 
@@ -103,12 +103,12 @@ it.each<[label: string, shortText: string, fields: object]>([
   ],
   [
     'escalation ended',
-    'ended after step 2: its alerts are muted; Load, host="a"',
+    'ended after step 2: its alerts are muted (Load, host="a")',
     { what: 'stopped', group: GROUP, round: 1, step: 2, cause: 'muted' },
   ],
   [
     'failed',
-    'did not get 1 ended alert of Load, host="a" (503)',
+    'did not get a message about 1 ended alert of Load, host="a" (503)',
     {
       what: 'outcome',
       result: 'retry',

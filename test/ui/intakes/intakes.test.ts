@@ -223,7 +223,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     await detail.getByRole('button', { name: 'Close alert' }).click();
     await look('confirm');
     await dialog.getByRole('button', { name: 'Close alert' }).click();
-    await textOf(page.locator('.gone')).toContain('ana closed it by hand');
+    await textOf(page.locator('.gone')).toMatch(/ana closed it/i);
     await look('closed');
 
     await show(page, PHONE);

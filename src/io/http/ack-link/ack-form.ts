@@ -149,7 +149,7 @@ function comingHours({ at, zone }: ReaderClock): readonly { instant: string; tex
 /** Reads the submitted form at the wall-clock time `now`. `valueOf` returns an empty string for a missing field. */
 export function readAckForm(valueOf: (field: string) => string, now: number): Query<AckTerms> {
   // A person who changes only the duration keeps the comment of their acknowledgement.
-  const comment = valueOf('comment') || valueOf('formerComment');
+  const comment = valueOf('comment').trim() || valueOf('formerComment');
   const duration = valueOf('duration').trim();
   // The list of durations also has times, and only a time has a colon.
   const until = valueOf('until').trim() || (duration.includes(':') ? duration : '');

@@ -103,7 +103,9 @@ function storyOf(
   if (silence) steps.push([silence.startsAt, silenceSentence(silence, 'it', time)]);
   if (ack) {
     // The comment is a note too, unless it is older than notes, or the state has dropped that note.
-    const isNoted = notesOf(state, fingerprint).some(({ text }) => text === ack.comment.trim());
+    const isNoted = notesOf(state, fingerprint).some(
+      ({ text }) => text.trim() === ack.comment.trim(),
+    );
     const comment = isNoted || ack.isHeld || ack.comment === '' ? '' : `: ${ack.comment}`;
     steps.push([ack.at, ackSentence(ack, time) + comment]);
   }

@@ -223,7 +223,7 @@ function commentField({ draft, state }: PageData): Markup {
       ${hasNotes ? button : ''}
     </div>
     ${draft === '' ? '' : html`<p class="bad">This comment is not saved.</p>`}
-    ${hasNotes ? html`<p class="dim">Every button saves the comment as a note. Add note does nothing else.</p>` : ''}`;
+    ${hasNotes ? html`<p class="dim">Every button saves your comment as a note.</p>` : ''}`;
 }
 
 function takeOverButton(author: string, formerAuthors: string): Markup {

@@ -107,7 +107,8 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (action === 'close') {
     const [outcome, status] = await takeOtherAction(c, modules, action, posted);
     const isAllClosed = 'done' in outcome && (await covered()).alerts.length === 0;
-    return isAllClosed && comment === ''
+    const losesComment = comment !== '' && !hasRule(node.view().state, 'notes');
+    return isAllClosed && !losesComment
       ? notice(c, 200, 'Closed', outcome.done)
       : show(outcome, status);
   }

@@ -21,14 +21,6 @@ export function answerText(lastResult: string): string {
   return lastResult.replace(/^retry:? /, '');
 }
 
-/**
- * Returns whether a service had accepted the message, and then reported that it did not reach the phone. The browser runs
- * this file and may not import `UNDELIVERED_DETAIL`, so a test compares the two texts.
- */
-export function isUndelivered(lastResult: string): boolean {
-  return lastResult.startsWith('rejected: not delivered');
-}
-
 /** Says why an alert reaches nobody. `receiver` and `policy` belong to the alert's route. */
 export function unreachedText(cause: {
   readonly receiver: string;

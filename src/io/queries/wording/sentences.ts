@@ -14,6 +14,7 @@ import { isPersonIn } from '../../../projections/on-call/directory.ts';
 import { isCall } from '../../../projections/on-call/urgency.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import type { AckEndCause } from '../../../projections/transitions.ts';
+import { authorText } from '../../lib/text/author-text.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { receiverOf } from './names.ts';
@@ -57,7 +58,7 @@ export interface Authored {
 export function authorName({ actor, author }: Authored): string {
   const name = author || actorName(actor ?? null);
   if (author === '' || actor?.name === author) return name;
-  if (actor?.kind === 'user') return `${name} (signed in as ${actor.name})`;
+  if (actor?.kind === 'user') return authorText(name, actor.name);
   return actor?.kind === 'token' ? `${name} (with the token ${actor.name})` : name;
 }
 

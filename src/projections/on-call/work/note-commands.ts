@@ -56,7 +56,9 @@ function* writeNotes(
   for (const fingerprint of alerts) {
     yield;
     const [alert, notes] = [tx.get('alerts', fingerprint), notesIn(tx, fingerprint)];
-    const isRepeated = notes.at(-1)?.text === text && notes.at(-1)?.author === author;
+    // A longer acknowledgement sends its comment again, also after somebody else has written a note.
+    const compared = reported.has(fingerprint) ? notes : notes.slice(-1);
+    const isRepeated = compared.some((each) => each.text === text && each.author === author);
     if (!canGetNote(alert, before) || isRepeated) continue;
     putNotes(tx, fingerprint, [...notes, note]);
     if (alert.resolved && alert.continuesUntil === undefined)

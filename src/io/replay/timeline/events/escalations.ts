@@ -37,6 +37,9 @@ const ABOUT_ESCALATION = {
 /** Removes the route's position from the start of a group key. The position only serves to make the key unique. */
 const groupText = (key: string): string => key.replace(/^\d+ /, '');
 
+/** Returns words such as ` (DiskFull)`, or the empty string for a group without labels. */
+const groupSuffix = (key: string): string => groupName(key) && ` (${groupName(key)})`;
+
 interface Reached {
   readonly name: string;
   readonly schedule: string | null;
@@ -136,7 +139,7 @@ export const paused = defineEvent(
     ...ABOUT_ESCALATION,
     label: () => 'escalation paused',
     text: (event) => `${pausedText(event)}; ${groupText(event.group)}`,
-    shortText: (event) => `${pausedText(event)}; ${groupName(event.group)}`,
+    shortText: (event) => `${pausedText(event)}${groupSuffix(event.group)}`,
     fromTransition: {
       escalationPaused({ escalation: { alerts, name, round, step }, group, pause }, position) {
         const fields = { group, escalation: name, round, step, alerts };
@@ -169,7 +172,7 @@ export const resumed = defineEvent(
     text: (event) =>
       `${resumedText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
     shortText: (event) =>
-      `${resumedText(event)}; next step at ${timeText(event.nextAt)}; ${groupName(event.group)}`,
+      `${resumedText(event)}; next step at ${timeText(event.nextAt)}${groupSuffix(event.group)}`,
     fromTransition: {
       escalationResumed({ escalation: { alerts, name, nextAt, round, step }, group }, position) {
         const fields = { group, escalation: name, round, step, alerts, nextAt };
@@ -235,7 +238,7 @@ export const stopped = defineEvent(
     ...ABOUT_ESCALATION,
     label: () => 'escalation ended',
     text: (event) => `${stoppedText(event)}; ${groupText(event.group)}`,
-    shortText: (event) => `${stoppedText(event)}; ${groupName(event.group)}`,
+    shortText: (event) => `${stoppedText(event)}${groupSuffix(event.group)}`,
     fromTransition: {
       escalationEnded(
         { cause, escalation: { alerts, name, round, step }, group },

@@ -234,7 +234,8 @@ function contentText(
     .filter(([, count]) => count > 0)
     .map(([state, count]) => counted(count, `${state} alert`));
   const labels = groupName(event.group);
-  return `${counts.join(' and ') || 'a notification'}${labels && ` of ${labels}`}`;
+  const about = counts.length === 0 ? '' : ` about ${counts.join(' and ')}`;
+  return `a message${about}${labels && ` of ${labels}`}`;
 }
 
 const ABOUT_NOTIFICATION = {

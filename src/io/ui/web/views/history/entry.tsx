@@ -36,7 +36,18 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   renamed: ['calm', 'edit'],
   deleted: ['calm', 'cross'],
   silenced: ['calm', 'silences'],
+  acknowledged: ['good', 'person'],
+  'taken over': ['good', 'person'],
+  note: ['info', 'edit'],
+  reassigned: ['warn', 'right'],
+  'next step requested': ['warn', 'up'],
 };
+
+/** The kinds of events whose text is a whole sentence. The text of any other event continues its name. */
+const SENTENCES = new Set([
+  ...['ack', 'unack', 'escalate', 'noted', 'reassigned', 'rerouted', 'page', 'close', 'step'],
+  ...['silence', 'expired', 'forget', 'admin', 'link', 'revoke', 'override', 'cancel'],
+]);
 
 const REPEATS_STEP = 50;
 
@@ -71,7 +82,8 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
               <bdi>{event.otherName}</bdi> to{' '}
             </>
           )}
-          <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>{' '}
+          <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>
+          {SENTENCES.has(event.what) ? ': ' : ' '}
           <bdi class="soft">{headlineOf(event, isOver)}</bdi>
         </p>
         {event.labels && event.what !== 'intakeEvent' && (

@@ -7,6 +7,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { AlertDetails } from '../../../../../api/alert-details.ts';
 import type { SilenceAnswer } from '../../../../../api/alertmanager.ts';
 import type { ExplainedAlert } from '../../../../../api/notifications.ts';
+import { authorText } from '../../../../../lib/text/author-text.ts';
 import { unreachedText } from '../../../../../lib/text/failure-text.ts';
 import { Labels } from '../../../components/labels.tsx';
 import { useData } from '../../../core/data.ts';
@@ -144,7 +145,7 @@ function SilenceStep({ id }: { readonly id: string }) {
   if (value === null) return null;
   return (
     <Step icon="silences" kind="next" at={value.endsAt}>
-      The silence of <bdi>{value.createdBy}</bdi> ends:{' '}
+      The silence of <bdi>{authorText(value.createdBy, value.user)}</bdi> ends:{' '}
       <a href={linkTo(['silences', id])}>
         <bdi>{value.comment || 'open it'}</bdi>
       </a>
