@@ -491,6 +491,18 @@ const FIELDS: {
     },
     { requiredKeys: ['intake', 'format', 'events'] },
   ),
+  note: fc.record({
+    alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
+    before: time,
+    text,
+    author: text,
+  }),
+  reassign: fc.record({
+    alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
+    before: time,
+    to: text,
+    author: text,
+  }),
   escalate: fc.record({
     alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
     before: time,

@@ -1,7 +1,7 @@
 /** Checks that no alert stays held after its hold has gone. */
 
 import { labelValue } from '../../src/commands/labels.ts';
-import { policyOfGroup } from '../../src/projections/on-call/directory.ts';
+import { escalatesIn, policyOfGroup } from '../../src/projections/on-call/directory.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import type { State } from '../../src/projections/state.ts';
 import { get } from '../../src/projections/store/table.ts';
@@ -14,7 +14,8 @@ export function isHeldByGroups(state: State, fingerprint: string, { expiresAt }:
   const { groups = [], labels = [] } = get(state.alerts, fingerprint) ?? {};
   const escalating = groups
     .flatMap((key) => get(state.groups, key) ?? [])
-    .filter((group) => policyOfGroup(state, group) !== undefined);
+    .filter((group) => policyOfGroup(state, group) !== undefined)
+    .filter((group) => escalatesIn(get(state.alerts, fingerprint), group));
   return (
     expiresAt > 0 &&
     escalating.length > 0 &&

@@ -37,6 +37,7 @@ import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
 import { rowAt, rowsOf } from '../../src/projections/store/pages.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import type { Group, Notification, State } from '../../src/projections/state.ts';
+import { sizeOf } from '../../src/projections/on-call/work/notes.ts';
 import { entries, get, type Table } from '../../src/projections/store/table.ts';
 import { namesOf } from '../../src/projections/tables.ts';
 import { isDeferred } from '../../src/projections/tables/series.ts';
@@ -485,10 +486,24 @@ function checkDigestsAndDepartures({
  * 17. Only a firing alert has an acknowledgement. An escalation belongs to a route with a policy, has a next step, and
  * lists each integration once. Unless it is paused, it has notified an alert that is still firing and unacknowledged.
  * The group of a page by hand has only a page to its own name. Each group with a policy holds a held alert.
+ * A reassigned alert that fires is in one group of its policy. Notes belong to an alert, and `facts` has their size.
  */
 function checkEscalations(state: State): void {
+  let notesSize = 0;
+  for (const [key, { notes }] of entries(state.notes)) {
+    hold(17, notes.length > 0 && get(state.alerts, key) !== undefined, `notes of ${key} remain`);
+    notesSize += sizeOf(notes);
+  }
+  hold(17, notesSize === (state.facts.notesSize ?? 0), `the notes have the size ${notesSize}`);
+  for (const [key, { groups, reassigned, resolved }] of entries(state.alerts)) {
+    if (reassigned === undefined || resolved) continue;
+    const own = groups
+      .map((each) => get(state.groups, each))
+      .filter((each) => each?.isReassignment);
+    hold(17, own.length === 1 && own[0]?.pageTo === reassigned.to, `${key} is not with its policy`);
+  }
   for (const [key, { alerts, isReassignment, pageTo }] of entries(state.groups)) {
-    if (isReassignment === true) continue;
+    if (isReassignment) continue;
     const isOwn = alerts.every((each) => get(state.alerts, each)?.page?.to === pageTo);
     hold(17, pageTo === undefined || isOwn, `${key} pages ${pageTo} for another alert`);
   }
@@ -509,7 +524,8 @@ function checkEscalations(state: State): void {
     const { alerts, index, nextAt, pause, reached } = group.escalation;
     const hasPolicy = routeOfGroup(state, group).route.escalation !== undefined;
     // If the API removes the policy of a route during a pause, the escalation ends only at the group's next decision.
-    const mayLackPolicy = pause !== undefined && group.route >= FIRST_DEFINED_ROUTE;
+    const mayLackPolicy =
+      pause !== undefined && (group.route >= FIRST_DEFINED_ROUTE || group.isReassignment === true);
     hold(
       17,
       (hasPolicy || mayLackPolicy) && nextAt > 0,

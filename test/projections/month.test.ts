@@ -192,7 +192,7 @@ function ack(labels: Readonly<Record<string, string>>): Command {
     kind: 'ack',
     alerts: taken,
     author: 'ana',
-    comment: '',
+    comment: 'This becomes a note.',
     durationMs: null,
     before: 2 ** 40,
   };

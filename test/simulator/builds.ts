@@ -88,6 +88,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   signOut: 9,
   obstacle: 10,
   intake: 10,
+  note: 11,
+  reassign: 11,
 };
 
 /**

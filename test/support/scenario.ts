@@ -548,6 +548,11 @@ function transitionText(transition: Transition): string {
       return `acknowledged ${nameOf(transition)} by ${transition.ack.author}`;
     case 'unacknowledged':
       return `unacknowledged ${nameOf(transition)}: ${transition.cause}`;
+    case 'noted':
+      return `note on ${nameOf(transition)} by ${transition.author}`;
+    case 'reassigned':
+    case 'reassignmentEnded':
+      return `${transition.kind} ${nameOf(transition)}: ${transition.policy}`;
     case 'stepRequested':
       return `next step for ${nameOf(transition)} by ${transition.author}`;
     case 'obstacle':

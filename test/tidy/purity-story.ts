@@ -323,6 +323,8 @@ const STORY: readonly Batch[] = [
         before: 7,
       },
       { kind: 'unack', alerts: ['0'.repeat(16)] },
+      { kind: 'note', alerts: ['0'.repeat(16)], before: 1, text: 'looking', author: 'ana' },
+      { kind: 'reassign', alerts: ['0'.repeat(16)], before: 1, to: 'ops', author: 'ana' },
       { kind: 'escalate', alerts: ['0'.repeat(16)], before: 1, author: 'ana' },
       { kind: 'page', labels: ['alertname', 'TocsinPage'], to: 'ana', summary: 's', author: 'ben' },
       { kind: 'closePage', fingerprint: '0'.repeat(16) },

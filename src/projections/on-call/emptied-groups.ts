@@ -47,6 +47,7 @@ export function emptiedRowOf(tx: Transaction, group: Group): Group | null {
     owed: {},
     leaving: [],
     last: null,
+    ...(group.isReassignment && { isReassignment: true, pageTo: group.pageTo ?? '' }),
     ...(escalation?.pause && {
       escalation: { ...escalation, pause: { ...escalation.pause, hasTicked: true } },
     }),

@@ -137,6 +137,14 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     path: '/alerts/close',
     body: { alerts: [fingerprint(PAGE), LOUD], author: 'ann' },
   },
+  'POST /alerts/notes': {
+    path: '/alerts/notes',
+    body: { alerts: [LOUD], author: 'ann', text: 'looking' },
+  },
+  'POST /alerts/reassign': {
+    path: '/alerts/reassign',
+    body: { alerts: [fingerprint(PAGE)], author: 'ann', to: 'ops' },
+  },
   'POST /escalations/next': {
     path: '/escalations/next',
     body: { alerts: [fingerprint(PAGE)], author: 'ann' },

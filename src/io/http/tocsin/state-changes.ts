@@ -34,7 +34,8 @@ export function stateChanges(before: State, after: State): ChangedRows {
     ),
     notifications: changedKeys(before.notifications, after.notifications),
     pending: values.pending || hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
-    acks: changedDirectories(before.acks, after.acks).length > 0,
+    // The views that show acknowledgements show notes too.
+    acks: changedDirectories(before.acks, after.acks).length > 0 || before.notes !== after.notes,
     escalations: haveEscalationsChanged(before, after),
     overrides: changedDirectories(before.overrides, after.overrides).length > 0,
     config: before.config !== after.config,

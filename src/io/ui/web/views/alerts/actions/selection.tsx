@@ -6,6 +6,7 @@ import { pastPoint } from '../../../core/past.ts';
 import type { Row } from '../list/rows.ts';
 import { AckButtons } from './ack-buttons.tsx';
 import { CloseButton } from './close-button.tsx';
+import { NoteButtons } from './note-buttons.tsx';
 import './selection.css';
 import { silenceLink } from './silence-link.ts';
 
@@ -32,6 +33,7 @@ export function Selection({ rows, onClear }: SelectionProps) {
       >
         Silence
       </ButtonLink>
+      <NoteButtons rows={rows} />
       <CloseButton rows={rows} />
       <Button kind="quiet" onClick={onClear}>
         Clear

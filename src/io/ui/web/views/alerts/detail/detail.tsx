@@ -21,6 +21,7 @@ import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { AckButtons } from '../actions/ack-buttons.tsx';
 import { AckTerms } from '../actions/acks.tsx';
+import { NoteButtons } from '../actions/note-buttons.tsx';
 import { CloseButton } from '../actions/close-button.tsx';
 import { Annotations } from './annotations.tsx';
 import './detail.css';
@@ -89,6 +90,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
               Close page
             </Button>
           )}
+          <NoteButtons rows={[row]} />
           <SilenceButton rows={[row]} />
           <CloseButton rows={[row]} />
           {canChange && noDataSince && <ForgetButton alert={row.alert} />}
@@ -115,6 +117,12 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
                 </>
               )}
               , <AckTerms {...ack} />
+            </Fact>
+          )}
+          {details?.reassigned !== undefined && (
+            <Fact name="reassigned">
+              to <bdi>{details.reassigned.to}</bdi> by <bdi>{details.reassigned.author}</bdi>{' '}
+              <Time at={details.reassigned.at} />
             </Fact>
           )}
           {details?.escalation?.notifying !== undefined && (

@@ -1,0 +1,58 @@
+/** Notes on alerts: how long they last, and their limits. */
+
+import { expect, it } from 'vitest';
+import { NOTES_SIZE_MAX, notesOf } from '../../../src/projections/on-call/work/notes.ts';
+import type { Desk } from '../../support/scenario.ts';
+import { A, ack, deskOf, end, escalateCommand, fingerprintOf } from './desk.ts';
+
+const note = (desk: Desk, text: string, alerts = [fingerprintOf(A)]) =>
+  desk.append({ kind: 'note', alerts, text, author: 'ana', before: 2 ** 40 });
+const comment = (desk: Desk, author: string, text: string) =>
+  desk.append({ kind: 'ack', alerts: [fingerprintOf(A)], author, comment: text, durationMs: null, before: 2 ** 40 });
+const texts = (desk: Desk) => notesOf(desk.state, fingerprintOf(A)).map(({ author, text }) => `${author}: ${text}`);
+
+it('pages nobody', () => {
+  const run = (act: (desk: Desk) => Desk) => act(deskOf().push(A).at('1:00')).at('1:00:00').notified();
+  expect(run((desk) => note(desk, 'looking'))).toEqual(run((desk) => desk));
+});
+
+it('keeps the comment of an acknowledgement once, after Escalate, and also if somebody else was quicker', () => {
+  const desk = deskOf().push(A).at('1:00');
+  comment(comment(comment(desk, 'ana', 'the disk'), 'ana', 'the disk'), 'ben', 'no, the network');
+  expect(texts(desk.append(escalateCommand(A)))).toEqual(['ana: the disk', 'ben: no, the network']);
+});
+
+it('lasts across a dip, and ends with the firing', () => {
+  const after = (clock: string) => texts(end(ack(note(deskOf().push(A).at('1:00'), 'looking'), A), A).at(clock).push(A));
+  expect(after('25:00')).toEqual(['ana: looking']);
+  expect(after('35:00')).toEqual([]);
+});
+
+it('ends with the firing although its sender keeps repeating the resolution', () => {
+  const desk = note(deskOf().push(A).at('1:00'), 'looking');
+  for (let i = 0; i < 8; i++) end(desk, A).wait('5m');
+  expect(texts(desk.push(A))).toEqual([]);
+});
+
+it('can be written just after the resolution, and leaves the state with its alert', () => {
+  const desk = note(end(deskOf().push(A).at('1:00'), A).at('5:00'), 'a restart fixed it');
+  expect(texts(desk)).toEqual(['ana: a restart fixed it']);
+  expect([desk.at('2:00:00').state.notes.size, desk.state.facts.notesSize]).toEqual([0, undefined]);
+});
+
+it('keeps the newest 20 of an alert', () => {
+  const desk = deskOf().push(A);
+  for (let i = 1; i <= 25; i++) note(desk, String(i));
+  expect([texts(desk).length, texts(desk)[0]]).toEqual([20, 'ana: 6']);
+});
+
+it('drops the notes on a storm first when the budget is full', () => {
+  const storm = Array.from({ length: 300 }, (_, i) => ({ alertname: 'Storm', host: String(i) }));
+  const desk = note(deskOf().push(A), 'the oldest');
+  const pushed = storm.map((each) => ({ labels: Object.entries(each).flat(), annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' }));
+  desk.append({ kind: 'alerts', source: 'test', alerts: pushed });
+  for (let i = 0; i < 14; i++) note(desk.wait('1s'), String(i).padEnd(1_024, 'x'), storm.map(fingerprintOf));
+  expect(desk.state.facts.notesSize).toBeLessThanOrEqual(NOTES_SIZE_MAX);
+  expect(texts(desk)).toEqual(['ana: the oldest']);
+  expect(notesOf(desk.state, fingerprintOf(storm[0]!)).at(-1)?.text).toMatch(/^13x/);
+});
