@@ -128,6 +128,13 @@ export const RULES = {
   },
   /** Teams are a kind of definition. The key `team` needs no fold rule of its own, because it must name a team. */
   teams: { since: 11, setting: 'teams', usedBy: ({ config }) => config.teams !== undefined },
+  /** The guided setup marks the policies and subscriptions that it has made. An older member cannot decode the mark. */
+  setupMarks: {
+    since: 11,
+    setting: 'setup of an escalation or of a subscription',
+    usedBy: ({ config: { escalations = [], subscriptions = [] } }) =>
+      [...escalations, ...subscriptions].some(({ setup }) => setup !== undefined),
+  },
   /** A subscription with `otherwise` yields alerts to other subscriptions. An older member cannot decode it. */
   yieldingSubscriptions: {
     since: 11,

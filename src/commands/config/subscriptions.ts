@@ -8,7 +8,8 @@
  */
 
 import { LIMITS } from '../limits.ts';
-import { flag, record, text, type TypeOf } from '../schema.ts';
+import { SETUP_RUNS } from '../on-call/escalations.ts';
+import { flag, oneOf, record, text, type TypeOf } from '../schema.ts';
 
 /** Returns the receiver that views show for a subscription that has only a policy. No configuration defines it. */
 export function receiverOfSubscription(name: string): string {
@@ -26,8 +27,10 @@ export const SUBSCRIPTION_NAME_MAX = LIMITS.name - receiverOfSubscription('').le
 export const subscriptionSchema = record(
   { name: text(SUBSCRIPTION_NAME_MAX) },
   {
-    /** True for `otherwise: true`; absent otherwise. The subscription yields the alerts for which another one pages. */
+    /** True for `otherwise: true`; absent otherwise. The subscription yields the alerts for which another subscription pages. */
     isOtherwise: flag,
+    /** Present if the guided setup has made the subscription. It changes no notification. */
+    setup: oneOf(SETUP_RUNS),
   },
 );
 

@@ -19,6 +19,9 @@ const stepSchema = record({
 
 export const URGENCIES = ['high', 'low'] as const;
 
+/** The runs of the guided setup that can have made a policy or a subscription: the first run, or "Add a team". */
+export const SETUP_RUNS = ['first', 'team'] as const;
+
 export const RESUME_WITHIN_MS_DEFAULT = 30 * 60_000;
 
 export const escalationPolicySchema = record(
@@ -32,6 +35,8 @@ export const escalationPolicySchema = record(
     urgency: oneOf(['low']),
     /** How long an acknowledgement without a duration lasts. If absent, the `ack_timeout` of the file applies. */
     ackTimeoutMs: span,
+    /** Present if the guided setup has made the policy. It changes no notification. */
+    setup: oneOf(SETUP_RUNS),
   },
 );
 

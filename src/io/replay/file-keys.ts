@@ -17,7 +17,8 @@ export function optionalDuration(ms: number | null | undefined): string | undefi
 }
 
 export function policyKeys(policy: EscalationPolicy) {
-  const { ackHoldMs, ackTimeoutMs, name, resumeWithinMs, steps, urgency, ...unwritten } = policy;
+  const { ackHoldMs, ackTimeoutMs, name, resumeWithinMs, setup, steps, urgency, ...unwritten } =
+    policy;
   unwritten satisfies NoFields;
   return {
     name,
@@ -26,6 +27,7 @@ export function policyKeys(policy: EscalationPolicy) {
     ack_hold: optionalDuration(ackHoldMs),
     ack_timeout: optionalDuration(ackTimeoutMs),
     urgency,
+    setup,
   };
 }
 

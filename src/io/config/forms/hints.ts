@@ -269,6 +269,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         help: 'If the alert still fires after this time, it pages again. If this field is empty, the ack_timeout of the file applies. If the file has none, an acknowledgement lasts until the alert resolves.',
         placeholder: 'e.g. 4h',
       },
+      setup: null,
       resume_within: {
         title: 'Resume within',
         help: 'If the alerts resolve and fire again within this time, the escalation continues where it was.',
@@ -288,6 +289,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
         title: 'Notify this receiver',
         help: "For example, the team's chat. Choose a policy, a receiver, or both.",
       },
+      setup: null,
       otherwise: {
         title: 'Only if no other subscription pages for the alert',
         help: 'This makes the subscription a catch-all. It leaves an alert to a subscription that has no time intervals, and whose policy is at least as urgent and names a person or a schedule.',

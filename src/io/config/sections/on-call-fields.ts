@@ -2,7 +2,12 @@
 
 import type { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
-import { NAMES_PER_STEP_MAX, STEPS_MAX, URGENCIES } from '../../../commands/on-call/escalations.ts';
+import {
+  NAMES_PER_STEP_MAX,
+  SETUP_RUNS,
+  STEPS_MAX,
+  URGENCIES,
+} from '../../../commands/on-call/escalations.ts';
 import {
   PEOPLE_ON_CALL_MAX,
   PEOPLE_PER_SHIFT_MAX,
@@ -71,6 +76,9 @@ function choice<Value extends string>(noun: string, choices: readonly Value[]): 
     { ...TEXT, enum: choices },
   );
 }
+
+/** The key `setup`, with which the guided setup marks the policies and subscriptions that it has made. */
+export const setupField = maybe(choice('a run of the guided setup', SETUP_RUNS));
 
 /** The key `urgency` of a policy, and of a person's integration. */
 export const urgencyField = maybe(choice('an urgency', URGENCIES));
@@ -168,6 +176,7 @@ export function scheduleFields(localZone?: string) {
 export const escalationFields = fields({
   name: anyName,
   team: teamKey,
+  setup: setupField,
   urgency: urgencyField,
   ack_hold: maybe(periodOrZero('write for example 1h, or 0s to hold no alerts')),
   ack_timeout: maybe(period),

@@ -112,6 +112,7 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
       ack_timeout: ackTimeoutMs,
       name,
       resume_within: resumeWithinMs,
+      setup,
       team: _team,
       urgency,
       ...unread
@@ -125,6 +126,7 @@ export function readEscalations(reader: Reader, names: Names): readonly Escalati
         ...(ackHoldMs > 0 && { ackHoldMs }),
         ...(urgency === 'low' && { urgency }),
         ...(ackTimeoutMs !== undefined && { ackTimeoutMs }),
+        ...(setup !== undefined && { setup }),
       },
     ];
   });

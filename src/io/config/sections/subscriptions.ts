@@ -8,11 +8,12 @@ import {
   SUBSCRIPTION_NAME_MAX,
   type Subscription,
 } from '../../../commands/config/subscriptions.ts';
-import { fields, flag, name } from '../../schema/fields.ts';
+import { fields, flag, maybe, name } from '../../schema/fields.ts';
 import type { Path } from '../../schema/tree.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
+import { setupField } from './on-call-fields.ts';
 import { checkRouteSettings, settingFields, writtenRouteOf } from './routes.ts';
 import { teamKey } from './teams.ts';
 
@@ -22,7 +23,8 @@ export function subscriptionFields(labels: LabelFields) {
     team: teamKey,
     matchers: labels.matchers,
     ...settingFields(labels),
-    otherwise: flag.optional(),
+    otherwise: maybe(flag),
+    setup: setupField,
   });
 }
 
@@ -55,7 +57,11 @@ export function readSubscriptions(reader: Reader, names: Names): readonly Writte
       const hint = 'name a policy under escalation, a receiver under receiver, or both';
       reader.problem([...path, 'escalation'], 'the subscription notifies nobody', hint);
     }
-    const model = { name: given.name, ...(given.otherwise === true && { isOtherwise: true }) };
+    const model = {
+      name: given.name,
+      ...(given.otherwise === true && { isOtherwise: true }),
+      ...(given.setup !== undefined && { setup: given.setup }),
+    };
     return [{ ...model, route: writtenRouteOf(given, []), path }];
   });
 }

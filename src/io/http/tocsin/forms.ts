@@ -28,7 +28,10 @@ type NewPolicyKey = Exclude<
 
 /** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
 const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> = {
-  escalations: { ack_timeout: 'policyAckTimeouts' } satisfies Record<NewPolicyKey, Rule>,
+  escalations: { ack_timeout: 'policyAckTimeouts', setup: 'setupMarks' } satisfies Record<
+    NewPolicyKey,
+    Rule
+  >,
   subscriptions: { otherwise: 'yieldingSubscriptions' },
   schedules: { announce: 'shiftAnnouncements' },
   people: { bundle: 'bundles', login: 'logins', urgency: 'urgency' },

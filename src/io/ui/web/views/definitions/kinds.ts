@@ -18,10 +18,20 @@ export function editLink(
   return linkTo([viewOfTab(kind)], { edit: kind, ...query });
 }
 
+/** Returns the parameters of the present address that say which team or schedule the guided setup is about. */
+export function setupTarget(): Readonly<Record<string, string>> {
+  const pairs = [...route.peek().query].filter(([key]) => key === 'team' || key === 'schedule');
+  return Object.fromEntries(pairs);
+}
+
+export function setupLink(step: string): string {
+  return linkTo(['setup', step], setupTarget());
+}
+
 /** Returns where the editor leads when it is closed: to the definition, or back to the guided setup if it came from there. */
 export function linkAfterEditing(kind: DefinitionKind, name: string | undefined): string {
   const { query } = route.peek();
-  if (query.get('back') === 'steps') return linkTo(['setup', query.get('step') ?? '']);
+  if (query.get('back') === 'steps') return setupLink(query.get('step') ?? '');
   // A new person is marked in the list, where the next person can be added. An edit leads back to the person's page.
   if (kind === 'people' && name !== undefined && !query.has('name'))
     return linkTo([viewOfTab(kind)], { show: kind, mark: name });

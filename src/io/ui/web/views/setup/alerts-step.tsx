@@ -1,5 +1,6 @@
 /** The fourth step: which alerts page, and where they come from. */
 
+import { editLink } from '../definitions/kinds.ts';
 import { route, setQuery } from '../../core/router.ts';
 import { useKeysOnce } from '../definitions/intakes/new-keys.ts';
 import { isPaging, type Cluster } from './cluster.ts';
@@ -9,19 +10,12 @@ import { Onward, stepLink } from './parts.tsx';
 import { SOURCES } from './sources.tsx';
 
 export function AlertsStep({ cluster }: { readonly cluster: Cluster }) {
-  const { policy, progress } = cluster;
+  const { progress } = cluster;
   useKeysOnce();
   const source = SOURCES.find(({ name }) => name === route.value.query.get('source')) ?? SOURCES[0];
   return (
     <>
-      {policy === undefined ? (
-        <Note tone="warn">
-          No alert can page yet. <a href={stepLink('team')}>Save a rotation</a> first, even if it
-          has only you.
-        </Note>
-      ) : (
-        <Paging cluster={cluster} policy={policy} />
-      )}
+      <PagingOnceRotating cluster={cluster} />
       <section class="flow source" aria-labelledby="source">
         <h3 id="source">Connect a source</h3>
         <div class="choice wraps" role="group" aria-label="Source">
@@ -40,5 +34,35 @@ export function AlertsStep({ cluster }: { readonly cluster: Cluster }) {
       </section>
       <Onward to="done" isDone={isPaging(cluster)} />
     </>
+  );
+}
+
+/** The step for a further team. Its sources are connected already, or send to an intake of that team. */
+export function TeamAlertsStep({ cluster }: { readonly cluster: Cluster }) {
+  const { policy, team } = cluster;
+  return (
+    <>
+      <PagingOnceRotating cluster={cluster} />
+      {policy !== undefined && (
+        <p class="soft">
+          A tool such as Zabbix or Grafana needs no label:{' '}
+          <a href={editLink('intakes', { team: team?.name ?? '' })} target="_blank" rel="opener">
+            give it an intake of this team
+          </a>
+          .
+        </p>
+      )}
+      <Onward to="catch-all" isDone={isPaging(cluster)} />
+    </>
+  );
+}
+
+function PagingOnceRotating({ cluster }: { readonly cluster: Cluster }) {
+  if (cluster.policy !== undefined) return <Paging cluster={cluster} policy={cluster.policy} />;
+  return (
+    <Note tone="warn">
+      No alert can page yet. <a href={stepLink('team')}>Save a rotation</a> first, even if it has
+      only {cluster.run === 'first' ? 'you' : 'one person'}.
+    </Note>
   );
 }

@@ -2,9 +2,17 @@
 
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { Cluster } from './cluster.ts';
-import { unusedName } from './names.ts';
+import { selectorFor } from './selector.ts';
+import { nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
 import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
-import { exclusionsOf, exclusionsOfWarnings, matchersOf, stepsOf, type Item } from './own.ts';
+import {
+  exclusionsOf,
+  exclusionsOfWarnings,
+  matchersOf,
+  selectorOf,
+  stepsOf,
+  type Item,
+} from './own.ts';
 
 export interface Choice {
   readonly title: string;
@@ -97,8 +105,9 @@ export function pagingText(cluster: Cluster): string {
   if (choice === undefined)
     return `Alerts with ${matchersOf(subscription).join(', ')} go to the policy ${policy?.name}.`;
   const [exclusions = []] = storedExclusions(cluster);
-  if (exclusions.length === 0) return choice.outcome;
-  return `${choice.outcome} Only alerts with ${exclusions.join(', ')} page.`;
+  const conditions = [...selectorOf(subscription), ...exclusions];
+  if (conditions.length === 0) return choice.outcome;
+  return `${choice.outcome} Only alerts with ${conditions.join(', ')} page.`;
 }
 
 /** Saves the subscriptions of a choice, and returns the server's warnings. */
@@ -107,44 +116,47 @@ export async function saveChoice(
   policy: DefinitionItem,
   cluster: Cluster,
 ): Promise<readonly string[]> {
-  const { quietSubscription: quiet, subscription, subscriptions } = cluster;
-  const name = subscription?.name ?? unusedName(policy.name, subscriptions);
-  const definition = { ...subscription?.definition, matchers, escalation: policy.name };
-  const saved = await cluster.write('subscriptions', name, definition, subscription ?? null);
-  const gaps = gapSubscription(cluster);
+  const { gapSubscription: gaps, quietSubscription: quiet, subscription, subscriptions } = cluster;
+  const write = (over: DefinitionItem | undefined, wanted: string, keys: object) => {
+    const definition = {
+      ...(over?.definition ?? ownerKeys(cluster)),
+      ...keys,
+      ...setupMark(cluster),
+    };
+    const name = over?.name ?? unusedName(wanted, subscriptions);
+    return cluster.write('subscriptions', name, definition, over ?? null);
+  };
+  const saved = await write(subscription, policy.name, { matchers, escalation: policy.name });
   if (warnings === undefined) {
     for (const each of [quiet, gaps])
       if (each !== undefined) await cluster.write('subscriptions', each.name, null, each);
-    return saved?.warnings ?? [];
+    return saved.warnings ?? [];
   }
   const escalation = (cluster.quietPolicy ?? (await addQuietPolicy(policy, cluster))).name;
-  const quietName = quiet?.name ?? unusedName(QUIET_NAME, subscriptions);
-  const keys = { ...quiet?.definition, matchers: warnings, escalation };
-  await cluster.write('subscriptions', quietName, keys, quiet ?? null);
+  // If the paging subscription is a catch-all, a new subscription for warnings must leave other teams' alerts too.
+  const otherwise = subscription?.definition['otherwise'] === true && { otherwise: true };
+  const keys = { matchers: warnings, escalation, ...(quiet === undefined && otherwise) };
+  await write(quiet, nameInRun(cluster, QUIET_NAME), keys);
   // An alert must match all matchers of a subscription, so the subscription for warnings cannot take this alert too.
   if (gaps === undefined) {
-    const gapsName = unusedName(GAPS_NAME, subscriptions);
-    await cluster.write('subscriptions', gapsName, { matchers: GAPS, escalation }, null);
+    const ofGaps = { matchers: gapMatchers(policy, cluster), escalation, ...otherwise };
+    await write(undefined, nameInRun(cluster, GAPS_NAME), ofGaps);
   }
-  return saved?.warnings ?? [];
+  return saved.warnings ?? [];
 }
 
-/** Returns the subscription that sends the alerts about gaps to the policy for warnings. */
-function gapSubscription({ quietPolicy, subscriptions }: Cluster): DefinitionItem | undefined {
-  return subscriptions.find(
-    (each) =>
-      each.owner === 'api' &&
-      quietPolicy !== undefined &&
-      each.definition['escalation'] === quietPolicy.name &&
-      exclusionsOf(each, GAPS) !== null,
-  );
+/** The alert about a gap has no label of a team, so a further team selects it by the names of its schedules. */
+function gapMatchers(policy: DefinitionItem, { run }: Cluster): readonly string[] {
+  const values = stepsOf(policy).flatMap(({ notify = [] }) => notify);
+  return run === 'first' ? GAPS : [...GAPS, selectorFor('schedule', values)];
 }
 
 /** Returns a policy for warnings that is not saved yet. It notifies the first step of `policy`. */
-export function newQuietPolicy(policy: DefinitionItem, { policies }: Cluster): Item {
+export function newQuietPolicy(policy: DefinitionItem, cluster: Cluster): Item {
   const steps = [{ notify: stepsOf(policy)[0]?.notify, wait: '4h' }];
-  const name = unusedName(QUIET_NAME, policies);
-  return { name, owner: 'api', version: 0, definition: { urgency: 'low', steps } };
+  const name = unusedName(nameInRun(cluster, QUIET_NAME), cluster.policies);
+  const definition = { urgency: 'low', steps, ...ownerKeys(cluster), ...setupMark(cluster) };
+  return { name, owner: 'api', version: 0, definition };
 }
 
 export function addQuietPolicy(policy: DefinitionItem, cluster: Cluster): Promise<DefinitionItem> {

@@ -4,16 +4,23 @@ import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { SetupProgress } from '../../../../api/forms.ts';
 import type { OnCallNow } from '../../../../api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
+import { missingScopeMessage } from '../../core/access.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { writeItem } from '../definitions/editor/requests.ts';
 import { notifiedBy } from '../definitions/intakes/words.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { named } from './names.ts';
-import { ownDefinitions, type Own } from './own.ts';
+import { ownDefinitions, type Own, type Target } from './own.ts';
 
 type Items = readonly DefinitionItem[];
 
 export interface Cluster extends Own<DefinitionItem> {
+  readonly target: Target;
+  /** The team that the address names, or else the team that owns the policy. */
+  readonly team: DefinitionItem | undefined;
+  readonly teams: Items;
+  /** Whether the user can change people and teams. A team's lead may open the step Team without that scope. */
+  readonly isAdmin: boolean;
   readonly progress: SetupProgress;
   /** The people, in the order of their last change. */
   readonly people: Items;
@@ -33,7 +40,7 @@ export interface Cluster extends Own<DefinitionItem> {
 }
 
 /** `cluster` is null until everything has been read. */
-export function useCluster(): { cluster: Cluster | null; problem: string | null } {
+export function useCluster(target: Target): { cluster: Cluster | null; problem: string | null } {
   const useItems = (kind: string) => useData<Items>(`tocsin/v1/definitions/${kind}`, ['config']);
   const parts = [
     useData<SetupProgress>('tocsin/v1/setup', ['config', 'acks', 'alerts']),
@@ -44,6 +51,7 @@ export function useCluster(): { cluster: Cluster | null; problem: string | null 
     useItems('schedules'),
     useItems('escalations'),
     useItems('subscriptions'),
+    useItems('teams'),
   ] as const;
   // The first reading causes no event, and neither does a hand-over or a request that an intake refuses.
   usePolling(parts[0].refresh);
@@ -51,7 +59,9 @@ export function useCluster(): { cluster: Cluster | null; problem: string | null 
   usePolling(parts[2].refresh);
   const problem = parts.find((each) => each.problem !== null)?.problem ?? null;
   const [{ value: progress }, { value: onCall }, { value: intakes }, ...lists] = parts;
-  const [unsorted, receivers, schedules, policies, subscriptions] = lists.map(({ value }) => value);
+  const [unsorted, receivers, schedules, policies, subscriptions, teams] = lists.map(
+    ({ value }) => value,
+  );
   if (
     !progress ||
     !onCall ||
@@ -60,13 +70,19 @@ export function useCluster(): { cluster: Cluster | null; problem: string | null 
     !receivers ||
     !schedules ||
     !policies ||
-    !subscriptions
+    !subscriptions ||
+    !teams
   )
     return { cluster: null, problem };
   const people = unsorted.toSorted((a, b) => a.version - b.version);
+  const own = ownDefinitions({ policies, schedules, subscriptions }, target);
   return {
     problem,
     cluster: {
+      target,
+      team: named(teams, target.team ?? own.policy?.team),
+      teams,
+      isAdmin: missingScopeMessage('admin') === null,
       progress,
       people,
       receivers,
@@ -76,7 +92,7 @@ export function useCluster(): { cluster: Cluster | null; problem: string | null 
       intakes,
       me: named(people, knownAuthor()) ?? people[0],
       onCall,
-      ...ownDefinitions({ policies, schedules, subscriptions }),
+      ...own,
       refresh: () => parts.forEach(({ refresh }) => refresh()),
       write: writeItem,
     },

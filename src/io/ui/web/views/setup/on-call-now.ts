@@ -1,31 +1,36 @@
-/** Asks the server who is on call, so that overrides count. */
+/** Asks the server who would be on call with some turns, so that overrides count. */
 
 import type { ListedShift } from '../../../../api/schedules.ts';
 import { request } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
 import type { Cluster } from './cluster.ts';
-import { scheduleOf, secondaryTurns, type Turns } from './rotation.ts';
+import { scheduleOf, secondaryTurns, shiftMs, type Turns } from './rotation.ts';
+
+/** The fewest and the most turns for which shifts are asked. Between these limits, everybody's turn is shown. */
+const [TURNS_MIN, TURNS_MAX] = [4, 12];
 
 /**
- * Returns the running shifts that the primary and the secondary schedule would have with these turns. A team of one has
- * only the first. Returns null until the server has answered.
+ * Returns the coming shifts that the primary and the secondary schedule would have with these turns, each from the
+ * running shift on. A team of one has only the first list. Returns null until the server has answered.
  */
-export function useRunningShifts(
+export function useComingShifts(
   turns: Turns,
   names: readonly string[],
   { onCall }: Cluster,
-): readonly (ListedShift | undefined)[] | null {
+): readonly (readonly ListedShift[])[] | null {
   const drafts = [turns, secondaryTurns(turns)]
     .slice(0, turns.people.length)
     .map((each, i) => ({ ...scheduleOf(each), name: names[i] }));
   const key = drafts.length === 0 ? null : JSON.stringify([drafts, onCall]);
-  const { isBusy, value } = useAnswer(key, 0, (signal) =>
-    Promise.all(
-      drafts.map(async (schedule) => {
-        const options = { body: { schedule }, signal };
-        return (await request<ListedShift[]>('POST', 'tocsin/v1/schedule-preview', options))[0];
+  const count = Math.min(TURNS_MAX, Math.max(TURNS_MIN, turns.people.length));
+  const { isBusy, value } = useAnswer(key, 0, (signal) => {
+    const to = new Date(Date.now() + count * shiftMs(turns.shift)).toISOString();
+    return Promise.all(
+      drafts.map((schedule) => {
+        const options = { body: { schedule, to }, signal };
+        return request<ListedShift[]>('POST', 'tocsin/v1/schedule-preview', options);
       }),
-    ),
-  );
+    );
+  });
   return isBusy ? null : value;
 }

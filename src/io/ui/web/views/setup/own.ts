@@ -1,9 +1,11 @@
 /**
- * Finds the setup's own policy and subscriptions among the definitions of the cluster. It goes by their content, because
- * users rename them, and add others beside them.
+ * Finds the policies and subscriptions that one run of the setup is about: the first run, or the run for one team.
+ *
+ * The setup marks what it makes with the key `setup`, because users rename definitions, and add others beside them.
+ * Release 0.4.0 made no marks, so its definitions are recognized by the matchers of their subscriptions.
  */
 
-import { EARLIER, URGENT, WARNINGS } from './matchers.ts';
+import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
 import { POLICY_NAME } from './rotation.ts';
 
 /** The parts of a stored definition that the search needs. */
@@ -20,7 +22,16 @@ interface Definitions<T extends Item> {
   readonly subscriptions: readonly T[];
 }
 
+/** Says which run of the setup the address asks for. Without a team and a schedule, it is the first run. */
+export interface Target {
+  readonly team?: string | undefined;
+  /** A schedule, which stands for the policy that pages it. */
+  readonly schedule?: string | undefined;
+}
+
 export interface Own<T> {
+  /** The value of the key `setup` for what this run makes. The subscriptions of a `team` take only that team's alerts. */
+  readonly run: 'first' | 'team';
   /** The policy that the setup is about. Undefined if the setup has yet to make it. */
   readonly policy: T | undefined;
   /** Whether the setup made `policy`, or the user turned on paging for it. The setup changes no other policy. */
@@ -31,14 +42,13 @@ export interface Own<T> {
   readonly quietSubscription: T | undefined;
   /** The policy of low urgency for these warnings. It stays when its subscription is deleted. */
   readonly quietPolicy: T | undefined;
+  /** The subscription that sends the alerts about gaps in schedules to `quietPolicy`. */
+  readonly gapSubscription: T | undefined;
 }
-
-/** The `ack_hold` that the setup gives to a new policy. */
-export const ACK_HOLD = '1h';
 
 const URGENT_MATCHERS: ReadonlySet<string> = new Set([...URGENT, ...EARLIER.critical]);
 
-interface Step {
+export interface Step {
   readonly notify?: readonly string[];
   readonly wait?: string;
 }
@@ -59,16 +69,28 @@ export function spelled(matcher: string): string {
   return `${name}${operator}${value.startsWith('"') ? value : `"${value}"`}`;
 }
 
+/** Whether a matcher asks for a label other than the severity, such as `team="db"`. */
+function isSelecting(matcher: string): boolean {
+  return /^(?!severity=)(?:"[^"]*"|[^=!]+)=/.test(matcher);
+}
+
+/** Returns the matchers by which a subscription of "Add a team" selects the team's alerts. Empty for any other subscription. */
+export function selectorOf(subscription: Item | undefined): readonly string[] {
+  const isOfTeam = subscription?.definition['setup'] === 'team';
+  return isOfTeam ? matchersOf(subscription).filter(isSelecting) : [];
+}
+
 /**
  * Returns the matchers, such as `env!="staging"`, by which a subscription takes fewer alerts than `base`. Returns null
- * if the subscription differs from `base` in another way.
+ * if the subscription differs from `base` in another way than by these matchers and by a team's selector.
  */
 export function exclusionsOf(
   subscription: Item | undefined,
   base: readonly string[],
 ): readonly string[] | null {
   const matchers = matchersOf(subscription);
-  const others = matchers.filter((each) => !base.includes(each));
+  const expected = [...base, ...selectorOf(subscription)];
+  const others = matchers.filter((each) => !expected.includes(each));
   const isNarrowed = others.every((each) => /^(?:"[^"]*"|[^=!]+)![=~]/.test(each));
   return isNarrowed && base.every((each) => matchers.includes(each)) ? others : null;
 }
@@ -92,16 +114,20 @@ export function exclusionsOfWarnings(subscription: Item | undefined): readonly s
 }
 
 /** Whether a subscription asks for a label other than the severity, such as `team="db"`. */
-function isForSomeAlerts(subscription: Item): boolean {
-  return matchersOf(subscription).some((each) => /^(?!severity=)[^=!]+=/.test(each));
+export function isForSomeAlerts(subscription: Item): boolean {
+  return matchersOf(subscription).some(isSelecting);
 }
 
-/** Whether a policy has the name and the hold that the setup gives to a new policy. */
-function isAsCreated({ definition, name }: Item): boolean {
-  return name.replace(/-\d+$/, '') === POLICY_NAME && definition['ack_hold'] === ACK_HOLD;
+export function isQuietPolicy({ definition }: Item): boolean {
+  return definition['urgency'] === 'low';
 }
 
-export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
+/** Whether the first steps of two policies notify the same schedules and people. */
+export function startsAlike(a: Item | undefined, b: Item | undefined): boolean {
+  return JSON.stringify(stepsOf(a)[0]?.notify) === JSON.stringify(stepsOf(b)[0]?.notify);
+}
+
+export function ownDefinitions<T extends Item>(all: Definitions<T>, target: Target = {}): Own<T> {
   const byPolicy = new Map<unknown, T[]>();
   for (const each of all.subscriptions) {
     const name = each.definition['escalation'];
@@ -110,40 +136,59 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>): Own<T> {
   const leadingTo = (policy: T | undefined): readonly T[] =>
     (policy && byPolicy.get(policy.name)) ?? [];
   const schedules = new Set(all.schedules.map(({ name }) => name));
-  const isOfSetup = (each: T): boolean => isAsCreated(each) || leadingTo(each).some(isOfChoice);
+  const isMarked = (each: T): boolean => each.definition['setup'] !== undefined;
+  const isOfSetup = (each: T): boolean => isMarked(each) || leadingTo(each).some(isOfChoice);
+  const runOf = (each: T): Own<T>['run'] => {
+    const { setup, team } = each.definition;
+    if (setup === 'first' || setup === 'team') return setup;
+    const selects = leadingTo(each).map(isForSomeAlerts);
+    return selects.every(Boolean) && (selects.length > 0 || team !== undefined) ? 'team' : 'first';
+  };
+  const isAsked = (each: T): boolean => {
+    if (target.schedule !== undefined)
+      return stepsOf(each).some(({ notify }) => notify?.includes(target.schedule ?? ''));
+    return target.team === undefined
+      ? runOf(each) === 'first'
+      : each.definition['team'] === target.team;
+  };
   const policy = best(all.policies, (each) => {
-    const isOfOtherTeam =
-      !isOfSetup(each) && leadingTo(each).length > 0 && leadingTo(each).every(isForSomeAlerts);
-    if (each.definition['urgency'] === 'low' || isOfOtherTeam) return -1;
+    if (isQuietPolicy(each) || !isAsked(each)) return -1;
     const points =
-      10 * Number(isOfSetup(each)) +
+      20 * Number(isMarked(each)) +
+      14 * Number(leadingTo(each).some(isOfChoice)) +
       4 * Number(schedules.has(stepsOf(each)[0]?.notify?.[0] ?? '')) +
-      4 * Number(leadingTo(each).some(isOfChoice)) +
-      3 * Number(each.name === POLICY_NAME) +
-      2 * Number(each.definition['ack_hold'] === ACK_HOLD);
+      3 * Number(each.name === POLICY_NAME);
     // A policy without any of these signs, and with subscriptions of its own, was made for other alerts.
-    return points - Number(leadingTo(each).length > 0 && !leadingTo(each).some(isOfChoice));
+    const isForOthers =
+      (target.team ?? target.schedule) === undefined && leadingTo(each).length > 0;
+    return points - Number(isForOthers);
   });
   const subscription = best(
     leadingTo(policy),
     (each) =>
+      8 * Number(isMarked(each)) +
       4 * Number(isOfChoice(each)) +
       2 * Number(each.name === policy?.name || each.name === POLICY_NAME) +
       Number(matchersOf(each).some((matcher) => URGENT_MATCHERS.has(matcher))),
   );
+  const leadingFromApi = (each: T | undefined): readonly T[] =>
+    leadingTo(each).filter(({ owner }) => owner === 'api');
   const quietOf = (each: T | undefined): T | undefined =>
-    leadingTo(each).find((one) => one.owner === 'api' && exclusionsOfWarnings(one) !== null);
-  const firstOf = (each: T | undefined): string => JSON.stringify(stepsOf(each)[0]?.notify);
-  const quietPolicy = best(all.policies, (each) =>
-    each.definition['urgency'] === 'low' && firstOf(each) === firstOf(policy)
-      ? Number(quietOf(each) !== undefined)
-      : -1,
-  );
+    leadingFromApi(each).find((one) => exclusionsOfWarnings(one) !== null);
+  const quietPolicy = best(all.policies, (each) => {
+    const isMadeWithPolicy =
+      isMarked(each) &&
+      ['setup', 'team'].every((key) => each.definition[key] === policy?.definition[key]);
+    if (!isQuietPolicy(each) || !(isMadeWithPolicy || startsAlike(each, policy))) return -1;
+    return 2 * Number(quietOf(each) !== undefined) + Number(isMadeWithPolicy);
+  });
   return {
+    run: policy === undefined ? (target.team === undefined ? 'first' : 'team') : runOf(policy),
     policy,
     isSetupPolicy: policy !== undefined && isOfSetup(policy),
     subscription,
     quietPolicy,
     quietSubscription: quietOf(quietPolicy),
+    gapSubscription: leadingFromApi(quietPolicy).find((each) => exclusionsOf(each, GAPS) !== null),
   };
 }

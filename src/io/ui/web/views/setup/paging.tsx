@@ -6,6 +6,7 @@ import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
+import { capitalized } from '../../core/plain-text.ts';
 import {
   CHOICES,
   matcherLists,
@@ -18,6 +19,7 @@ import {
 import type { Cluster } from './cluster.ts';
 import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
 import { matchersOf } from './own.ts';
+import { useSelector } from './selector-fields.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, useAction } from './parts.tsx';
 
@@ -40,7 +42,15 @@ export function Paging({
   const isEditable = subscription === undefined || (subscription.owner === 'api' && !!stored);
   const { isBusy, problem, run } = useAction();
   const routing = useRouting();
-  const bases = isEditable ? matcherLists(choice) : [matchersOf(subscription)];
+  const selector = useSelector(cluster);
+  const bases = isEditable
+    ? matcherLists(choice).map((list) => [...selector.matchers, ...list])
+    : [matchersOf(subscription)];
+  // Without a subscription for its warnings, a further team would leave them to the first team.
+  const offered = new Set([
+    ...(cluster.run === 'team' ? [CHOICES[0]] : CHOICES),
+    stored ?? CHOICES[0],
+  ]);
   const { drops, problem: dropsProblem } = useDrops(bases, routing);
   const dropped = [...new Set(drops?.exclusions.flat())];
   const kept = storedExclusions(cluster);
@@ -59,7 +69,9 @@ export function Paging({
   const save = async (): Promise<void> => {
     setWarnings(await saveChoice(lists, policy, cluster).finally(cluster.refresh));
   };
-  const isSaved = subscription !== undefined && (!isEditable || (choice === stored && isSame));
+  const isSaved =
+    subscription !== undefined &&
+    (!isEditable || (choice === stored && isSame && selector.isSaved));
   return (
     <fieldset class="flow">
       <legend>
@@ -70,9 +82,11 @@ export function Paging({
           They will page the policy <bdi>{policy.name}</bdi>.
         </p>
       )}
-      {isEditable && (
+      {isEditable && selector.fields}
+      {isEditable && offered.size === 1 && <p>{choice.text}</p>}
+      {isEditable && offered.size > 1 && (
         <div class="options">
-          {[...new Set([...CHOICES, stored ?? CHOICES[0]])].map((each) => (
+          {[...offered].map((each) => (
             <label key={each.title}>
               <input
                 type="radio"
@@ -129,14 +143,15 @@ export function Paging({
           .
         </Note>
       ))}
-      {subscription === undefined && routing !== null && !cluster.progress.isDemo && (
-        <AlreadyNotified routing={routing} />
-      )}
-      {!isSaved && drops !== null && <FiringNow matchers={lists[0] ?? []} />}
+      {subscription === undefined &&
+        routing !== null &&
+        cluster.run === 'first' &&
+        !cluster.progress.isDemo && <AlreadyNotified routing={routing} />}
+      {!isSaved && drops !== null && selector.isComplete && <FiringNow matchers={lists[0] ?? []} />}
       <Problem message={problem ?? dropsProblem} />
       {warnings.map((text) => (
         <Note key={text} tone="warn">
-          {text}
+          {capitalized(text.replace(/^\w+: /, ''))}
         </Note>
       ))}
       {isSaved ? (
@@ -150,7 +165,11 @@ export function Paging({
         </Sign>
       ) : (
         <div>
-          <Button kind="primary" disabled={isBusy || drops === null} onClick={() => run(save)}>
+          <Button
+            kind="primary"
+            disabled={isBusy || drops === null || !selector.isComplete}
+            onClick={() => run(save)}
+          >
             {subscription === undefined ? 'Turn on paging' : 'Save this choice'}
           </Button>
         </div>

@@ -5,14 +5,12 @@ import { useId, useState } from 'preact/hooks';
 import type { DefinitionKind } from '../../../../api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { messageOf } from '../../core/data.ts';
-import { linkTo } from '../../core/router.ts';
-import { editLink } from '../definitions/kinds.ts';
+import { editLink, setupLink, setupTarget } from '../definitions/kinds.ts';
 
-export type StepName = 'phone' | 'test' | 'team' | 'alerts' | 'done';
+export type StepName = 'phone' | 'test' | 'name' | 'team' | 'alerts' | 'catch-all' | 'done';
 
-export function stepLink(step: StepName): string {
-  return linkTo(['setup', step]);
-}
+/** Returns the link to a step for the team or the schedule that the present address names. */
+export const stepLink: (step: StepName) => string = setupLink;
 
 /** Returns the link to the full form of a definition, which leads back to `step`. */
 export function formLink(
@@ -20,7 +18,7 @@ export function formLink(
   step: StepName,
   query: Readonly<Record<string, string>> = {},
 ): string {
-  return editLink(kind, { ...query, back: 'steps', step });
+  return editLink(kind, { ...query, ...setupTarget(), back: 'steps', step });
 }
 
 interface OnwardProps {

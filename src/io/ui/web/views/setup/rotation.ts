@@ -1,6 +1,6 @@
 /**
  * Converts between the few fields of the setup's rotation and the definitions that they stand for: a primary schedule,
- * a secondary schedule in which the next person is on call, and a policy that pages one after the other.
+ * and a secondary schedule in which the next person is on call.
  *
  * A *wall time* is a time on the clock of the schedule's zone, held as the epoch milliseconds of the same time in UTC.
  */
@@ -84,9 +84,4 @@ export function secondaryTurns(turns: Turns): Turns {
 export function scheduleOf({ location, people, shift, start }: Turns): Definition {
   const rotation = { people, start: new Date(start).toISOString().slice(0, 16), shift };
   return { location, rotations: [rotation] };
-}
-
-/** Returns a policy that pages the schedules in turn, and waits `wait` after each. */
-export function policyOf(schedules: readonly string[], wait: string): Definition {
-  return { steps: schedules.map((name) => ({ notify: [name], wait })) };
 }

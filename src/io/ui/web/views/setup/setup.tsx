@@ -1,4 +1,9 @@
-/** The guided setup, from a new node to a rotation that gets paged. Its route is `#/setup/STEP`. */
+/**
+ * The guided setup, from a new node to a rotation that gets paged. Its route is `#/setup/STEP`.
+ *
+ * "Add a team" begins at `#/setup/name`, and its further steps have the parameter `team`. With the parameter `schedule`,
+ * the setup has only the step Team, for the policy that pages that schedule.
+ */
 
 import type { ComponentType } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -8,7 +13,11 @@ import { NotLoaded, Problem } from '../../components/notices.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, type Route } from '../../core/router.ts';
-import { AlertsStep } from './alerts-step.tsx';
+import { setupTarget } from '../definitions/kinds.ts';
+import { AlertsStep, TeamAlertsStep } from './alerts-step.tsx';
+import { CatchAllStep, isCatchAllDone } from './new-team/catch-all-step.tsx';
+import { NameStep } from './new-team/name-step.tsx';
+import type { Target } from './own.ts';
 import { isPaging, isTestCurrent, useCluster, type Cluster } from './cluster.ts';
 import { Note } from '../../components/signs.tsx';
 import { stepLink, type StepName } from './parts.tsx';
@@ -17,8 +26,6 @@ import './setup.css';
 import { Summary } from './summary.tsx';
 import { TeamStep } from './team-step.tsx';
 import { TestStep } from './test-step.tsx';
-
-const TITLE = 'Set up paging';
 
 interface Step {
   readonly name: StepName;
@@ -60,62 +67,144 @@ const STEPS: readonly Step[] = [
   },
 ];
 
+const TURNS: Step = {
+  name: 'team',
+  label: 'Turns',
+  title: 'Who takes turns',
+  isDone: ({ policy }) => policy !== undefined,
+  Body: TeamStep,
+};
+
+const STEPS_OF_TEAM: readonly Step[] = [
+  {
+    name: 'name',
+    label: 'Name',
+    title: 'Name the team',
+    isDone: ({ target }) => target.team !== undefined,
+    Body: NameStep,
+  },
+  TURNS,
+  {
+    name: 'alerts',
+    label: 'Alerts',
+    title: "Choose the team's alerts",
+    isDone: isPaging,
+    Body: TeamAlertsStep,
+  },
+  {
+    name: 'catch-all',
+    label: 'First team',
+    title: 'Stop paging the first team for these alerts',
+    isDone: isCatchAllDone,
+    Body: CatchAllStep,
+  },
+];
+
 const END = { name: 'done', title: 'Where you stand', Body: Summary } as const;
 
+interface Flow {
+  readonly title: string;
+  readonly steps: readonly Step[];
+}
+
+function flowOf({ schedule, team }: Target, asked: string | undefined): Flow {
+  if (schedule !== undefined) return { title: 'Change the turns', steps: [TURNS] };
+  if (team !== undefined) return { title: `Set up the team ${team}`, steps: STEPS_OF_TEAM };
+  return asked === 'name'
+    ? { title: 'Add a team', steps: STEPS_OF_TEAM }
+    : { title: 'Set up paging', steps: STEPS };
+}
+
 export function Setup({ path }: Route) {
+  const target: Target = setupTarget();
+  const flow = flowOf(target, path[0]);
+  // The steps for an existing team change only what the scope `define` can change.
+  const scope = (target.team ?? target.schedule) === undefined ? 'admin' : 'define';
   const why =
     pastPoint === null
-      ? missingScopeMessage('admin')?.replace(/^This/, 'The setup')
+      ? missingScopeMessage(scope)?.replace(/^This/, 'The setup')
       : 'This page shows the past, where nothing can be set up.';
-  if (why === undefined) return <Steps asked={path[0]} />;
+  if (why === undefined)
+    return <Steps key={JSON.stringify(target)} asked={path[0]} {...{ flow, target }} />;
   return (
     <div class="page setup">
-      <h1>{TITLE}</h1>
+      <h1>{flow.title}</h1>
       <Note tone="info">
-        {why} {pastPoint === null && 'Ask an administrator to add you and your phone.'}
+        {why}{' '}
+        {pastPoint === null &&
+          flow.steps === STEPS &&
+          'Ask an administrator to add you and your phone.'}
       </Note>
     </div>
   );
 }
 
-function Steps({ asked }: { readonly asked: string | undefined }) {
-  const { cluster, problem } = useCluster();
+interface StepsProps {
+  readonly asked: string | undefined;
+  readonly flow: Flow;
+  readonly target: Target;
+}
+
+/** Says what the address names and the cluster lacks. Returns null if nothing is missing. */
+function missingText({ policy, target, team }: Cluster): string | null {
+  if (target.schedule !== undefined && policy === undefined)
+    return `No policy of high urgency pages a schedule ${target.schedule}.`;
+  return target.team !== undefined && team === undefined
+    ? `There is no team ${target.team}.`
+    : null;
+}
+
+function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
+  const { cluster, problem } = useCluster(target);
   const heading = useRef<HTMLHeadingElement>(null);
-  const step = [...STEPS, END].find(({ name }) => name === asked);
+  const step = [...steps, END].find(({ name }) => name === asked);
   useEffect(() => {
     if (step !== undefined || cluster === null) return;
     // Continue after the last step that is done, so that a skipped step does not come back by itself.
-    const next = STEPS[STEPS.findLastIndex(({ isDone }) => isDone(cluster)) + 1] ?? END;
-    go(stepLink(cluster.me === undefined ? 'phone' : next.name), { replace: true });
+    const next = steps[steps.findLastIndex(({ isDone }) => isDone(cluster)) + 1] ?? END;
+    const first = steps.length === 1 || cluster.me === undefined ? steps[0] : undefined;
+    go(stepLink((first ?? next).name), { replace: true });
   }, [step, cluster === null]);
   useEffect(() => {
     scrollTo(0, 0);
     heading.current?.focus({ preventScroll: true });
   }, [step]);
-  if (cluster === null || step === undefined) return <NotLoaded title={TITLE} problem={problem} />;
+  if (cluster === null || step === undefined) return <NotLoaded title={title} problem={problem} />;
+  const missing = missingText(cluster);
+  if (missing !== null) return <NotLoaded title={title} problem={missing} />;
+  // Before a new team has a name, the cluster's policy is the first team's, and the later steps are not open yet.
+  const isUnnamed = step.name === 'name' && target.team === undefined;
   return (
     <div class="page setup">
       <div class="bar">
-        <h1>{TITLE}</h1>
+        <h1>{title}</h1>
         <span class="end">
-          <Help page="first-hour" />
+          {steps === STEPS ? <Help page="first-hour" /> : <Help page="teams" />}
         </span>
       </div>
-      <nav aria-label="Steps">
-        <ol class="stepper">
-          {STEPS.map(({ isDone, label, name }, i) => (
-            <li key={name} class={isDone(cluster) ? 'done' : undefined}>
-              <a href={stepLink(name)} aria-current={name === step.name ? 'step' : undefined}>
-                <span class="number" aria-hidden="true">
-                  {isDone(cluster) ? <Icon name="check" /> : i + 1}
-                </span>
-                {label}
-                {isDone(cluster) && <span class="hidden-text">(done)</span>}
-              </a>
-            </li>
-          ))}
-        </ol>
-      </nav>
+      {steps.length > 1 && (
+        <nav aria-label="Steps">
+          <ol class="stepper">
+            {steps.map(({ isDone, label, name }, i) => {
+              const isChecked = !isUnnamed && isDone(cluster);
+              return (
+                <li key={name} class={isChecked ? 'done' : undefined}>
+                  <a
+                    href={stepLink(isUnnamed ? 'name' : name)}
+                    aria-current={name === step.name ? 'step' : undefined}
+                  >
+                    <span class="number" aria-hidden="true">
+                      {isChecked ? <Icon name="check" /> : i + 1}
+                    </span>
+                    {label}
+                    {isChecked && <span class="hidden-text">(done)</span>}
+                  </a>
+                </li>
+              );
+            })}
+          </ol>
+        </nav>
+      )}
       <Problem message={problem} />
       <section class="card flow" aria-labelledby="step">
         <h2 id="step" ref={heading} tabIndex={-1}>

@@ -12,6 +12,7 @@ import {
   type Cluster,
 } from './cluster.ts';
 import { needsAddress } from './link-problem.tsx';
+import { CatchAllSign } from './new-team/catch-all-step.tsx';
 import { pagingText } from './choices.ts';
 import { Sign } from '../../components/signs.tsx';
 import { stepLink } from './parts.tsx';
@@ -26,6 +27,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
     storedTeam(cluster, Date.now())?.turns.people ?? people.map(({ name }) => name);
   // For a single person, the sign about the test page says the same.
   const untested = people.length > 1 ? untestedText(cluster, inRotation) : null;
+  const isFirstRun = cluster.target.team === undefined;
   return (
     <>
       <div class="signs">
@@ -49,7 +51,9 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             )}
           </Sign>
         )}
-        {hasLocalLinks ? (
+        {!isFirstRun ? (
+          <CatchAllSign cluster={cluster} />
+        ) : hasLocalLinks ? (
           <Sign state="failing">
             Acknowledge does not work on a phone yet. <a href={stepLink('test')}>See what to do</a>
           </Sign>
@@ -65,7 +69,8 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
         )}
         {untested !== null && (
           <Sign state="waiting">
-            <bdi>{untested}</bdi> <a href={stepLink('test')}>Test each phone</a>
+            <bdi>{untested}</bdi>{' '}
+            <a href={stepLink(isFirstRun ? 'test' : 'team')}>Test each phone</a>
           </Sign>
         )}
         {pagingIntakes(cluster).map(({ name, status: { lastEvent } }) => (
@@ -74,7 +79,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             {lastEvent === null ? 'No event has arrived yet.' : 'Its events arrive.'}
           </Sign>
         ))}
-        {progress.pushedAlert !== null && (
+        {isFirstRun && progress.pushedAlert !== null && (
           <Sign state="done">
             Alerts arrive, such as <bdi>{progress.pushedAlert}</bdi>.
           </Sign>
@@ -89,6 +94,11 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
           Show the alerts
         </ButtonLink>
         <ButtonLink href={linkTo(['on-call'])}>Show who is on call</ButtonLink>
+        {policy !== undefined && (
+          <ButtonLink kind="quiet" icon="plus" needs="admin" href={linkTo(['setup', 'name'])}>
+            Add a team
+          </ButtonLink>
+        )}
       </div>
     </>
   );

@@ -14,13 +14,22 @@ import { go, linkTo } from '../../core/router.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { onCallText, untestedText, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
-import { useRunningShifts } from './on-call-now.ts';
+import { useComingShifts } from './on-call-now.ts';
+import { ComingShifts } from './coming-shifts.tsx';
 import { stepsOf } from './own.ts';
 import { Note, Sign } from '../../components/signs.tsx';
-import { formLink, Onward, SelectField, stepLink, TextField, useAction } from './parts.tsx';
+import { formLink, SelectField, stepLink, TextField, useAction } from './parts.tsx';
 import { PersonForm, PersonPhone } from './person.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
-import { newTeam, saveTeam, savingText, scheduleNames, storedTeam, type Team } from './team.ts';
+import {
+  newTeam,
+  saveTeam,
+  savingText,
+  scheduleNames,
+  storedTeam,
+  type StoredTeam,
+  type Team,
+} from './team.ts';
 import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [
@@ -42,7 +51,9 @@ export function TeamStep({ cluster }: { readonly cluster: Cluster }) {
   const [beforeSaving, setBeforeSaving] = useState<Cluster | null>(null);
   const shown = beforeSaving ?? cluster;
   const stored = storedTeam(shown, Date.now());
-  if (shown.policy !== undefined && (stored === null || !shown.isSetupPolicy))
+  // Unless the address asks for a team or a schedule, the step changes only a policy that the setup has made.
+  const isAsked = (shown.target.team ?? shown.target.schedule) !== undefined;
+  if (shown.policy !== undefined && (stored === null || !(isAsked || shown.isSetupPolicy)))
     return <OtherPolicy cluster={cluster} policy={shown.policy} />;
   return (
     <TeamForm
@@ -77,7 +88,7 @@ function OtherPolicy({
           'The configuration file owns this policy, so change it there.'
         ) : (
           <>
-            {cluster.isSetupPolicy
+            {cluster.isSetupPolicy || storedTeam(cluster, Date.now()) === null
               ? 'The policy or its schedules have settings that this step cannot show'
               : 'The setup did not make this policy and leaves it alone'}
             , so{' '}
@@ -89,14 +100,29 @@ function OtherPolicy({
         )}{' '}
         <a href={linkTo(['on-call'])}>On call</a> has the people and the schedules.
       </p>
-      <Onward isDone to="alerts" />
+      <Continue cluster={cluster} />
     </>
+  );
+}
+
+/** Returns where the step leads: to the next step, or to the calendar if the user has come from a schedule. */
+function nextLink({ target: { schedule } }: Cluster): string {
+  return schedule === undefined ? stepLink('alerts') : linkTo(['on-call', schedule]);
+}
+
+function Continue({ cluster }: { readonly cluster: Cluster }) {
+  return (
+    <div class="onward">
+      <ButtonLink kind="primary" href={nextLink(cluster)}>
+        {cluster.target.schedule === undefined ? 'Continue' : 'Show the calendar'}
+      </ButtonLink>
+    </div>
   );
 }
 
 interface TeamFormProps {
   readonly cluster: Cluster;
-  readonly stored: Team | null;
+  readonly stored: StoredTeam | null;
   /** The names of the primary and the secondary schedule. */
   readonly names: readonly string[];
   readonly onSaving: () => void;
@@ -123,13 +149,14 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
       : lastHandOver(handOver, shift, wallTime(Date.now(), location));
   const team: Team = { turns: { people, shift, start, location }, wait };
   const isSaved = JSON.stringify(team) === JSON.stringify(stored);
-  const running = useRunningShifts(team.turns, names, cluster);
+  const coming = useComingShifts(team.turns, names, cluster);
+  const running = coming && coming.map(([now]) => now);
   const ownBackup = ownBackupText(running ?? []);
   const save = async (): Promise<void> => {
     onSaving();
     await saveTeam(team, names, cluster).finally(cluster.refresh);
     showMessage(`The rotation is saved.${running ? ` On call now: ${peopleOf(running[0])}.` : ''}`);
-    go(stepLink('alerts'));
+    go(nextLink(cluster));
   };
   const append = (name: string): void =>
     setPeople([...listed.filter((each) => each !== name), name]);
@@ -138,27 +165,29 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   return (
     <>
       <p>Each person is on call for one shift, in this order. A team of one works too.</p>
+      {stored?.isOutOfStep && (
+        <Note tone="warn">
+          The backup is not the next person in turn at present. Saving gives the schedule{' '}
+          <bdi>{names[1]}</bdi> the turns that the calendar below shows.
+        </Note>
+      )}
       <TurnList
         team={team}
         onCall={running?.[0]?.people ?? []}
         isSaved={isSaved}
         onChange={setPeople}
-        onCode={(codeOf) => setDialog({ codeOf })}
+        onCode={cluster.isAdmin ? (codeOf) => setDialog({ codeOf }) : null}
       />
-      {untested !== null && (
+      {untested !== null && cluster.isAdmin && (
         <Note tone="warn">
           <bdi>{untested}</bdi> Press Phone next to a name to send a test page.
         </Note>
       )}
       <div class="bar">
-        <Button icon="plus" onClick={() => setDialog({ codeOf: null })}>
+        <Button icon="plus" needs="admin" onClick={() => setDialog({ codeOf: null })}>
           Add a colleague
         </Button>
-        {others.map(({ name }) => (
-          <Button key={name} kind="quiet" icon="plus" onClick={() => append(name)}>
-            Add {name}
-          </Button>
-        ))}
+        <OtherPeople names={others.map(({ name }) => name)} onAdd={append} />
       </div>
       <form class="flow" onSubmit={submitWith(() => run(save))}>
         <div class="abreast narrow">
@@ -195,6 +224,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           />
         </div>
         {running !== null && <Outcome team={team} stored={stored} running={running} />}
+        {people.length > 1 && <ComingShifts shifts={coming} />}
         {ownBackup !== null && (
           <Note tone="warn">
             <bdi>{ownBackup}</bdi> To keep a backup, change the order, or{' '}
@@ -211,14 +241,14 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         )}
         <Problem message={problem} />
         {isSaved ? (
-          <Onward isDone to="alerts" />
+          <Continue cluster={cluster} />
         ) : (
           <div class="onward">
             <Button kind="primary" type="submit" disabled={isBusy || people.length === 0}>
               Save the rotation
             </Button>
-            <ButtonLink kind="quiet" href={stepLink('alerts')}>
-              Skip this step
+            <ButtonLink kind="quiet" href={nextLink(cluster)}>
+              {cluster.target.schedule === undefined ? 'Skip this step' : 'Cancel'}
             </ButtonLink>
           </div>
         )}
@@ -242,6 +272,41 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   );
 }
 
+/** The most people who get a button each. More people are offered in a list. */
+const BUTTONS_MAX = 5;
+
+interface OtherPeopleProps {
+  readonly names: readonly string[];
+  readonly onAdd: (name: string) => void;
+}
+
+/** Offers the people who exist, but are not in the rotation. */
+function OtherPeople({ names, onAdd }: OtherPeopleProps) {
+  if (names.length <= BUTTONS_MAX)
+    return (
+      <>
+        {names.map((name) => (
+          <Button key={name} kind="quiet" icon="plus" onClick={() => onAdd(name)}>
+            Add {name}
+          </Button>
+        ))}
+      </>
+    );
+  return (
+    <select
+      class="input others"
+      aria-label="Add an existing person"
+      value=""
+      onChange={({ currentTarget }) => onAdd(currentTarget.value)}
+    >
+      <option value="">Add an existing person…</option>
+      {names.toSorted().map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  );
+}
+
 const dayFormat = new Intl.DateTimeFormat('en-GB', {
   timeZone: 'UTC',
   weekday: 'short',
@@ -255,7 +320,8 @@ interface TurnListProps {
   readonly onCall: readonly string[];
   readonly isSaved: boolean;
   readonly onChange: (people: readonly string[]) => void;
-  readonly onCode: (name: string) => void;
+  /** Null if the user may not see the phones of others. */
+  readonly onCode: ((name: string) => void) | null;
 }
 
 function TurnList({ isSaved, onCall, onChange, onCode, team: { turns } }: TurnListProps) {
@@ -286,9 +352,11 @@ function TurnList({ isSaved, onCall, onChange, onCode, team: { turns } }: TurnLi
                 </span>
               )}
             </span>
-            <Button kind="quiet" name={`Phone of ${name}`} onClick={() => onCode(name)}>
-              Phone
-            </Button>
+            {onCode !== null && (
+              <Button kind="quiet" name={`Phone of ${name}`} onClick={() => onCode(name)}>
+                Phone
+              </Button>
+            )}
             <Button
               kind="quiet"
               icon="up"

@@ -1,13 +1,13 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
 import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
+import { textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';
-import { named, unusedName } from './names.ts';
-import { ACK_HOLD, stepsOf } from './own.ts';
+import { named, nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
+import { stepsOf, type Step } from './own.ts';
 import {
   lastHandOver,
   POLICY_NAME,
-  policyOf,
   scheduleOf,
   secondaryTurns,
   turnsOf,
@@ -15,54 +15,68 @@ import {
   type Turns,
 } from './rotation.ts';
 
+/** The `ack_hold` that the setup gives to a new policy. */
+const ACK_HOLD = '1h';
+
 export interface Team {
   readonly turns: Turns;
   /** How long each step of the policy waits for an answer, such as `15m`. */
   readonly wait: string;
 }
 
-/**
- * Returns the rotation of the cluster's policy. Returns null if there is no policy, or if saving the setup's fields
- * would lose something that was written elsewhere.
- */
-export function storedTeam({ policy, schedules }: Cluster, at: number): Team | null {
-  const steps = stepsOf(policy);
-  const wait = steps[0]?.wait;
-  if (policy?.owner !== 'api' || steps.length > 2 || wait === undefined) return null;
-  const [turns, second] = steps.map(({ notify = [], wait: own }) => {
-    const schedule = notify.length === 1 && own === wait ? named(schedules, notify[0]) : undefined;
-    return schedule?.owner === 'api' ? turnsOf(schedule.definition, at) : null;
-  });
-  if (!turns || steps.length !== Math.min(2, turns.people.length)) return null;
-  const isInStep =
-    second === undefined || JSON.stringify(second) === JSON.stringify(secondaryTurns(turns));
-  return isInStep ? { turns, wait } : null;
+export interface StoredTeam extends Team {
+  /**
+   * Present if the secondary schedule does not have the next person in turn, as after somebody was appended to both
+   * schedules. Saving repairs that.
+   */
+  readonly isOutOfStep?: true;
 }
 
-/** Returns the rotation that the setup proposes at the instant `at`. The user has the first shift. */
-export function newTeam({ me, people }: Cluster, at: number): Team {
+/**
+ * Returns the rotation that the first two steps of the cluster's policy page. Returns null if there is no policy, or if
+ * saving the setup's fields would lose something that was written elsewhere.
+ */
+export function storedTeam({ policy, schedules }: Cluster, at: number): StoredTeam | null {
+  const steps = stepsOf(policy).slice(0, 2);
+  const wait = steps[0]?.wait;
+  if (policy?.owner !== 'api' || wait === undefined) return null;
+  const [turns, second] = steps.map(({ notify = [] }) => {
+    const schedule = notify.length === 1 ? named(schedules, notify[0]) : undefined;
+    return schedule?.owner === 'api' ? turnsOf(schedule.definition, at) : null;
+  });
+  if (!turns || second === null || steps[0]?.notify?.[0] === steps[1]?.notify?.[0]) return null;
+  if (second === undefined)
+    return { turns, wait, ...(turns.people.length > 1 && { isOutOfStep: true }) };
+  if (JSON.stringify(second) === JSON.stringify(secondaryTurns(turns))) return { turns, wait };
+  // A second schedule with other people, such as the managers, is no backup rotation, and must stay as it is.
+  const people = [...new Set([...turns.people, ...second.people])];
+  const isBackup = people.length - Math.min(turns.people.length, second.people.length) <= 1;
+  return isBackup ? { turns: { ...turns, people }, wait, isOutOfStep: true } : null;
+}
+
+/** Returns the rotation that the setup proposes at the instant `at`. In the first run, the user has the first shift. */
+export function newTeam({ me, people, run, team }: Cluster, at: number): Team {
   const location = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const names = [...new Set([me ?? [], people].flat().map(({ name }) => name))];
+  const names =
+    run === 'team'
+      ? textsOf(team?.definition['people'])
+      : [...new Set([me ?? [], people].flat().map(({ name }) => name))];
   const start = lastHandOver({ weekday: 1, time: '09:00' }, '1w', wallTime(at, location));
   return { turns: { people: names, shift: '1w', start, location }, wait: '15m' };
 }
 
 /** Returns the names of the primary and the secondary schedule: the names that the policy has, or else unused names. */
-export function scheduleNames({
-  people,
-  policy,
-  receivers,
-  schedules,
-}: Cluster): readonly string[] {
+export function scheduleNames(cluster: Cluster): readonly string[] {
+  const { people, policy, receivers, schedules } = cluster;
   return ['primary', 'secondary'].map(
     (wanted, i) =>
       stepsOf(policy)[i]?.notify?.[0] ??
-      unusedName(wanted, [...people, ...receivers, ...schedules]),
+      unusedName(nameInRun(cluster, wanted), [...people, ...receivers, ...schedules]),
   );
 }
 
-function policyName({ policies, policy }: Cluster): string {
-  return policy?.name ?? unusedName(POLICY_NAME, policies);
+function policyName({ policies, policy, team }: Cluster): string {
+  return policy?.name ?? unusedName(team?.name ?? POLICY_NAME, policies);
 }
 
 /** Names the definitions that {@link saveTeam} writes, so that nobody changes a rotation of others unawares. */
@@ -84,15 +98,41 @@ export async function saveTeam(
   for (const [i, name] of used.entries()) {
     const over = named(schedules, name) ?? null;
     const schedule = scheduleOf(i === 0 ? turns : secondaryTurns(turns));
-    const keys = over?.definition ?? withSafeDefaults('schedules', {}, progress);
+    const keys = over?.definition ?? withSafeDefaults('schedules', ownerKeys(cluster), progress);
     await cluster.write('schedules', name, { ...keys, ...schedule }, over);
   }
   const keys =
-    policy?.definition ?? withSafeDefaults('escalations', { ack_hold: ACK_HOLD }, progress);
-  const definition = { ...keys, ...policyOf(used, wait) };
+    policy?.definition ??
+    withSafeDefaults('escalations', { ack_hold: ACK_HOLD, ...ownerKeys(cluster) }, progress);
+  const mark = (policy === undefined || cluster.isSetupPolicy) && setupMark(cluster);
+  const definition = { ...keys, steps: stepsAfter(stepsOf(policy), used, wait), ...mark };
   await cluster.write('escalations', policyName(cluster), definition, policy ?? null);
+  await addMembers(turns.people, cluster);
   const spare = used.length === 1 ? named(schedules, names[1]) : undefined;
   // The server refuses to delete a schedule that another policy pages. The schedule then stays.
   if (spare !== undefined)
     await cluster.write('schedules', spare.name, null, spare).catch(() => null);
+}
+
+/** Returns steps that page the schedules in turn. Later steps stay, and so does a second step's own wait. */
+function stepsAfter(before: readonly Step[], schedules: readonly string[], wait: string): Step[] {
+  const steps = schedules.map((name, i): Step => {
+    const stored = before[i];
+    return stored === undefined || stored.wait === before[0]?.wait
+      ? { notify: [name], wait }
+      : stored;
+  });
+  return [...steps, ...before.slice(2)];
+}
+
+/** Makes the people of the rotation members of the team. Only an admin can, and only for a team of the API. */
+async function addMembers(
+  people: readonly string[],
+  { isAdmin, team, write }: Cluster,
+): Promise<void> {
+  if (team?.owner !== 'api' || !isAdmin) return;
+  const members = textsOf(team.definition['people']);
+  const joining = people.filter((name) => !members.includes(name));
+  if (joining.length > 0)
+    await write('teams', team.name, { ...team.definition, people: [...members, ...joining] }, team);
 }

@@ -12,7 +12,6 @@ import { Connect } from '../definitions/intakes/connect.tsx';
 import { hasHeardDefault, intakeFor } from '../definitions/intakes/new-intake.tsx';
 import { newKeys, rememberKey } from '../definitions/intakes/new-keys.ts';
 import {
-  isQuietPolicy,
   proposedQuietRoute,
   severitiesText,
   withQuietRoute,
@@ -23,6 +22,8 @@ import { editLink } from '../definitions/kinds.ts';
 import { openingFlags } from './addresses.ts';
 import { addQuietPolicy, newQuietPolicy } from './choices.ts';
 import type { Cluster } from './cluster.ts';
+import { ownerKeys } from './names.ts';
+import { isQuietPolicy } from './own.ts';
 import { formLink, SelectField, stepLink, useAction } from './parts.tsx';
 import { Restart } from './restart.tsx';
 
@@ -101,14 +102,19 @@ export function ToolSource({ cluster, tool }: { readonly cluster: Cluster; reado
       <Problem message={routing.problem} onRetry={routing.refresh} />
     );
   // Until the user has chosen which alerts page, there is no policy for warnings, and they would wake somebody.
-  const needsQuietPolicy = cluster.subscription === undefined && !policies.some(isQuietPolicy);
+  const needsQuietPolicy =
+    cluster.subscription === undefined &&
+    !policies.some((each) => isQuietPolicy(each) && each.team === policy.team);
   const all = needsQuietPolicy ? [...policies, newQuietPolicy(policy, cluster)] : policies;
   const team = { policies: all, own: cluster, isDefaultHeard: hasHeardDefault(routing.value) };
   const quiet = proposedQuietRoute(policy.name, team);
   const add = async (): Promise<void> => {
     if (needsQuietPolicy) await addQuietPolicy(policy, cluster).finally(refresh);
     // This route takes every alert, so no alert goes on to a subscription, which would page a second time.
-    const draft = intakeFor(tool, intakes, [{ escalation: policy.name }]);
+    const draft = {
+      ...intakeFor(tool, intakes, [{ escalation: policy.name }]),
+      ...ownerKeys(cluster),
+    };
     const item = await writeItem('intakes', draft.name, withQuietRoute(draft, quiet), null);
     rememberKey(draft.name, { key: draft.key, tool });
     setSaved(item as DefinitionItem<'intakes'>);

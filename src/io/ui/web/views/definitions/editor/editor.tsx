@@ -107,7 +107,9 @@ function copyOf({ definition, name }: DefinitionItem): Definition {
   const text = JSON.stringify(definition, (key, value: unknown) =>
     isLeftOut(key, value) ? undefined : value,
   );
-  return { ...(JSON.parse(text) as Definition), name: `${name}-copy` };
+  // The guided setup has not made the copy, and must not take it for the original.
+  const { setup: _setup, ...keys } = JSON.parse(text) as Definition;
+  return { ...keys, name: `${name}-copy` };
 }
 
 function newCheck(query: URLSearchParams): Definition {

@@ -4,6 +4,7 @@ import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { RoutingAnswer } from '../../../../../api/routing.ts';
 import { Note } from '../../../components/signs.tsx';
 import { useData } from '../../../core/data.ts';
+import { isQuietPolicy } from '../../setup/own.ts';
 import { routesOf } from '../editor/draft.ts';
 import type { Form } from '../editor/fields.tsx';
 import { NotifyField } from '../editor/notify-field.tsx';
@@ -11,8 +12,8 @@ import { editLink } from '../kinds.ts';
 import { isMap, type Definition } from '../words.ts';
 import { hasHeardDefault } from './new-intake.tsx';
 import {
-  isQuietPolicy,
   offeredLevels,
+  quietPolicyFor,
   quietText,
   severitiesText,
   splitQuietRoute,
@@ -30,25 +31,43 @@ const CONDITIONS = ['matchers', 'match', 'match_re', 'routes'];
 
 /** The field Notify does not see the quiet route. So that route stays first, whatever the user adds or removes. */
 export function IntakeNotify({ form, isOfFile }: Props) {
+  const path = 'tocsin/v1/definitions/escalations';
+  const policies = useData<readonly DefinitionItem[]>(path, ['config']).value;
   const change = (edit: (intake: Definition) => Definition): void =>
     form.change((intake) => {
       const [quiet, rest] = splitQuietRoute(intake);
-      return withQuietRoute(edit(rest), quiet);
+      const edited = edit(rest);
+      const policy = pagedPolicyOf(edited);
+      if (quiet === null || policy === undefined || policy === pagedPolicyOf(rest))
+        return withQuietRoute(edited, quiet);
+      // The warnings follow the pages to the other team. If that team has no quiet policy, its warnings page, so that none is lost.
+      const escalation = quiet.escalation && quietPolicyFor(policy, policies ?? []);
+      return withQuietRoute(edited, escalation === undefined ? null : { ...quiet, escalation });
     });
   const check = splitQuietRoute(form.check)[1];
   return (
     <>
       <NotifyField form={{ ...form, check, change }} isOfFile={isOfFile} />
-      <Severities form={form} />
+      {policies !== null && <Severities form={form} policies={policies} />}
     </>
   );
 }
 
-function Severities({ form }: Pick<Props, 'form'>) {
+/** Returns the policy of the first route that names one. */
+function pagedPolicyOf(intake: Definition): string | undefined {
+  return routesOf(intake)
+    .filter(isMap)
+    .map((route) => route['escalation'])
+    .find((name): name is string => typeof name === 'string' && name !== '');
+}
+
+interface SeveritiesProps extends Pick<Props, 'form'> {
+  readonly policies: readonly DefinitionItem[];
+}
+
+function Severities({ form, policies }: SeveritiesProps) {
   const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config']).value;
-  const path = 'tocsin/v1/definitions/escalations';
-  const policies = useData<readonly DefinitionItem[]>(path, ['config']).value;
-  if (routing === null || policies === null) return null;
+  if (routing === null) return null;
   const team = { policies, isDefaultHeard: hasHeardDefault(routing) };
   const [quiet, rest] = splitQuietRoute(form.check);
   const routes = routesOf(rest).filter(isMap);
@@ -61,7 +80,8 @@ function Severities({ form }: Pick<Props, 'form'>) {
     });
   const set = (route: QuietRoute | null): void =>
     form.change((intake) => withQuietRoute(splitQuietRoute(intake)[1], route));
-  const escalation = quiet?.escalation ?? quietNames[0] ?? '';
+  const escalation =
+    quiet?.escalation ?? quietPolicyFor(pagedPolicyOf(rest) ?? '', policies) ?? quietNames[0] ?? '';
   const levels = offeredLevels(quiet?.level);
   if (!isPaging && quiet === null) return null;
   return (

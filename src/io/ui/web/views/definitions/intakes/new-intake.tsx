@@ -4,14 +4,16 @@ import { useEffect } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { RoutingAnswer } from '../../../../../api/routing.ts';
 import { Help, HELP_OF_KIND } from '../../../components/help.tsx';
+import { access } from '../../../core/access.ts';
 import { watchedLink } from '../../../core/attention.ts';
-import { ownDefinitions } from '../../setup/own.ts';
+import { route } from '../../../core/router.ts';
+import { isQuietPolicy, ownDefinitions } from '../../setup/own.ts';
 import { request } from '../editor/requests.ts';
 import { randomKey } from '../forms/values.ts';
 import { editLink } from '../kinds.ts';
 import type { Definition } from '../words.ts';
 import './intakes.css';
-import { isQuietPolicy, proposedQuietRoute, withQuietRoute, type Team } from './severities.ts';
+import { proposedQuietRoute, withQuietRoute, type Team } from './severities.ts';
 import { TOOLS, type Tool } from './tools.ts';
 
 export function ToolChoice({ query }: { readonly query: URLSearchParams }) {
@@ -63,7 +65,7 @@ export function intakeFor(
   };
 }
 
-/** Reads what the cluster has, and returns the first draft of an intake for `tool`. */
+/** Reads what the cluster has, and returns the first draft of an intake for `tool`. It pages the team that the address names, or else the user's team. */
 export async function proposeIntake(tool: Tool): Promise<Definition> {
   const itemsOf = (kind: string) =>
     request<readonly DefinitionItem[]>('GET', `tocsin/v1/definitions/${kind}`, {});
@@ -74,11 +76,21 @@ export async function proposeIntake(tool: Tool): Promise<Definition> {
     itemsOf('subscriptions'),
     request<RoutingAnswer>('GET', 'tocsin/v1/routing', {}),
   ]);
-  const own = ownDefinitions({ policies, schedules, subscriptions });
+  const all = { policies, schedules, subscriptions };
+  const asked = route.peek().query.get('team');
+  const ofTeam = (asked ? [asked] : (access.peek()?.teams ?? []))
+    .map((team) => ownDefinitions(all, { team }))
+    .find(({ policy }) => policy !== undefined);
+  const own = ofTeam ?? ownDefinitions(all);
   const team = { policies, own, isDefaultHeard: hasHeardDefault(routing) };
-  const escalation = teamPolicy(team, routing);
+  const escalation = ofTeam?.policy?.name ?? teamPolicy(team, routing);
   if (escalation === undefined) return intakeFor(tool, intakes, receiverRoutes(routing));
-  const draft = intakeFor(tool, intakes, [{ escalation }]);
+  const owner = ofTeam?.policy?.team;
+  const name = owner === undefined ? tool.name : `${owner}-${tool.name}`;
+  const draft = {
+    ...intakeFor({ ...tool, name }, intakes, [{ escalation }]),
+    ...(owner !== undefined && { team: owner }),
+  };
   return withQuietRoute(draft, proposedQuietRoute(escalation, team));
 }
 
@@ -96,7 +108,7 @@ export function hasHeardDefault({ recipients, routes }: RoutingAnswer): boolean 
 function teamPolicy({ own, policies }: Team, { routes }: RoutingAnswer): string | undefined {
   if (own.subscription !== undefined) return own.policy?.name;
   const urgent = policies.flatMap((each) => (isQuietPolicy(each) ? [] : each.name));
-  const paging = routes.filter((route) => urgent.includes(route.escalation ?? ''));
+  const paging = routes.filter(({ escalation }) => urgent.includes(escalation ?? ''));
   const ofCritical = paging.find(({ matchers }) =>
     matchers.some(({ operator, value }) => operator.startsWith('=') && value.includes('critical')),
   );

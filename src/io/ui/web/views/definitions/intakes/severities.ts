@@ -4,7 +4,14 @@
  */
 
 import { EARLIER, URGENT, WARNING_OR_LESS } from '../../setup/matchers.ts';
-import { exclusionsOf, spelled, stepsOf, type Item, type Own } from '../../setup/own.ts';
+import {
+  exclusionsOf,
+  isQuietPolicy,
+  spelled,
+  startsAlike,
+  type Item,
+  type Own,
+} from '../../setup/own.ts';
 import { isMap, type Definition } from '../words.ts';
 
 /** The choices of what does not page. Any other word of a tool, such as `disaster`, always pages. */
@@ -50,8 +57,15 @@ export interface Team {
   readonly isDefaultHeard: boolean;
 }
 
-export function isQuietPolicy({ definition }: Item): boolean {
-  return definition['urgency'] === 'low';
+/** Returns a policy of low urgency for the same people as `policy`: a policy with the same first step, or else of its team. */
+export function quietPolicyFor(policy: string, policies: readonly Item[]): string | undefined {
+  const paging = policies.find(({ name }) => name === policy);
+  const team = paging?.definition['team'];
+  const quiet = policies.filter(isQuietPolicy);
+  const ofTeam = quiet.filter(
+    ({ definition }) => team !== undefined && definition['team'] === team,
+  );
+  return ([...ofTeam, ...quiet].find((each) => startsAlike(each, paging)) ?? ofTeam[0])?.name;
 }
 
 /** Returns the quiet route for a new intake that pages `policy`, or null if the lesser severities would reach nobody. */
@@ -62,10 +76,15 @@ export function proposedQuietRoute(
   const [onlyInfo, alsoWarning] = QUIET_LEVELS;
   const hasChosen = (matchers: readonly string[]): boolean =>
     exclusionsOf(own.subscription, matchers) !== null;
-  const firstOf = (each: Item | undefined): string => JSON.stringify(stepsOf(each)[0]?.notify);
-  const first = firstOf(policies.find(({ name }) => name === policy));
-  const quiet = [...(own.quietPolicy ? [own.quietPolicy] : []), ...policies.filter(isQuietPolicy)];
-  const escalation = (quiet.find((each) => firstOf(each) === first) ?? quiet[0])?.name;
+  const isOwn = policy === own.policy?.name;
+  // A further team's warnings must never go to the first team, so only the first team takes any policy without a team.
+  const spare = policies.find(
+    (each) => isQuietPolicy(each) && each.definition['team'] === undefined,
+  );
+  const escalation =
+    (isOwn ? own.quietPolicy?.name : undefined) ??
+    quietPolicyFor(policy, policies) ??
+    (isOwn && own.run === 'first' ? spare?.name : undefined);
   if (escalation !== undefined)
     return { level: hasChosen(EARLIER.nearlyAll) ? onlyInfo : alsoWarning, escalation };
   if ([URGENT, EARLIER.critical].some(hasChosen)) return { level: alsoWarning, escalation: '' };

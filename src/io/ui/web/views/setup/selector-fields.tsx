@@ -1,0 +1,45 @@
+/** The fields with which a further team says which alerts are its own. */
+
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Cluster } from './cluster.ts';
+import { selectorOf } from './own.ts';
+import { TextField } from './parts.tsx';
+import { selectorFor, selectorIn, valuesIn, type Selector } from './selector.ts';
+
+interface Selecting {
+  /** The matchers that each subscription of the team gets. Empty in the first run of the setup. */
+  readonly matchers: readonly string[];
+  readonly isSaved: boolean;
+  /** False while a field is empty. Without a selector, the team would be paged for every alert. */
+  readonly isComplete: boolean;
+  readonly fields: ComponentChildren;
+}
+
+export function useSelector({ run, subscription, team }: Cluster): Selecting {
+  const stored = selectorOf(subscription);
+  const isNew = run === 'team' && subscription === undefined;
+  const first = isNew ? { label: 'team', values: team?.name ?? '' } : selectorIn(stored);
+  const [selector = first, setSelector] = useState<Selector>();
+  if (selector === null) return { matchers: stored, isSaved: true, isComplete: true, fields: null };
+  const [label, values] = [selector.label.trim(), valuesIn(selector)];
+  const isComplete = label !== '' && label !== 'severity' && values.length > 0;
+  const matchers = isComplete ? [selectorFor(label, values)] : [];
+  const fields = (
+    <div class="abreast">
+      <TextField
+        label="Alerts with the label"
+        help="Such as team, service or namespace, but not severity."
+        value={selector.label}
+        onInput={(text) => setSelector({ ...selector, label: text })}
+      />
+      <TextField
+        label="and one of these values"
+        help="Put commas between several values."
+        value={selector.values}
+        onInput={(text) => setSelector({ ...selector, values: text })}
+      />
+    </div>
+  );
+  return { matchers, isSaved: matchers.join() === stored.join(), isComplete, fields };
+}
