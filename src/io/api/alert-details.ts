@@ -89,6 +89,9 @@ export const alertDetailsSchema = z.object({
   policies: stringList
     .optional()
     .describe('The policies of the alert, also if no escalation runs. Absent if it has none.'),
+  teams: stringList
+    .optional()
+    .describe('The teams that own the policies of the alert. Absent if there are none.'),
   unstaffed: z
     .string()
     .nullable()
@@ -160,6 +163,11 @@ export const ALERT_DETAILS_OPERATIONS = {
       ),
       inQuery('dropped', 'If `true`, lists only the alerts that their routes drop on purpose.'),
       inQuery('hasPolicy', 'If `true`, lists only the alerts that have a policy.'),
+      inQuery('team', 'Repeated for each team: lists only the alerts of these teams.'),
+      inQuery(
+        'outsideTeam',
+        'Repeated for each team: lists only the alerts that have teams, and none of these teams.',
+      ),
     ],
     answer: json(z.array(alertDetailsSchema)),
   },

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { ackRequestSchema } from './acks.ts';
-import { labels, stringList, time } from './common-schemas.ts';
+import { labels, owningTeam, stringList, time } from './common-schemas.ts';
 import { inPath, json, type Operations } from './operation.ts';
 
 /**
@@ -43,7 +43,15 @@ export type PageAnswer = z.infer<typeof pageSchema>;
 const pageListSchema = z.object({
   pages: z.array(pageSchema).readonly().describe('The open pages, newest first.'),
   targets: z
-    .array(z.object({ name: z.string(), kind: z.enum(['escalation', 'schedule', 'person']) }))
+    .array(
+      z.object({
+        name: z.string(),
+        kind: z.enum(['escalation', 'schedule', 'person']),
+        team: owningTeam.describe(
+          'The team of the policy or the schedule, or the first team of the person.',
+        ),
+      }),
+    )
     .readonly()
     .describe('The names that can be paged.'),
 });

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { failingIntegrationSchema } from './alert-details.ts';
-import { labels, stringList, time, trueOrAbsent } from './common-schemas.ts';
+import { labels, owningTeam, stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
 
 /** The most routes that `GET /routing` lists, because a page shows all of them. `count` tells if there are more. */
@@ -58,6 +58,7 @@ export type ListedRecipient = z.infer<typeof recipientSchema>;
 const policySchema = z.object({
   name: z.string(),
   owner,
+  team: owningTeam,
   steps: z
     .array(
       z.object({

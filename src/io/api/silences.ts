@@ -84,6 +84,13 @@ export const silencePreviewSchema = z.object({
     .describe(
       'The receivers that would no longer be notified, each with its number of matching alerts.',
     ),
+  teams: z
+    .array(z.object({ name: z.string(), alerts: z.number() }))
+    .readonly()
+    .optional()
+    .describe(
+      'The teams of the matching alerts, each with its number of alerts. Absent if there are none.',
+    ),
   alerts: z
     .array(matchedAlertSchema)
     .readonly()

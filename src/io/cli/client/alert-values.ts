@@ -4,8 +4,9 @@ import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { alertDetailsSchema, type AlertDetails } from '../../api/alert-details.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
-import { askNode, type NodeFlags } from '../shared/ask-node.ts';
+import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { filterQuery } from '../shared/label-arguments.ts';
+import type { TeamFlags } from './team-option.ts';
 
 /**
  * Returns the details of each matching alert, by fingerprint. The map is empty if the server lists no details, for
@@ -27,6 +28,20 @@ export function askDetailsOf(
     new URLSearchParams(fingerprints.map((each): [string, string] => ['fingerprint', each])),
     flags,
   );
+}
+
+/** Returns the alerts that belong to the team of `--team`, or all alerts without that flag. */
+export async function keepAlertsOfTeam<Alert extends { readonly fingerprint: string }>(
+  alerts: readonly Alert[],
+  flags: TeamFlags,
+): Promise<NodeResponse<readonly Alert[]>> {
+  if (flags.team === undefined) return { ok: true, value: alerts };
+  const query = new URLSearchParams({ team: flags.team });
+  const request = { method: 'GET', path: `${TOCSIN_API}/alerts/details`, query } as const;
+  const asked = await askNode(request, z.array(alertDetailsSchema), flags);
+  if (!asked.ok) return asked;
+  const ofTeam = new Set(asked.value.map(({ fingerprint }) => fingerprint));
+  return { ok: true, value: alerts.filter(({ fingerprint }) => ofTeam.has(fingerprint)) };
 }
 
 async function askWith(

@@ -37,10 +37,11 @@ import type { AlertDetails } from '../../api/alert-details.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { intakeHeadline } from '../../lib/text/intake-text.ts';
 import { numberText } from '../../lib/text/evaluation-text.ts';
-import { askDetails } from './alert-values.ts';
+import { askDetails, keepAlertsOfTeam } from './alert-values.ts';
 import { askStaleness } from './stale-alerts.ts';
+import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 
-interface ListFlags extends NodeFlags {
+interface ListFlags extends TeamFlags {
   readonly output: Format;
   readonly active?: boolean;
   readonly silenced?: boolean;
@@ -75,6 +76,7 @@ export function alertCommand(io: CommandIo): Command {
       '-r, --receiver <expression>',
       'show alerts whose receiver matches this regular expression',
     )
+    .addOption(teamOption('alerts'))
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listAlerts(matchers, flags, io)),
@@ -188,11 +190,14 @@ async function listAlerts(
     query.set(state, String(isAnyGiven ? isGiven === true : acked || state === 'active'));
   }
   if (receiver !== undefined) query.set('receiver', receiver);
-  const asked = await askNode(
+  const checked = await checkTeam(flags);
+  if (!checked.ok) return printFailure(checked, io);
+  const all = await askNode(
     { method: 'GET', path: '/api/v2/alerts', query },
     z.array(alertSchema),
     flags,
   );
+  const asked = all.ok ? await keepAlertsOfTeam(all.value, flags) : all;
   if (!asked.ok) return printFailure(asked, io);
   if (acked) return listAcked(asked.value, flags, io);
   // Scripts read the other formats, so only the tables for people get more than Alertmanager's API has.

@@ -33,11 +33,12 @@ import {
   renameDefinition,
 } from './definition-changes.ts';
 import { previewDefinitions, type PreviewFlags } from './definition-preview.ts';
+import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
 
 type Row = z.infer<typeof listedDefinitionSchema>;
 
-interface ListFlags extends NodeFlags {
+interface ListFlags extends TeamFlags {
   readonly output: Format;
 }
 
@@ -50,6 +51,7 @@ export function definitionCommand(io: CommandIo): Command {
   const sub = nodeSubcommands(command);
   sub('ls', 'list definitions with their owner, version and status')
     .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS))
+    .addOption(teamOption('definitions'))
     .addOption(outputOption())
     .action(async (kind: DefinitionKind | undefined, flags: ListFlags) =>
       io.finish(await listDefinitions(kind === undefined ? DEFINITION_KINDS : [kind], flags, io)),
@@ -128,6 +130,7 @@ Examples:
 export function listChecksCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('ls'))
     .description('list the checks of a running node, with their status')
+    .addOption(teamOption('checks'))
     .addOption(outputOption())
     .action(async (flags: ListFlags) => io.finish(await listDefinitions(['checks'], flags, io)));
 }
@@ -151,6 +154,8 @@ async function listDefinitions(
   flags: ListFlags,
   io: Terminals,
 ): Promise<ExitCode> {
+  const checked = await checkTeam(flags);
+  if (!checked.ok) return printFailure(checked, io);
   const schema = z.array(listedDefinitionSchema.omit({ kind: true }));
   let rows: readonly Row[] = [];
   for (const kind of kinds) {
@@ -158,7 +163,8 @@ async function listDefinitions(
     // A node of an earlier release does not know every kind.
     if (!asked.ok && asked.status === 404 && kind !== kinds[0]) continue;
     if (!asked.ok) return printFailure(asked, io);
-    rows = [...rows, ...asked.value.map((item) => ({ kind, ...item }))];
+    const items = asked.value.filter(({ team }) => team === (flags.team ?? team));
+    rows = [...rows, ...items.map((item) => ({ kind, ...item }))];
   }
   const hasTeams = rows.some(({ team }) => team !== undefined);
   const columns = COLUMNS.filter(({ title }) => title !== 'TEAM' || hasTeams);

@@ -43,9 +43,10 @@ import {
 import { away, leave, type AwayFlags, type LeaveFlags } from './people/absences.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { parseTime, type WrittenTime } from './oncall-times.ts';
+import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
 
-interface ListFlags extends NodeFlags {
+interface ListFlags extends TeamFlags {
   readonly output: Format;
   readonly config?: string;
   readonly from?: WrittenTime;
@@ -69,6 +70,7 @@ export function oncallCommand(io: CommandIo): Command {
   const sub = nodeSubcommands(command);
   listing('who', 'show who is on call now, and until when')
     .argument('[schedule]', 'show only this schedule')
+    .addOption(teamOption('schedules').conflicts(['config', 'at']))
     .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));
   listing('shifts', 'show the shifts of a schedule')
     .argument('<schedule>', 'name of the schedule')
@@ -197,10 +199,13 @@ const UNREACHABLE_COLUMN: Column<OnCallNow> = {
 };
 
 async function who(name: string | undefined, flags: ListFlags): Promise<Lines> {
+  const checked = await checkTeam(flags);
+  if (!checked.ok) return checked;
   const asked = await everybodyOnCall(flags);
   if (!asked.ok) return asked;
-  const rows = asked.value.filter((each) => each.name === (name ?? each.name));
-  if (name !== undefined && rows.length === 0) return noSchedule(name, asked.value);
+  const named = asked.value.filter((each) => each.name === (name ?? each.name));
+  if (name !== undefined && named.length === 0) return noSchedule(name, asked.value);
+  const rows = named.filter(({ team }) => team === (flags.team ?? team));
   const hasUnreachable = rows.some(({ unreachable }) => unreachable !== undefined);
   const columns = hasUnreachable ? [...WHO_COLUMNS, UNREACHABLE_COLUMN] : WHO_COLUMNS;
   return { ok: true, value: listLines('schedules', columns, rows, flags.output) };

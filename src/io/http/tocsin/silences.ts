@@ -24,6 +24,7 @@ import type {
   SilenceDetails,
   SilencePreview,
 } from '../../api/silences.ts';
+import { teamsOfAlert } from '../../queries/alerts/alert-teams.ts';
 import { isMetByNothing } from '../alertmanager/posted-silence.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
@@ -131,7 +132,10 @@ function toListedSilence(
   };
 }
 
-type Matched = Pick<SilencePreview, 'firing' | 'matching' | 'silenced' | 'receivers' | 'alerts'>;
+type Matched = Pick<
+  SilencePreview,
+  'firing' | 'matching' | 'silenced' | 'receivers' | 'teams' | 'alerts'
+>;
 
 const NONE: Matched = { firing: 0, matching: 0, silenced: 0, receivers: [], alerts: [] };
 
@@ -151,6 +155,7 @@ function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[])
   ];
   let [firing, silenced] = [0, 0];
   const receivers = new Map<string, number>();
+  const teams = new Map<string, number>();
   const matching: (readonly [fingerprint: string, alert: Alert])[] = [];
   for (const entry of entries(state.alerts)) {
     yield;
@@ -164,6 +169,7 @@ function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[])
     for (const name of receiversOf(state, alert)) {
       receivers.set(name, (receivers.get(name) ?? 0) + 1);
     }
+    for (const name of teamsOfAlert(state, alert)) teams.set(name, (teams.get(name) ?? 0) + 1);
   }
   const { items } = yield* firstOf(
     matching,
@@ -181,7 +187,9 @@ function* matchedAlerts(state: State, now: number, matchers: readonly Matcher[])
       silencedBy: activeSilences(alert),
     });
   }
+  const ofTeams = [...teams].map(([name, count]) => ({ name, alerts: count }));
   return {
+    ...(teams.size > 0 && { teams: ofTeams.sort((a, b) => compareStrings(a.name, b.name)) }),
     firing,
     matching: matching.length,
     silenced,

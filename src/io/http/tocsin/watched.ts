@@ -244,6 +244,8 @@ async function getAlertDetails(c: Context<HttpEnv>, modules: HttpModules): Promi
     mustBeDropped: query.last('dropped') !== '',
     mustHavePolicy: query.last('hasPolicy') !== '',
     paging: query.last('paging'),
+    teams: query.all('team'),
+    outsideTeams: query.all('outsideTeam'),
   };
   return jsonList(c, alertDetailRows(stateAtTime(modules), asked, seriesId));
 }

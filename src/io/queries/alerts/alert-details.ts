@@ -20,7 +20,6 @@ import { isOccurrenceBefore } from '../../../projections/on-call/acks.ts';
 import {
   escalatesIn,
   policyOf,
-  policyOfGroup,
   receiverOfKey,
   recipientOf,
 } from '../../../projections/on-call/directory.ts';
@@ -45,6 +44,7 @@ import { problemOf, type Problem } from '../../lib/text/problem-text.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { ackInForce } from '../on-call/acks.ts';
 import { NoDataFinder } from '../../../projections/census/no-data.ts';
+import { policiesOf, teamsOfAlert } from './alert-teams.ts';
 import { canClose } from './closing.ts';
 import { findingJson, ReachFinder } from './reach.ts';
 
@@ -61,14 +61,27 @@ interface DetailsQuery {
   readonly mustHavePolicy: boolean;
   /** If this name is not empty, only the alerts whose escalation pages this person or receiver are listed. */
   readonly paging: string;
+  /** If this list is not empty, only the alerts of these teams are listed. */
+  readonly teams?: readonly string[];
+  /** If this list is not empty, only the alerts that have teams, and none of these teams, are listed. */
+  readonly outsideTeams?: readonly string[];
+}
+
+function isOfAskedTeams(state: State, alert: Alert, query: DetailsQuery): boolean {
+  const { outsideTeams = [], teams = [] } = query;
+  if (teams.length + outsideTeams.length === 0) return true;
+  const own = teamsOfAlert(state, alert);
+  const hasAnyOf = (names: readonly string[]): boolean => own.some((each) => names.includes(each));
+  return own.length > 0 && !hasAnyOf(outsideTeams) && (teams.length === 0 || hasAnyOf(teams));
 }
 
 /** Yields the details of the firing alerts that match. */
 export function* alertDetailRows(
   at: StateAtTime,
-  { fingerprints, matchers, mustBeDropped, mustHavePolicy, mustReachNobody, paging }: DetailsQuery,
+  query: DetailsQuery,
   seriesId?: (name: string) => number,
 ): Generator<AlertDetails | void> {
+  const { fingerprints, matchers, mustBeDropped, mustHavePolicy, mustReachNobody, paging } = query;
   const { now, state } = at;
   const finder = new DetailsFinder(at, yield* Suppressions.at(at));
   const noData = new NoDataFinder(state, now, seriesId);
@@ -78,6 +91,7 @@ export function* alertDetailRows(
       alert &&
       isFiring(alert, now) &&
       matchesAll(matchers, alert.labels) &&
+      isOfAskedTeams(state, alert, query) &&
       (!mustHavePolicy || policiesOf(state, alert).length > 0);
     if (!isListed || (paging !== '' && !(yield* finder.isPaging(paging, fingerprint, alert)))) {
       yield;
@@ -238,6 +252,7 @@ class DetailsFinder {
     const paging = [...new Set(escalations.flatMap((each) => each.paging ?? []))];
     const notifying = [...new Set(escalations.flatMap((each) => each.notifying ?? []))];
     const policies = policiesOf(state, alert);
+    const teams = teamsOfAlert(state, alert);
     const receiversWithoutChannel = receiversWithoutChannelOf(state, alert);
     const [notes, { reassigned }] = [notesOf(state, fingerprint), alert];
     const intake = intakeOriginOf(alert)?.check;
@@ -257,6 +272,7 @@ class DetailsFinder {
           ? null
           : { ...soonest, paging, ...(notifying.length > 0 && { notifying }) },
       ...(policies.length > 0 && { policies }),
+      ...(teams.length > 0 && { teams }),
       unstaffed,
       ...(receiversWithoutChannel.length > 0 && { receiversWithoutChannel }),
       ...(unreached !== null && { reachesNobody: findingJson(unreached) }),
@@ -302,15 +318,6 @@ class DetailsFinder {
     this.#groups.set(key, details);
     return details;
   }
-}
-
-/** Returns the names of the policies of the alert's groups. */
-function policiesOf(state: State, alert: Alert): readonly string[] {
-  const names = alert.groups.flatMap((key) => {
-    const group = get(state.groups, key);
-    return group && escalatesIn(alert, group) ? (policyOfGroup(state, group)?.name ?? []) : [];
-  });
-  return [...new Set(names)];
 }
 
 function receiversWithoutChannelOf(state: State, alert: Alert): readonly string[] {

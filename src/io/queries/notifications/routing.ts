@@ -4,6 +4,7 @@ import type { Config } from '../../../commands/config/config.ts';
 import { definitionKey } from '../../../commands/config/definitions.ts';
 import { fingerprint, type Labels } from '../../../commands/labels.ts';
 import { fileConfigOf } from '../../../projections/definitions/lists.ts';
+import { teamOf } from '../../../projections/definitions/teams.ts';
 import { nodesOfOwner } from '../../../projections/match/defined-nodes.ts';
 import { sourceOfRoute } from '../../../projections/match/own-routes.ts';
 import {
@@ -154,7 +155,10 @@ function* listPolicies(
       const recipients = targetsOf(staff, policy, i + 1).map(([{ name }]) => name);
       steps.push({ notify, recipients, waitMs });
     }
-    policies.push({ name: policy.name, owner: ofFile.has(policy.name) ? 'file' : 'api', steps });
+    const { name } = policy;
+    const team = teamOf(state, 'escalations', name);
+    const owner = ofFile.has(name) ? 'file' : 'api';
+    policies.push({ name, owner, ...(team !== undefined && { team }), steps });
   }
   return policies;
 }

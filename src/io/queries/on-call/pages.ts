@@ -1,6 +1,7 @@
 /** Queries of pages by hand. */
 
 import { labelValue } from '../../../commands/labels.ts';
+import { teamOf, teamsOfPerson } from '../../../projections/definitions/teams.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
 import type { State } from '../../../projections/state.ts';
@@ -50,13 +51,16 @@ export function* pageList(state: State, now: number): Steps<PageList> {
 }
 
 /** Returns the names that can be paged. A name that a policy shares with a schedule or a person means the policy. */
-function pageTargets({ config: applied }: State): PageList['targets'] {
-  if (applied === null) return [];
-  const { config } = applied.command;
+function pageTargets(state: State): PageList['targets'] {
+  if (state.config === null) return [];
+  const { config } = state.config.command;
   const { policies, schedules } = directoryOf(config);
   return Array.from(routingOf(config).pages.names, (name) => {
-    if (policies.has(name)) return { name, kind: 'escalation' };
-    return { name, kind: schedules.has(name) ? 'schedule' : 'person' };
+    if (policies.has(name))
+      return { name, kind: 'escalation', team: teamOf(state, 'escalations', name) };
+    return schedules.has(name)
+      ? { name, kind: 'schedule', team: teamOf(state, 'schedules', name) }
+      : { name, kind: 'person', team: teamsOfPerson(state, name)[0] };
   });
 }
 

@@ -7,6 +7,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
 import { FilterBar } from '../../components/filter-bar.tsx';
 import { Empty, Loading, Problem, NotLoaded } from '../../components/notices.tsx';
+import { access } from '../../core/access.ts';
 import { expiredAlerts, failingIntegrations, troubles } from '../../core/attention.ts';
 import {
   faultOf,
@@ -36,10 +37,12 @@ import {
   LazyBreakdown,
   LazyColumns,
   LazyFirstSteps,
+  LazyMyTeams,
   LazyNotFiring,
   LazyWarnings,
   QuickSilence,
 } from './lazy.tsx';
+import type { Hidden } from './my-teams.tsx';
 import { sortRows, prepareSearch, filterRows, type Row, type Sorted } from './list/rows.ts';
 
 /** The names of the labels that get a separate column, separated by commas. */
@@ -87,6 +90,7 @@ export function Alerts({ path, query }: Route) {
   const occasion = `${rows === null} ${isWhole} ${isOld} ${onCallNames.size > 0} ${query.toString()}`;
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const [isChoosing, setChoosing] = useState(false);
+  const [hidden, setHidden] = useState<Hidden | null>(null);
 
   // Sort before filtering. Filtering keeps the order, so each typed key then costs only one pass over the rows.
   const before = useRef<Sorted>({ given: NO_ROWS, rows: NO_ROWS, sort });
@@ -100,9 +104,20 @@ export function Alerts({ path, query }: Route) {
     const hasNeeds = Object.values(ranked).some(({ size }) => size > 0);
     return sort === 'urgency' && hasNeeds ? rankRows(bySort, rankOf) : bySort;
   }, [bySort, rankOf]);
+  // The alert that a link has opened is shown, whichever team it belongs to.
+  const ofMyTeams = useMemo(
+    () =>
+      hidden === null
+        ? sorted
+        : sorted.filter(
+            ({ alert: { fingerprint } }) =>
+              fingerprint === path[0] || !hidden.fingerprints.has(fingerprint),
+          ),
+    [sorted, hidden, hidden && path[0]],
+  );
   const shown = useMemo(
-    () => filterRows(sorted, filters, text, needs.reachingNobody, onCallNames),
-    [sorted, filters, text, needs.reachingNobody, onCallNames],
+    () => filterRows(ofMyTeams, filters, text, needs.reachingNobody, onCallNames),
+    [ofMyTeams, filters, text, needs.reachingNobody, onCallNames],
   );
   const isMany = useIsMany(shown.length, occasion);
   const by = askedBy === NOT_GROUPED ? '' : askedBy || (isMany ? 'alertname' : '');
@@ -179,6 +194,7 @@ export function Alerts({ path, query }: Route) {
             change({ filter: filtersText(next), q: search }, search !== text)
           }
         />
+        {Boolean(access.value?.teams?.length) && <LazyMyTeams onHide={setHidden} />}
         <select
           class="input"
           aria-label="Group by"
@@ -215,7 +231,10 @@ export function Alerts({ path, query }: Route) {
         ) : shown.length === 0 ? (
           <Nothing
             isFiltered={rows.length > 0 || filters.length > 0}
-            onClear={() => change({ filter: '', q: '' })}
+            onClear={() => {
+              hidden?.showAll();
+              change({ filter: '', q: '' });
+            }}
           />
         ) : (
           <AlertList

@@ -25,6 +25,8 @@ export const LazyBreakdown = lazy(async () => (await import('./list/breakdown.ts
 
 export const LazyProgress = lazy(async () => (await import('./list/progress.tsx')).Progress);
 
+export const LazyMyTeams = lazy(async () => (await import('./my-teams.tsx')).MyTeams);
+
 export const LazyWarnings = lazy(async () => (await import('./warnings.tsx')).Warnings);
 
 export const LazyColumns = lazy(async () => (await import('./list/columns.tsx')).Columns);

@@ -13,6 +13,7 @@ import { lazy } from '../../components/lazy.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
 import { UnreachableOnCall } from '../../components/notifications/unreachable.tsx';
+import { byTeam } from '../../components/teams/by-team.tsx';
 import { access } from '../../core/access.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
@@ -86,18 +87,27 @@ function Now({ path, query }: Route) {
   const me = access.value?.signedIn?.person ?? null;
   const mine = new Set(all.filter((each) => hasShifts(each, me, value?.now ?? '')));
   const found = all
-    .filter(({ name, people, peopleOnCall }) => has(name, ...peopleOnCall, ...people))
+    .filter(({ name, people, peopleOnCall, team = '' }) =>
+      has(name, team, ...peopleOnCall, ...people),
+    )
     .toSorted(
       (a, b) =>
         Number(a.person !== null) - Number(b.person !== null) ||
         Number(mine.has(b)) - Number(mine.has(a)),
     );
-  const [cards, more] = useShowMore(found, 8, 'schedule');
+  const hasTeams = all.some(({ team }) => team !== undefined);
+  // A team with a gap comes first, so that the gap is not among the cards that are left out.
+  const teams = byTeam(found).toSorted(([, a], [, b]) => Number(hasGap(b)) - Number(hasGap(a)));
+  const [cards, more] = useShowMore(
+    teams.flatMap(([, some]) => some),
+    hasTeams ? 24 : 8,
+    'schedule',
+  );
   if (value === null && problem === null) return <Loading />;
   const own = all.filter((each) => hasShifts(each, knownAuthor(), value?.now ?? ''));
   const chosen =
     all.find(({ name }) => name === path[0]) ??
-    [...own, ...all].find((each) => found.includes(each));
+    [...own, ...cards].find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
   const escalations = running.value ?? [];
   return (
@@ -131,16 +141,33 @@ function Now({ path, query }: Route) {
       )}
       {all.length > 0 && found.length === 0 && <p class="soft">No schedule matches.</p>}
       {found.length > 0 && (
-        <ul class="duties" aria-label="Schedules">
-          {cards.map((each) => (
-            <ScheduleCard
-              key={each.name}
-              schedule={each}
-              isChosen={each === chosen}
-              query={query}
-            />
-          ))}
-        </ul>
+        <div class={hasTeams ? 'by-team' : undefined}>
+          {teams.map(([team, some]) => {
+            const shown = some.filter((each) => cards.includes(each));
+            const title = team ?? 'Without a team';
+            return (
+              shown.length > 0 && (
+                <div key={title}>
+                  {hasTeams && (
+                    <h2>
+                      <bdi>{title}</bdi>
+                    </h2>
+                  )}
+                  <ul class="duties" aria-label={hasTeams ? `Schedules: ${title}` : 'Schedules'}>
+                    {shown.map((each) => (
+                      <ScheduleCard
+                        key={each.name}
+                        schedule={each}
+                        isChosen={each === chosen}
+                        query={query}
+                      />
+                    ))}
+                  </ul>
+                </div>
+              )
+            );
+          })}
+        </div>
       )}
       {more}
       {paging !== null && <OpenPages pages={paging.pages} people={value?.people ?? []} />}
@@ -187,6 +214,10 @@ function Now({ path, query }: Route) {
       )}
     </div>
   );
+}
+
+function hasGap(schedules: readonly ScheduleDetails[]): boolean {
+  return schedules.some(({ person }) => person === null);
 }
 
 interface ScheduleCardProps {

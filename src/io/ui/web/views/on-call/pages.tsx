@@ -9,7 +9,7 @@ import { Help } from '../../components/help.tsx';
 import { closePage } from '../../components/notifications/escalate.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { OptionGroup } from '../../components/options.tsx';
+import { TeamOptions } from '../../components/teams/by-team.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
@@ -85,8 +85,8 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
           >
             <option value="">Choose…</option>
             {KINDS.map(([kind, title]) => {
-              const names = targets.filter((each) => each.kind === kind).map(({ name }) => name);
-              return <OptionGroup key={kind} label={title} names={names} />;
+              const items = targets.filter((each) => each.kind === kind);
+              return <TeamOptions key={kind} title={title} items={items} />;
             })}
           </select>
         </label>

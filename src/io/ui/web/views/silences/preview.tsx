@@ -3,6 +3,7 @@
 import type { MatchedAlert, SilencePreview } from '../../../../api/silences.ts';
 import { receiverText } from '../../core/integrations.ts';
 import { Problem } from '../../components/notices.tsx';
+import { OtherTeams } from '../../components/teams/other-teams.tsx';
 import { Time } from '../../components/time/time.tsx';
 import type { Data } from '../../core/data.ts';
 import type { Filter } from '../../core/filters.ts';
@@ -38,7 +39,7 @@ export function Preview({ data, filters, isAsked }: PreviewProps) {
   );
 }
 
-function Found({ alerts, firing, matching, receivers, silenced }: SilencePreview) {
+function Found({ alerts, firing, matching, receivers, silenced, teams }: SilencePreview) {
   const isWide = matching > 3 && matching > firing * WIDE;
   return (
     <>
@@ -52,6 +53,7 @@ function Found({ alerts, firing, matching, receivers, silenced }: SilencePreview
       {isWide && (
         <p class="tone-warn notice">This is most of what fires. Is a condition missing?</p>
       )}
+      <OtherTeams teams={teams} />
       {silenced > 0 && <p class="soft">{alertsText(silenced)} silenced already.</p>}
       {receivers.length > 0 && (
         <p>

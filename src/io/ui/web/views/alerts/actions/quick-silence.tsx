@@ -3,6 +3,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { SilenceIdAnswer } from '../../../../../api/alertmanager.ts';
 import type { SilencePreview } from '../../../../../api/silences.ts';
+import { OtherTeams } from '../../../components/teams/other-teams.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { showError } from '../../../components/show-error.ts';
 import { withQuery } from '../../../core/address.ts';
@@ -163,7 +164,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
 }
 
 /** The matchers of a group's silence, and the firing alerts outside the group that they also select. */
-interface Cover {
+interface Cover extends Pick<SilencePreview, 'teams'> {
   readonly filters: readonly Filter[];
   readonly others: number;
   readonly otherNames: readonly string[];
@@ -178,10 +179,11 @@ async function coverOf(rows: readonly Row[]): Promise<Cover> {
   const previewed = async (filters: readonly Filter[]): Promise<Cover> => {
     if (filters.length === 0) return { filters, others: 0, otherNames: [] };
     const path = withQuery('tocsin/v1/silences/preview', { filter: filters.map(filterText) });
-    const { alerts, matching } = await read<SilencePreview>(path);
+    const { alerts, matching, teams } = await read<SilencePreview>(path);
     const outside = alerts.filter(({ fingerprint }) => !firing.has(fingerprint));
     return {
       filters,
+      teams,
       others: Math.max(outside.length, matching - firing.size),
       otherNames: [...new Set(outside.flatMap(({ labels }) => labels['alertname'] ?? []))],
     };
@@ -196,7 +198,7 @@ async function coverOf(rows: readonly Row[]): Promise<Cover> {
 
 const NAMED_MAX = 3;
 
-function Covered({ filters, otherNames, others }: Cover) {
+function Covered({ filters, otherNames, others, teams }: Cover) {
   if (filters.length === 0)
     return (
       <Problem message="No label selects all these alerts. Group them by name, and silence each group." />
@@ -223,6 +225,7 @@ function Covered({ filters, otherNames, others }: Cover) {
         )}{' '}
         New alerts that match are silenced too.
       </p>
+      <OtherTeams teams={teams} />
     </>
   );
 }

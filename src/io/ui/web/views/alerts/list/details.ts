@@ -89,7 +89,7 @@ interface Selected {
  * a member of an earlier release ignores the query and lists all alerts.
  */
 export function useSelectedAlerts(
-  query: Readonly<Record<string, string>> | null,
+  query: Readonly<Record<string, string | readonly string[]>> | null,
   topics: readonly Topic[],
   isSelected: (details: AlertDetails) => boolean,
 ): Selected {

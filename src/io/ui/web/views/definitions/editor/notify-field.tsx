@@ -7,6 +7,7 @@ import { useId } from 'preact/hooks';
 import type { RoutingAnswer } from '../../../../../api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { useData, usePolling } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { isMap, type Definition } from '../words.ts';
@@ -121,17 +122,7 @@ export function NotifyField({
           const offered = items.filter(
             ({ name, owner }) => !chosen.has(name) && !(isOfFile && owner === 'api'),
           );
-          return (
-            offered.length > 0 && (
-              <optgroup key={key} label={title}>
-                {offered.map(({ name }) => (
-                  <option key={name} value={`${key}:${name}`}>
-                    {name}
-                  </option>
-                ))}
-              </optgroup>
-            )
-          );
+          return <TeamOptions key={key} title={title} items={offered} prefix={`${key}:`} />;
         })}
       </select>
       <FieldErrors id={`${id}-faults`} texts={faults} />

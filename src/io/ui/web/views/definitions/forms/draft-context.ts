@@ -3,6 +3,7 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { DefinitionKind } from '../../../../../api/definitions.ts';
+import type { Owned } from '../../../components/teams/by-team.tsx';
 import type { FormField } from '../../../../../api/forms.ts';
 import type { Editing } from '../editor/editing.ts';
 import type { Definition } from '../words.ts';
@@ -12,8 +13,8 @@ import { valueAt, withValue, type Path } from './values.ts';
 export interface Draft {
   readonly editing: Editing;
   readonly faults: readonly Fault[];
-  /** The names of the definitions of each kind. A kind is absent until its names are loaded. */
-  readonly names: Readonly<Partial<Record<DefinitionKind, readonly string[]>>>;
+  /** The names of the definitions of each kind, with their teams. A kind is absent until its names are loaded. */
+  readonly names: Readonly<Partial<Record<DefinitionKind, readonly Owned[]>>>;
   readonly isReadOnly: boolean;
 }
 

@@ -4,12 +4,15 @@
  * command that pings, or the alert that a body would give.
  */
 
+import { useMemo } from 'preact/hooks';
 import type { DefinitionKind, ReferredKind } from '../../../../../../commands/config/kinds.ts';
 import type { DefinitionItem, IntakeStatus } from '../../../../../api/definitions.ts';
 import type { FormField, FormKind } from '../../../../../api/forms.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';
+import { byTeam } from '../../../components/teams/by-team.tsx';
+import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { route } from '../../../core/router.ts';
 import { proposedRoutes, setup } from '../../../core/setup.ts';
@@ -22,6 +25,7 @@ import { splitQuietRoute } from '../intakes/severities.ts';
 import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
 import { PingCommand } from '../ping-command.tsx';
 
+import { textsOf } from '../sentences.ts';
 import type { Definition } from '../words.ts';
 import { DraftContext, type Draft } from './draft-context.ts';
 import { faultOf } from './faults.ts';
@@ -234,5 +238,23 @@ function useNames(form: FormField): Draft['names'] {
 function useNamesOf(kind: DefinitionKind, wanted: readonly DefinitionKind[]): Draft['names'] {
   const path = wanted.includes(kind) ? `tocsin/v1/definitions/${kind}` : null;
   const { value } = useData<readonly DefinitionItem[]>(path, ['config']);
-  return value === null ? {} : { [kind]: value.map(({ name }) => name).sort() };
+  const needsTeams = path !== null && kind === 'people' && access.value?.teams !== undefined;
+  const teams = useData<readonly DefinitionItem[]>(
+    needsTeams ? 'tocsin/v1/definitions/teams' : null,
+    ['config'],
+  ).value;
+  return useMemo(() => {
+    if (value === null) return {};
+    // A member of several teams is listed once, and under a team of the user if possible.
+    const teamOfPerson = new Map(
+      byTeam((teams ?? []).map((each) => ({ ...each, team: each.name })))
+        .flatMap(([, items]) => items)
+        .toReversed()
+        .flatMap(({ definition, name }) =>
+          textsOf(definition['people']).map((person) => [person, name]),
+        ),
+    );
+    const owned = value.map(({ name, team }) => ({ name, team: team ?? teamOfPerson.get(name) }));
+    return { [kind]: owned.sort((a, b) => (a.name < b.name ? -1 : 1)) };
+  }, [value, teams]);
 }

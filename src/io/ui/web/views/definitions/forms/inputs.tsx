@@ -3,7 +3,7 @@
 import { useId, useRef, useState } from 'preact/hooks';
 import type { FormField } from '../../../../../api/forms.ts';
 import { Button } from '../../../components/button.tsx';
-import { Options } from '../../../components/options.tsx';
+import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { fieldText } from '../editor/draft.ts';
 import { FieldErrors } from '../editor/fields.tsx';
 import { editLink, KINDS } from '../kinds.ts';
@@ -211,16 +211,15 @@ function NameControl({ field, onChange, path, value, wiring }: ControlProps & Fi
   const [isUsed, setUsed] = useState(false);
   const groups = refersTo.map((kind) => ({
     kind,
-    offered: (names[kind] ?? []).filter((name) => kind !== editing.kind || name !== editing.name),
+    offered: (names[kind] ?? []).filter(
+      ({ name }) => kind !== editing.kind || name !== editing.name,
+    ),
   }));
   const isLoaded = refersTo.every((kind) => kind in names);
-  const known = new Set(groups.flatMap(({ offered }) => offered));
+  const known = new Set(groups.flatMap(({ offered }) => offered.map(({ name }) => name)));
   const change = (next: readonly string[]): void =>
     onChange(next[0] === EMPTY_TURN ? [] : next.length > 1 ? next : next[0]);
   const hasAllOptions = isUsed || !canShare || (known.size <= EAGER_NAMES_MAX && !isReadOnly);
-  const options = (offered: readonly string[]) => (
-    <Options names={hasAllOptions ? offered : chosen.filter((name) => known.has(name))} />
-  );
   const label = wiring['aria-label'] ?? '';
   return (
     <>
@@ -243,15 +242,16 @@ function NameControl({ field, onChange, path, value, wiring }: ControlProps & Fi
             {name !== '' && !isEmptyTurn && !known.has(name) && (
               <option value={name}>{isLoaded ? `${name} (does not exist)` : name}</option>
             )}
-            {groups.map(({ kind, offered }) =>
-              groups.length === 1 ? (
-                options(offered)
-              ) : (
-                <optgroup key={kind} label={KINDS[kind].title} hidden={offered.length === 0}>
-                  {options(offered)}
-                </optgroup>
-              ),
-            )}
+            {groups.map(({ kind, offered }) => (
+              <TeamOptions
+                key={kind}
+                title={KINDS[kind].title}
+                isOnlyKind={groups.length === 1}
+                items={
+                  hasAllOptions ? offered : offered.filter((each) => chosen.includes(each.name))
+                }
+              />
+            ))}
             {canShare && i === 0 && <option value={EMPTY_TURN}>Nobody (empty turn)</option>}
           </select>
         ))}

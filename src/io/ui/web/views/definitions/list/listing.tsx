@@ -8,6 +8,13 @@ import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Empty, Loading, Problem } from '../../../components/notices.tsx';
+import type { Owned } from '../../../components/teams/by-team.tsx';
+import {
+  myTeams,
+  MyTeamsSwitch,
+  showAllTeams,
+  showsOnlyMyTeams,
+} from '../../../components/teams/my-teams.tsx';
 import type { Data } from '../../../core/data.ts';
 import { useKeys } from '../../../core/keys.ts';
 import { plainText } from '../../../core/plain-text.ts';
@@ -47,16 +54,23 @@ export function Listing<Item>(props: ListingProps<Item>) {
         .sort((a, b) => a.rank - b.rank),
     [items],
   );
+  const mark = query.get('mark');
+  const mine = showsOnlyMyTeams() ? myTeams() : null;
+  const linked = [mark, query.get('open')];
   const found = useMemo(() => {
     const words = plainText(search).split(/\s+/).filter(Boolean);
     return sorted
+      .filter(({ item }) => {
+        // An item without a team is never hidden, and neither is the item that a link has led to.
+        const { name = '', team } = item as Partial<Owned>;
+        return mine === null || team === undefined || mine.includes(team) || linked.includes(name);
+      })
       .filter((row) =>
         words.every((word) => (row.text ||= plainText(textOf(row.item))).includes(word)),
       )
       .map(({ item }) => item);
-  }, [sorted, search]);
+  }, [sorted, search, mine && [...mine, ...linked].join('\n')]);
   // The list opens at the page of the marked item.
-  const mark = query.get('mark');
   const marked =
     mark === null ? -1 : found.findIndex((item) => (item as { name?: string }).name === mark);
   const offset =
@@ -79,6 +93,7 @@ export function Listing<Item>(props: ListingProps<Item>) {
     <>
       <div class="bar">
         <Search name={`Search ${noun}`} text={search} />
+        {items.some((item) => (item as Partial<Owned>).team !== undefined) && <MyTeamsSwitch />}
         <p class="soft">{summary(found).filter(Boolean).join(' · ')}</p>
       </div>
       {problem}
@@ -105,7 +120,14 @@ export function countPhrase<Item>(
 export function NoneFound({ noun }: { readonly noun: string }) {
   return (
     <Empty title={`No ${noun} found`}>
-      <Button onClick={() => setQuery({ q: null, page: null })}>Show all</Button>
+      <Button
+        onClick={() => {
+          showAllTeams();
+          setQuery({ q: null, page: null });
+        }}
+      >
+        Show all
+      </Button>
     </Empty>
   );
 }

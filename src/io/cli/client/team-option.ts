@@ -1,0 +1,31 @@
+/** The option `--team` of the commands that list alerts, definitions and schedules. */
+
+import { Option } from 'commander';
+import { z } from 'zod';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { didYouMean } from '../../config/nearest.ts';
+import { EXIT } from '../../daemon/process/exit.ts';
+import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+
+export interface TeamFlags extends NodeFlags {
+  readonly team?: string;
+}
+
+/** `what` is the plural noun for the rows of the list. */
+export function teamOption(what: string): Option {
+  return new Option('--team <name>', `show only the ${what} of this team`);
+}
+
+/** Fails if `--team` names no team. An empty list would say that all is well with a team whose name was mistyped. */
+export async function checkTeam(flags: TeamFlags): Promise<NodeResponse<null>> {
+  const { team } = flags;
+  if (team === undefined) return { ok: true, value: null };
+  const request = { method: 'GET', path: `${TOCSIN_API}/definitions/teams` } as const;
+  const asked = await askNode(request, z.array(z.object({ name: z.string() })), flags);
+  if (!asked.ok) return asked;
+  const names = asked.value.map(({ name }) => name);
+  if (names.includes(team)) return { ok: true, value: null };
+  const hint = didYouMean(team, names) || 'see `tocsin definition ls teams`';
+  const message = `--team: there is no team ${JSON.stringify(team)} (hint: ${hint})`;
+  return { ok: false, exit: EXIT.refused, message };
+}
