@@ -89,6 +89,10 @@ async function clusterOf(desk: Desk): Promise<Cluster> {
   return {
     ...lists,
     ...ownDefinitions(lists),
+    target: {},
+    team: undefined,
+    teams: [],
+    isAdmin: true,
     progress: { ...(await read<SetupProgress>('setup')), reach },
     people,
     me: people[0],

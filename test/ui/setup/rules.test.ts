@@ -12,6 +12,7 @@ import {
 } from '../../../src/io/ui/web/views/setup/addresses.ts';
 import { androidLink, serverOf } from '../../../src/io/ui/web/views/setup/ntfy.ts';
 import { ownDefinitions } from '../../../src/io/ui/web/views/setup/own.ts';
+import { selectorFor, selectorIn } from '../../../src/io/ui/web/views/setup/selector.ts';
 import { lastHandOver, scheduleOf, turnsOf } from '../../../src/io/ui/web/views/setup/rotation.ts';
 
 const wall = (text: string): number => Date.parse(`${text}Z`);
@@ -200,8 +201,52 @@ test.each([
 test("the setup prefers the policy that it has just made to another team's policy", () => {
   const own = ownDefinitions({
     schedules: [item('db-shifts'), item('primary')],
-    policies: [policy('on-call', 'db-shifts'), policy('on-call-2', 'primary', { ack_hold: '1h' })],
+    policies: [policy('on-call', 'db-shifts'), policy('on-call-2', 'primary', { setup: 'first' })],
     subscriptions: [],
   });
   expect(own).toMatchObject({ policy: { name: 'on-call-2' }, isSetupPolicy: true });
 });
+
+test('each run of the setup finds its own definitions by their marks, whatever they are called', () => {
+  const ofTeam = { setup: 'team', team: 'payments' };
+  const all = {
+    schedules: [item('a'), item('b')],
+    policies: [
+      policy('on-call', 'b', { ...ofTeam, ack_hold: '1h' }),
+      policy('later', 'cleo', { ...ofTeam, urgency: 'low' }),
+      policy('ops', 'a', { setup: 'first', team: 'platform' }),
+    ],
+    subscriptions: [],
+  };
+  const payments = { run: 'team', policy: { name: 'on-call' }, quietPolicy: { name: 'later' } };
+  const first = { run: 'first', policy: { name: 'ops' }, quietPolicy: undefined };
+  const targets = [
+    {},
+    { team: 'platform' },
+    { team: 'payments' },
+    { schedule: 'b' },
+    { team: 'new' },
+  ];
+  expect(targets.map((target) => ownDefinitions(all, target))).toMatchObject([
+    first,
+    first,
+    payments,
+    payments,
+    { run: 'team', policy: undefined, quietPolicy: undefined },
+  ]);
+});
+
+test.each([
+  [['payments'], 'team="payments"'],
+  [['pay.eu', 'billing'], 'team=~"pay\\\\.eu|billing"'],
+])('the values %j select the alerts of a team by %s, and are read back', (values, matcher) => {
+  expect(selectorFor('team', values)).toBe(matcher);
+  expect(selectorIn([matcher])).toEqual({ label: 'team', values: values.join(', ') });
+});
+
+test.each([[['team=~"pay.*"']], [['team="a"', 'env="prod"']]])(
+  'the fields of the setup do not rewrite the selector %j',
+  (matchers) => {
+    expect(selectorIn(matchers)).toBeNull();
+  },
+);

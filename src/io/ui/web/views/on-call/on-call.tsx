@@ -37,7 +37,7 @@ import { Policies } from './policies.tsx';
 import { Schedules } from './schedules.tsx';
 import { useShowMore } from './show-more.tsx';
 import { Subscriptions } from './subscriptions.tsx';
-import { Teams } from './teams.tsx';
+import { AddTeamButton, canAddTeam, Teams } from './teams.tsx';
 
 const Me = lazy(async () => (await import('./me/me.tsx')).Me);
 
@@ -169,7 +169,12 @@ function Now({ path, query }: Route) {
           })}
         </div>
       )}
-      {more}
+      {(more !== false || (all.length > 0 && canAddTeam())) && (
+        <div class="bar">
+          {more}
+          <AddTeamButton />
+        </div>
+      )}
       {paging !== null && <OpenPages pages={paging.pages} people={value?.people ?? []} />}
       {running.value !== null && (value?.schedules.length !== 0 || escalations.length > 0) && (
         <Escalations

@@ -1,7 +1,10 @@
 /** The tab Teams. Each row says who the members of a team are. */
 
 import { Fragment } from 'preact';
-import { access } from '../../core/access.ts';
+import { ButtonLink } from '../../components/button.tsx';
+import { access, missingScopeMessage } from '../../core/access.ts';
+import { pastPoint } from '../../core/past.ts';
+import { linkTo } from '../../core/router.ts';
 import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import type { TabProps } from '../definitions/list/listing.tsx';
 import { textsOf } from '../definitions/sentences.ts';
@@ -14,13 +17,53 @@ const PURPOSE =
 export function Teams({ query }: TabProps) {
   const mine = access.value?.teams ?? [];
   return (
-    <DefinitionList kind="teams" query={query} purpose={PURPOSE}>
+    <DefinitionList
+      kind="teams"
+      query={query}
+      purpose={
+        <>
+          {PURPOSE}{' '}
+          {canAddTeam() && (
+            <a href={linkTo(['setup', 'name'])}>Add a team with its turns and alerts.</a>
+          )}
+        </>
+      }
+    >
       {(item) => (
-        <Row key={item.name} kind="teams" item={item}>
+        <Row
+          key={item.name}
+          kind="teams"
+          item={item}
+          tools={
+            (canAddTeam() || mine.includes(item.name)) && (
+              <ButtonLink
+                icon="on-call"
+                needs="define"
+                href={linkTo(['setup', 'team'], { team: item.name })}
+              >
+                Turns
+              </ButtonLink>
+            )
+          }
+        >
           <Members team={item.definition} isMine={mine.includes(item.name)} />
         </Row>
       )}
     </DefinitionList>
+  );
+}
+
+export function canAddTeam(): boolean {
+  return pastPoint === null && missingScopeMessage('admin') === null;
+}
+
+/** Leads to the guided setup for a further team. */
+export function AddTeamButton() {
+  if (!canAddTeam()) return null;
+  return (
+    <ButtonLink kind="quiet" icon="plus" href={linkTo(['setup', 'name'])}>
+      Add a team
+    </ButtonLink>
   );
 }
 

@@ -1,0 +1,148 @@
+/**
+ * `npm run bench -- teams` measures what 200 teams and `otherwise` cost a node with 2,000 people. The node without them
+ * has the same people, schedules, policies and subscriptions, and its catch-alls exclude the teams by a matcher. So both
+ * nodes put each alert into the same groups.
+ *
+ * The nodes take turns, and the processor time of their main threads counts, so other load on the machine matters little.
+ * The run fails if a speed is below 0.9 of the speed without teams.
+ */
+
+import { Cluster, type Member } from './cluster/members.ts';
+import { inScratch, mainThreadMs, percentile } from './cluster/process.ts';
+import { Pushes } from './cluster/pushes.ts';
+
+const TEAMS = 200;
+const PEOPLE_PER_TEAM = 10;
+const RATIO_MIN = 0.9;
+/** The median of these rounds counts. One more round comes first, while V8 compiles. */
+const ROUNDS = 9;
+const ALERTS_PER_ROUND = 2_048;
+const CHANGES_PER_ROUND = 10;
+
+/** The first team has the label of the pushed alerts, so a catch-all yields each of them. */
+const teamAt = (i: number): string => (i === 0 ? 'shop-platform' : `team-${i}`);
+const peopleOf = (team: string): string[] =>
+  Array.from({ length: PEOPLE_PER_TEAM }, (_, i) => `${team}-person-${i}`);
+const personKeys = (name: string) => ({ webhook_configs: [{ url: `http://127.0.0.1:1/${name}` }] });
+const scheduleKeys = (team: string, shift = '1w') => ({
+  rotations: [{ people: peopleOf(team), start: '2020-01-06T09:00', shift }],
+});
+
+function configOf(hasTeams: boolean): string {
+  const teams = Array.from({ length: TEAMS }, (_, i) => teamAt(i));
+  const owned = (team: string, name: string) => ({ name, ...(hasTeams && { team }) });
+  const kinds = [
+    { suffix: '', urgency: 'high', matcher: 'severity!="warning"' },
+    { suffix: '-quiet', urgency: 'low', matcher: 'severity="warning"' },
+  ];
+  const perKind = (make: (team: string, kind: (typeof kinds)[number]) => object): object[] =>
+    teams.flatMap((team) => kinds.map((kind) => make(team, kind)));
+  return JSON.stringify({
+    // No page is sent during the run.
+    route: { receiver: 'nobody', group_by: ['alertname', 'cluster'], group_wait: '1h' },
+    receivers: [{ name: 'nobody' }],
+    people: teams.flatMap(peopleOf).map((name) => ({ name, ...personKeys(name) })),
+    ...(hasTeams && { teams: teams.map((name) => ({ name, people: peopleOf(name) })) }),
+    schedules: teams.map((team) => ({ ...owned(team, team), ...scheduleKeys(team) })),
+    escalations: perKind((team, { suffix, urgency }) => ({
+      ...owned(team, team + suffix),
+      urgency,
+      steps: [{ notify: [team] }],
+    })),
+    subscriptions: [
+      ...perKind((team, { matcher, suffix }) => ({
+        ...owned(team, team + suffix),
+        matchers: [`team="${team}"`, matcher],
+        escalation: team + suffix,
+      })),
+      ...kinds.map(({ matcher, suffix }) => ({
+        name: `rest${suffix}`,
+        escalation: teamAt(1) + suffix,
+        ...(hasTeams
+          ? { matchers: [matcher], otherwise: true }
+          : { matchers: [matcher, 'team=""'] }),
+      })),
+    ],
+  });
+}
+
+/** For each kind, the keys of the definition that change number `n` saves. */
+const CHANGES: Readonly<Record<string, (n: number) => object>> = {
+  checks: (n) => ({ series: 'shop.load', above: n }),
+  people: (n) => personKeys(String(n)),
+  schedules: (n) => scheduleKeys(teamAt(2), `${1 + (n % 2)}w`),
+  escalations: (n) => ({ steps: [{ notify: [teamAt(2)], wait: `${n + 1}m` }] }),
+  subscriptions: (n) => ({ matchers: [`service="s${n}"`], escalation: teamAt(2) }),
+};
+
+interface Side {
+  readonly node: Member;
+  readonly hasTeams: boolean;
+  readonly pushes: Pushes;
+}
+
+type Work = (side: Side, round: number) => Promise<unknown>;
+
+function changing(kind: string, keysOf: (n: number) => object): Work {
+  return async ({ hasTeams, node }, round) => {
+    for (let i = 0; i < CHANGES_PER_ROUND; i++) {
+      const team = hasTeams && kind !== 'people' && { team: teamAt(2) };
+      const body = JSON.stringify({ ...keysOf(round * CHANGES_PER_ROUND + i), ...team });
+      const url = `${node.url}/tocsin/v1/definitions/${kind}/changed-${kind}`;
+      const answer = await fetch(url, { method: 'PUT', body });
+      const text = await answer.text();
+      if (!answer.ok) throw new Error(`${kind}: ${answer.status} ${text}`);
+    }
+  };
+}
+
+function pushing(again: number): Work {
+  return ({ pushes }, round) =>
+    pushes.push({ from: round * ALERTS_PER_ROUND, count: ALERTS_PER_ROUND, round: again });
+}
+
+/** The changes come first. With thousands of alerts, the walk over the alerts would hide what teams add to a change. */
+const WORKS: readonly (readonly [name: string, work: Work, count: number])[] = [
+  ...Object.entries(CHANGES).map(
+    ([kind, keysOf]) => [`a change of ${kind}`, changing(kind, keysOf), CHANGES_PER_ROUND] as const,
+  ),
+  ['a new alert', pushing(0), ALERTS_PER_ROUND],
+  ['a repeated alert', pushing(1), ALERTS_PER_ROUND],
+];
+
+function withSide<T>(hasTeams: boolean, use: (side: Side) => Promise<T>): Promise<T> {
+  return inScratch(async (folder) => {
+    const cluster = await Cluster.start(folder, configOf(hasTeams), [], 1);
+    const node = await cluster.leader();
+    const pushes = new Pushes([node.url]);
+    try {
+      return await use({ node, hasTeams, pushes });
+    } finally {
+      await pushes.close();
+      await cluster.stop();
+    }
+  });
+}
+
+async function compare(sides: readonly Side[]): Promise<void> {
+  console.log('MICROSECONDS FOR           WITHOUT  WITH     SPEED');
+  for (const [name, work, count] of WORKS) {
+    const costs = new Map(sides.map((side) => [side, [] as number[]]));
+    for (let round = 0; round <= ROUNDS; round++) {
+      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
+        const before = mainThreadMs(side.node.child);
+        await work(side, round);
+        const ms = mainThreadMs(side.node.child) - before;
+        if (round > 0) costs.get(side)?.push((1_000 * ms) / count);
+      }
+    }
+    const [without = 0, withTeams = 0] = [...costs.values()].map((each) => percentile(each, 0.5));
+    const ratio = without / withTeams;
+    const cells = [without, withTeams].map((each) => each.toFixed(0).padEnd(9)).join('');
+    console.log(`${name.padEnd(27)}${cells}${ratio.toFixed(2)}`);
+    console.log(JSON.stringify({ bench: 'teams', name, without, with: withTeams, ratio }));
+    if (ratio < RATIO_MIN) process.exitCode = 1;
+  }
+}
+
+await withSide(false, (plain) => withSide(true, (teamed) => compare([plain, teamed])));
