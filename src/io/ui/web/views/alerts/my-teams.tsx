@@ -10,6 +10,7 @@ import {
 } from '../../components/teams/my-teams.tsx';
 import { useSelectedAlerts } from './list/details.ts';
 import { isSameName } from './list/needs.ts';
+import './my-teams.css';
 
 /** The alerts that the switch hides. */
 export interface Hidden {
@@ -38,5 +39,9 @@ export function MyTeams({ onHide }: { readonly onHide: (hidden: Hidden | null) =
     onHide(isHiding ? { fingerprints, showAll: showAllTeams } : null);
     return () => onHide(null);
   }, [fingerprints, isHiding]);
-  return <MyTeamsSwitch />;
+  return (
+    <span class="my-teams">
+      <MyTeamsSwitch />
+    </span>
+  );
 }

@@ -109,7 +109,7 @@ interface Flow {
 
 function flowOf({ schedule, team }: Target, asked: string | undefined): Flow {
   if (schedule !== undefined) return { title: 'Change the turns', steps: [TURNS] };
-  if (team !== undefined) return { title: `Set up the team ${team}`, steps: STEPS_OF_TEAM };
+  if (team !== undefined) return { title: `Team ${team}`, steps: STEPS_OF_TEAM };
   return asked === 'name'
     ? { title: 'Add a team', steps: STEPS_OF_TEAM }
     : { title: 'Set up paging', steps: STEPS };

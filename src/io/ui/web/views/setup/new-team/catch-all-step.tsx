@@ -71,7 +71,6 @@ export function CatchAllStep({ cluster }: Props) {
         </p>
       )}
       <Problem message={problem} />
-      {unyielding.length === 0 && <FirstTeamName cluster={cluster} />}
       <Onward to="done" isDone={unyielding.length === 0}>
         {namesOf('api') !== '' && (
           <Button
@@ -83,6 +82,7 @@ export function CatchAllStep({ cluster }: Props) {
           </Button>
         )}
       </Onward>
+      {unyielding.length === 0 && <FirstTeamName cluster={cluster} />}
     </>
   );
 }
