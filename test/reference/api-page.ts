@@ -52,7 +52,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'POST /in/opsgenie/v2/alerts':
     "Opens an alert as Opsgenie's API does. The intake's key is in `Authorization: GenieKey KEY`, in `apiKey`, or is the password.",
   'POST /in/opsgenie/v2/alerts/{alias}/{action}':
-    'The action is `close`, `acknowledge`, `unacknowledge`, or `notes`, which changes nothing.',
+    'The action is `close`, `acknowledge`, `unacknowledge`, or `notes`. The `note` of the body becomes a note of the alert.',
   'PUT /in/opsgenie/v2/alerts/{alias}/{field}':
     'Changes the `message` or the `description` of an open alert.',
   'GET /in/opsgenie/v2/alerts/requests/{request}':

@@ -141,7 +141,7 @@ describe("Opsgenie's routes", () => {
     expect(openIds(desk)).toEqual([]);
   });
 
-  it('acknowledge, take back, update and ignore notes', async () => {
+  it('acknowledge, take back, update and add notes', async () => {
     const desk = await open();
     await genie(desk, ALERTS, { message: 'Disk full', alias: 'a' });
     await genie(desk, `${ALERTS}/a/acknowledge`, { user: 'ann' });
@@ -151,6 +151,12 @@ describe("Opsgenie's routes", () => {
     await genie(desk, `${ALERTS}/a/message`, { message: 'Disk very full' }, 'PUT');
     await genie(desk, `${ALERTS}/a/description`, { description: '99%' }, 'PUT');
     expect((await genie(desk, `${ALERTS}/a/notes`, { note: 'OK' })).status).toBe(202);
+    await genie(desk, `${ALERTS}/a/acknowledge`, { user: 'ann', note: 'x'.repeat(25_000) });
+    const [{ notes }] = (await desk.get('/tocsin/v1/alerts/details')).json();
+    expect(notes).toMatchObject([
+      { text: 'OK' },
+      { author: 'ann', text: expect.stringMatching(/^x{900}/) },
+    ]);
     expect(openAlerts(desk)[0]?.annotations).toEqual({
       summary: 'Disk very full',
       description: '99%',

@@ -186,6 +186,7 @@ function escalationBlocker(
     reached: reachedOf(escalation),
     ack: get(state.acks, queried.fingerprint),
     hasResolved: queried.resolved,
+    reassigned: get(state.alerts, queried.fingerprint)?.reassigned,
   };
   const asked = keys.length > 1 ? (query.integration ?? name) : name;
   const unreached = unreachedBlocker(
@@ -197,7 +198,7 @@ function escalationBlocker(
   const own = groupBlocker(state, group, queried, integration);
   if (unreached === null)
     return (group.told[integration] ?? group.owed[integration]) === undefined ? null : own;
-  const isStopped = course.ack !== undefined || escalation !== undefined;
+  const isStopped = (course.ack ?? course.reassigned ?? escalation) !== undefined;
   if (own.kind !== 'group wait' && !(own.kind === 'notified' && isStopped)) return own;
   if (queried.resolved && group.told[integration] !== undefined) return own;
   if (unreached.kind !== 'group wait') return unreached;

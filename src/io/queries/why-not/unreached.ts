@@ -16,6 +16,7 @@ import {
   routingOf,
   type RouteNode,
 } from '../../../projections/match/routing.ts';
+import { REASSIGNED_RECEIVER } from '../../../projections/match/page-routes.ts';
 import { yieldsOf } from '../../../projections/match/subscriptions.ts';
 import {
   directoryOf,
@@ -26,6 +27,7 @@ import {
 } from '../../../projections/on-call/directory.ts';
 import { serves } from '../../../projections/on-call/urgency.ts';
 import type { Alert } from '../../../projections/state.ts';
+import type { Reassignment } from '../../../projections/tables/alerts.ts';
 import type { Escalation } from '../../../projections/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
@@ -39,6 +41,7 @@ export interface EscalationProgress {
   /** The acknowledgement of the alert; undefined if it has none. */
   readonly ack: { readonly author: string; readonly isHeld?: true | undefined } | undefined;
   readonly hasResolved: boolean;
+  readonly reassigned: Pick<Reassignment, 'author' | 'to'> | undefined;
 }
 
 export interface Reached {
@@ -92,7 +95,7 @@ export function unreachedBlocker(
   config: Config,
   route: Route,
   { asked, name }: { readonly asked: string; readonly name: string },
-  { ack, hasResolved, integrations, last, reached }: EscalationProgress,
+  { ack, hasResolved, integrations, last, reached, reassigned }: EscalationProgress,
 ): Blocker | null {
   const isReached = reached.some((each) => each.name === name);
   const because = (why: string) =>
@@ -108,6 +111,8 @@ export function unreachedBlocker(
       ? null
       : because(`it is the fallback of ${failing}, which has missed no deadline`);
   }
+  if (reassigned !== undefined && route.receiver !== REASSIGNED_RECEIVER)
+    return because(`${reassigned.author} reassigned the alert to ${reassigned.to}`);
   const policy = policyOf(config, route.escalation);
   const candidates = integrationsOf(routingOf(config), name).filter(
     (each) => asked === name || integrationKey(name, each) === asked,

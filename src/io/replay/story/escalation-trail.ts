@@ -91,6 +91,7 @@ export class EscalationTrail {
   readonly #reached = new Map<string, Reached>();
   #integrations: EscalationProgress['integrations'] = [];
   #ack: EscalationProgress['ack'];
+  #reassigned: EscalationProgress['reassigned'];
   /** The comment of the last acknowledgement in the history. */
   #comment = '';
 
@@ -100,6 +101,7 @@ export class EscalationTrail {
     this.#reached.clear();
     this.#integrations = [];
     this.#ack = get(state.acks, fingerprint);
+    this.#reassigned = get(state.alerts, fingerprint)?.reassigned;
     this.observe(state, fingerprint);
   }
 
@@ -155,6 +157,8 @@ export class EscalationTrail {
       return { what: 'acknowledged', text: onCallText(event), isDetail };
     }
     if (event.what === 'noted') return { what: 'note', ...noteWords(event) };
+    if (event.what === 'reassigned') this.#reassigned = { author: event.author, to: event.policy };
+    else if (event.what === 'rerouted') this.#reassigned = undefined;
     if (event.what === 'step') {
       this.#last = event;
       this.#note(event.reached);
@@ -185,8 +189,10 @@ export class EscalationTrail {
       integrations: this.#integrations,
       ack: this.#ack,
       hasResolved,
+      reassigned: this.#reassigned,
     };
-    const all = this.#routes.flatMap(
+    const chosen = this.#reassigned && routingOf(config).pages.reassignment(this.#reassigned.to, 0);
+    const all = [...(chosen ? [chosen.route] : []), ...this.#routes].flatMap(
       (route) => unreachedBlocker(config, route, { asked, name }, course) ?? [],
     );
     const unnamed = this.#routes.flatMap(
