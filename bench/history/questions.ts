@@ -31,7 +31,7 @@ const HIDDEN =
   'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
 const MONTH_MS = 31 * DAY_MS;
 /** No alert has had these labels, but many alerts are alike. */
-const NEW_LABELS = '{alertname="HostDown",severity="critical",instance="new"}';
+const NEW_LABELS = '{alertname="HostDown",severity="critical",env="prod",instance="new"}';
 
 export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
   const { alwaysFiring, beginsAt, fiveFirings, oldIncident } = ledger;

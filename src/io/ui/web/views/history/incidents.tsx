@@ -54,7 +54,9 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
   const { isOld, problem, refresh, value } = useData<FoundIncidents>(
     withQuery('tocsin/v1/history/incidents', { ...terms, ...range, limit: LIMITS[step] }),
   );
-  useEffect(() => void (reads > 0 && refresh()), [reads]);
+  useEffect(() => {
+    if (reads > 0) refresh();
+  }, [reads]);
   // While more incidents load, the list stays. After other terms, the former list would mislead.
   const found = isOld && step === 0 ? null : value;
   return (
