@@ -53,7 +53,7 @@ test('the history tools escape the id and the summary of an alert', async () => 
     [replayCommand, folder],
     [replayCommand, folder, '-o', 'json'],
     [explainCommand, folder, 'nms'],
-    [incidentsCommand, folder],
+    [incidentsCommand, folder, '-o', 'json'],
     [noiseCommand, folder, '--by', 'intake_id'],
     [reportCommand, folder],
   ] as const) {
