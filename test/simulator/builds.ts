@@ -90,6 +90,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   intake: 10,
   note: 11,
   reassign: 11,
+  issueCode: 11,
+  tryCode: 11,
 };
 
 /**

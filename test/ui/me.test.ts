@@ -94,6 +94,7 @@ people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
   await press('Remove');
   await press('Remove channel');
   await textOf(channels).not.toContain('ntfy');
+  await page.getByText('None of your channels takes quiet messages').waitFor();
   await press('Add a channel');
   await page.getByRole('dialog').getByLabel('Channel').selectOption('call');
   await press('Save');

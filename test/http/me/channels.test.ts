@@ -1,10 +1,10 @@
 /** People change and test their own channels, and a new destination needs its code. */
 
+import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { ME_OPERATIONS } from '../../../src/io/api/people/me.ts';
 import { inProcess } from '../../blackbox/in-process.ts';
 import { scratch } from '../../blackbox/program.ts';
-import { writeFile } from 'node:fs/promises';
 import { BENS, codeIn, NEW, OLD, openRig, otherThan } from './rig.ts';
 
 const MINUTE = 60_000;
@@ -120,10 +120,13 @@ describe('a code', () => {
   it('is sent five times an hour, and its row is gone an hour after the last', async () => {
     const { desk, put, twilio } = await openRig();
 
-    const answers = await Promise.all(Array.from({ length: 8 }, () => put(sms(NEW))));
+    for (let i = 0; i < 4; i++) await put(sms(NEW));
+    const answers = await Promise.all(Array.from({ length: 4 }, () => put(sms(NEW))));
 
-    expect(answers.filter(({ status }) => status === 429)).toHaveLength(3);
-    expect(twilio.messages.length).toBeLessThanOrEqual(5);
+    expect(answers.map(({ status }) => status).toSorted((a, b) => a - b)).toEqual([
+      202, 429, 429, 429,
+    ]);
+    expect(twilio.messages).toHaveLength(5);
     desk.clock.advance(60 * MINUTE);
     desk.node.fold([]);
     expect(desk.node.view().state.channelCodes.size).toBe(0);
@@ -150,6 +153,14 @@ describe('a change without a new destination', () => {
       twilio_configs: [{ to: OLD, type: 'call' }],
     });
   });
+});
+
+it('warns a person who removes their last channel for quiet messages', async () => {
+  const twilio_configs = [{ to: OLD, urgency: 'high' }];
+  const { put } = await openRig({ ntfy_configs: [{ topic: 't' }], twilio_configs });
+
+  expect((await put(sms(OLD, { urgency: 'high' }))).text).toContain('takes quiet messages');
+  expect((await put(sms(OLD))).json()).not.toHaveProperty('warnings');
 });
 
 describe('a refused change sends nothing and changes nothing', () => {

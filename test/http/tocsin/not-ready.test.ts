@@ -50,6 +50,7 @@ test('a node without any state also refuses the lookups that work without a lead
   expect((await ask(desk, 'GET')).answered).toEqual(NEED_NOTHING);
   expect((await ask(desk, 'POST')).refused).toEqual([
     '/intakes/{name}/preview',
+    '/me/channels/test',
     '/receivers/{name}/test',
   ]);
 });

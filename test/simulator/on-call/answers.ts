@@ -1,6 +1,7 @@
 /**
  * Simulates the commands behind interactive integrations: answers that a service delivers twice, messages that need no
- * further edit, and connections and tokens that fail and come back. It also opens and closes pages by hand.
+ * further edit, and connections and tokens that fail and come back. It also opens and closes pages by hand, and
+ * asks for the codes that verify a new channel.
  */
 
 import type { Command } from '../../../src/commands/command.ts';
@@ -12,6 +13,7 @@ import { interactiveIntegrations } from '../../../src/projections/answers/intera
 import { indexOfNotification } from '../../../src/projections/answers/messages.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
+import { triedCode } from '../../support/schedules.ts';
 import type { SimulatedCluster } from '../cluster.ts';
 
 const PAUSE_MS_MAX = 6_000;
@@ -53,6 +55,7 @@ export class Answers {
             isGone: problem === null,
           },
         ]);
+      if (hasRule(node.view().state, 'channelCodes')) void node.propose(triedCode('cy'));
       this.#answer(node);
       if (this.#random.next() < 0.2) this.#page(node);
     }

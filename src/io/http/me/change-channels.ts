@@ -30,7 +30,7 @@ import {
   waitingCode,
   type OwnPerson,
 } from './own-person.ts';
-import { planChannels, readChannels, type WantedChannel } from './plan-channels.ts';
+import { planChannels, quietWarnings, readChannels, type WantedChannel } from './plan-channels.ts';
 import { MASK, TYPES, type Written } from './stored-channels.ts';
 
 type Own = OwnPerson & { readonly version: number };
@@ -154,7 +154,7 @@ async function save(
   );
   if ('declined' in changed) return changed.declined;
   if (!changed.ok) return refusedChange(c, changed);
-  const { warnings } = changed;
+  const warnings = [...quietWarnings(person), ...changed.warnings];
   const channels = shownChannels({ ...own, person });
   return c.json({ channels, ...(warnings.length > 0 && { warnings }) } satisfies ChangedChannels);
 }

@@ -154,9 +154,7 @@ function withChannels(
     if (list.length > 0) person[key] = remaining.length === 0 ? undefined : remaining;
   }
   // An SMS always makes a sound. But if no other channel takes the quiet messages, the SMS must take them.
-  const isQuietCovered = channelsOf({ ...person, twilio_configs: [] }).some(
-    (each) => isImmediate(each) && each['urgency'] !== 'high',
-  );
+  const isQuietCovered = channelsOf({ ...person, twilio_configs: [] }).some(takesQuietMessages);
   if (isQuietCovered) for (const sms of undecided) sms['urgency'] = 'high';
   // This removes the keys that are undefined.
   return JSON.parse(JSON.stringify(person)) as Written;
@@ -219,4 +217,16 @@ function channelsOf(person: Written): readonly Written[] {
 
 function isImmediate(channel: Written): boolean {
   return (channel['after'] ?? null) === null;
+}
+
+function takesQuietMessages(channel: Written): boolean {
+  return isImmediate(channel) && channel['urgency'] !== 'high' && channel['type'] !== 'call';
+}
+
+/** Returns a warning if a policy of low urgency can reach this person through no channel. */
+export function quietWarnings(person: Written): readonly string[] {
+  if (channelsOf(person).some(takesQuietMessages)) return [];
+  return [
+    'None of your channels takes quiet messages, so alerts of low urgency do not reach you. To get them, use a channel that is no call, and has no delay, for every urgency.',
+  ];
 }
