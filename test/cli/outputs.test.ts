@@ -166,6 +166,14 @@ test('every kind of event has its schema', async () => {
     before: 2 ** 40,
   });
   desk.append({ kind: 'escalate', alerts, author: 'ana', before: 2 ** 40 });
+  const about = { alerts, author: 'ana', before: 2 ** 40 };
+  const before = desk.state.config.command.config;
+  desk.config({ ...before, escalations: [...escalations, { ...escalations[0], name: 'other' }] });
+  desk.append(
+    { kind: 'note', ...about, text: 'yours' },
+    { kind: 'reassign', ...about, to: 'other' },
+  );
+  desk.config(before);
   const page = ['alertname', 'TocsinPage'];
   desk.append({ kind: 'page', labels: page, to: 'ana', summary: 'help', author: 'ben' });
   desk.append({ kind: 'closePage', fingerprint: fingerprint(page) });

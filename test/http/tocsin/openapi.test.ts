@@ -57,6 +57,7 @@ async function busyDesk(): Promise<Desk> {
       ],
       receivers: [receiver('team', true, false), ...PEOPLE.slice(1)],
       schedules: [{ name: 'primary', zone: 'UTC', rotations: [rotation()] }],
+      escalations: [{ name: 'ops', steps: [{ notify: ['ben'], waitMs: 60_000 }] }],
     },
     REDUCERS_MAX,
     SOURCE,
