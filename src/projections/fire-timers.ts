@@ -20,7 +20,7 @@ import { missingDue } from './series/series.ts';
 import { silenceDue } from './suppressors/silences.ts';
 import { type Steps } from './store/steps.ts';
 import { allDue, hasDue } from './store/timers.ts';
-import { Transaction } from './transaction.ts';
+import type { Transaction } from './transaction.ts';
 
 /**
  * The most timers that fire in one entry. Each takes about 300 bytes until the entry is folded, and the timers of all
