@@ -13,7 +13,8 @@ import {
   type EventKind,
   type TimelineEvent,
 } from '../../replay/timeline/timeline-event.ts';
-import { csvHead, csvLine, fitLine, markdownHead, markdownLine } from '../shared/render-cells.ts';
+import { csvHead, csvLine } from '../../lib/text/csv.ts';
+import { fitLine, markdownHead, markdownLine } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
 

@@ -1,17 +1,6 @@
-/** Formats rows as CSV or Markdown, and fits lines to the width of a terminal. */
+/** Formats rows as Markdown, and fits lines to the width of a terminal. */
 
 import { prefixOf, widthOf } from './render-width.ts';
-
-/** Returns one row of CSV (RFC 4180). Cells are escaped so that a spreadsheet does not evaluate them as formulas. */
-export function csvLine(cells: readonly string[]): string {
-  return cells.map(csvCell).join(',');
-}
-
-function csvCell(text: string): string {
-  const isNumber = /^[+-]?\d+(?:\.\d+)?$/.test(text);
-  const safe = !isNumber && /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
-}
 
 export function markdownLine(cells: readonly string[]): string {
   const safe = cells.map((cell) => cell.replace(/[\\|`*_<>[\]]/g, '\\$&').replace(/\r?\n/g, ' '));
@@ -21,11 +10,6 @@ export function markdownLine(cells: readonly string[]): string {
 /** Returns the header row of a Markdown table and the separator line below it. */
 export function markdownHead(titles: readonly string[]): readonly string[] {
   return [markdownLine(titles), `|${titles.map(() => '---').join('|')}|`];
-}
-
-/** Returns the CSV header. Titles become identifiers, so `NODE ID` becomes `node_id`. */
-export function csvHead(titles: readonly string[]): string {
-  return csvLine(titles.map((title) => title.toLowerCase().replace(/\W+/g, '_')));
 }
 
 /** Cuts a line to the width of the terminal. A line that was cut ends in `…`. */

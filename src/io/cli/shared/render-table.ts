@@ -5,16 +5,9 @@
 
 import { Option } from 'commander';
 import { escapedLine } from '../../lib/text/characters.ts';
+import { csvHead, csvLine } from '../../lib/text/csv.ts';
 import type { ListName, ListRow } from './documents.ts';
-import {
-  csvHead,
-  csvLine,
-  markdownHead,
-  markdownLine,
-  INDENT,
-  WIDTH_MIN,
-  wrapLine,
-} from './render-cells.ts';
+import { markdownHead, markdownLine, INDENT, WIDTH_MIN, wrapLine } from './render-cells.ts';
 import { padToWidth, widthOf } from './render-width.ts';
 
 /**

@@ -5,14 +5,12 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
 import { mayChange } from '../../components/account/may-change.ts';
 import { Button } from '../../components/button.tsx';
+import { downloadWithToken } from '../../components/download.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { showError } from '../../components/show-error.ts';
 import { serverUrl, withQuery } from '../../core/address.ts';
-import { authorization } from '../../core/credentials.ts';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
-import { fetchResponse } from '../../core/request.ts';
 import { route, setQuery } from '../../core/router.ts';
 import { now, zoneName } from '../../core/time.ts';
 import {
@@ -201,21 +199,4 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
       )}
     </section>
   );
-}
-
-/**
- * Downloads a file with the page's token. A browser adds a password to a plain link by itself, but not a token. Without
- * a token, this does nothing and the link is followed.
- */
-async function downloadWithToken(event: Event, path: string, download: string): Promise<void> {
-  if (Object.keys(authorization()).length === 0) return;
-  event.preventDefault();
-  try {
-    const answer = await fetchResponse(path, { headers: {} }, AbortSignal.timeout(MINUTE_MS));
-    const href = URL.createObjectURL(await answer.blob());
-    Object.assign(document.createElement('a'), { href, download }).click();
-    setTimeout(() => URL.revokeObjectURL(href), MINUTE_MS);
-  } catch (error) {
-    showError(error);
-  }
 }
