@@ -13,6 +13,7 @@ import {
   type Operations,
   type Parameter,
 } from './operation.ts';
+import { REVIEW_OPERATION } from './review/review.ts';
 import { storiesSchema } from './stories.ts';
 
 /** One line of `GET /tocsin/v1/history/timeline`. The last line has `what: "end"`. */
@@ -99,6 +100,7 @@ export const HISTORY_PATHS = {
   explain: `${TOCSIN_API}/history/explain`,
   incidents: `${TOCSIN_API}/history/incidents`,
   pages: `${TOCSIN_API}/history/pages`,
+  review: `${TOCSIN_API}/history/review`,
   output: `${TOCSIN_API}/history/output`,
 } as const;
 
@@ -213,6 +215,7 @@ export const HISTORY_OPERATIONS = {
     ],
     answer: json(recordedPagesSchema),
   },
+  review: REVIEW_OPERATION,
   output: {
     method: 'GET',
     path: '/history/output',
@@ -223,7 +226,7 @@ export const HISTORY_OPERATIONS = {
       required(
         inQuery(
           'arg',
-          'One parameter for each argument. The first is `replay`, `explain`, `noise` or `config`.',
+          'One parameter for each argument. The first is `replay`, `explain`, `noise`, `review` or `config`.',
           z.array(z.string()),
         ),
       ),

@@ -134,6 +134,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'find noisy alerts: count firings, flaps and notifications',
     load: async (io) => (await import('./history/noise.ts')).noiseCommand(io),
   },
+  review: {
+    group: 'history',
+    description: 'review a month: incidents, interruptions and hours on call',
+    load: async (io) => (await import('./history/review.ts')).reviewCommand(io),
+  },
   config: {
     group: 'history',
     description: 'show past configurations and what changed between them',

@@ -47,6 +47,7 @@ export function historyRoutes(
   serve(API.history.incidents, (c) => fromHistory(c, prefix, history));
   serve(API.history.explain, (c) => fromHistory(c, prefix, history));
   serve(API.history.pages, (c) => fromHistory(c, prefix, history));
+  serve(API.history.review, (c) => fromHistory(c, prefix, history));
   serve(API.history.output, async (c) => {
     // The answer always comes from the local log. If this member cannot catch up, the tool prints the reason first.
     const refusal = c.req.query('catch_up') === 'true' ? await node.linearizableRead() : null;

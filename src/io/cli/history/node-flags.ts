@@ -15,6 +15,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--limit'],
   message: OUTPUT,
   noise: [...RANGE, ...OUTPUT, '--by'],
+  review: ['--from', '--to', '--tz', ...OUTPUT, '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if'],
   snapshot: [...OUTPUT, '--tz', '--path', '--table', '--where'],

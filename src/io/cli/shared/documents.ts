@@ -16,6 +16,7 @@ import { incidentSchema } from '../../api/incidents/incidents.ts';
 import { noiseRow } from '../../api/noise.ts';
 import { previewSchema } from '../../api/preview.ts';
 import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
+import { reviewSchema } from '../../api/review/review.ts';
 import { messageSchema } from '../../api/notifications.ts';
 import { calendarLinkSchema } from '../../api/calendar-links.ts';
 import { signedInUserSchema } from '../../api/people/sessions.ts';
@@ -163,6 +164,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   replay: replaySchema,
   against: againstSchema,
   report: reportSchema,
+  review: reviewSchema,
   whatif: whatIfSchema,
   verify: z.object({
     schema: z.literal('tocsin.verify/1'),

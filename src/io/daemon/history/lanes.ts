@@ -13,7 +13,7 @@ export const LANE_WIDTHS = {
   plot: 3,
   /** Questions about one alert or the configuration. They read the journal, and fold at most the end of their range. */
   story: 2,
-  /** `noise` and `report`, which read every event of their range. */
+  /** `noise`, `report` and the review, which read every event of their range. */
   summary: 2,
   /** The other command-line tools, and timelines that may fold the log. */
   tool: 2,
@@ -32,6 +32,7 @@ const LANE_BY_TOOL: ReadonlyMap<string | null, Lane> = new Map([
   ['incidents', 'summary'],
   ['noise', 'summary'],
   ['report', 'summary'],
+  ['review', 'summary'],
 ]);
 
 export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
@@ -46,6 +47,8 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
     case HISTORY_PATHS.incidents:
     case HISTORY_PATHS.pages:
       return 'view';
+    case HISTORY_PATHS.review:
+      return 'summary';
     case HISTORY_PATHS.timeline:
       return isQuick ? 'view' : 'tool';
     case HISTORY_PATHS.explain:

@@ -28,6 +28,7 @@ import { pages } from './pages.ts';
 import { refused, type QueryContext } from './past.ts';
 import type { HistorySettings } from './protocol.ts';
 import { story, timeline, type Work } from './event-queries.ts';
+import { review } from './review.ts';
 import { RollupFiles } from './rollup-files.ts';
 import { SharedRecording } from './shared-recording.ts';
 
@@ -49,6 +50,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.incidents, incidents],
     [HISTORY_PATHS.explain, story],
     [HISTORY_PATHS.pages, pages],
+    [HISTORY_PATHS.review, review],
   ]);
   /** Caches what earlier queries for readings have learned about each segment. */
   readonly #segments = { begins: new Map(), found: new Map() } satisfies Partial<ReadingsOptions>;

@@ -133,7 +133,7 @@ export async function pointIn(recording: Recording, written: WrittenPoint): Prom
 }
 
 /** Returns the time of a point in this log, as epoch milliseconds. */
-async function timeIn(recording: Recording, written: WrittenPoint): Promise<Parsed<number>> {
+export async function timeIn(recording: Recording, written: WrittenPoint): Promise<Parsed<number>> {
   const point = await pointIn(recording, written);
   if (!point.ok) return point;
   if (point.value.kind === 'time') return good(point.value.at);

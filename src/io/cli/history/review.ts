@@ -1,0 +1,168 @@
+/**
+ * `tocsin review DATA-DIR` shows the incidents, interruptions and hours on call of a period, beside the period before.
+ *
+ * The data directory is only read. The exit code is 0 only if the whole period is known.
+ */
+
+import { Command, Option } from 'commander';
+import {
+  REVIEW_TABLES,
+  type Review,
+  type ReviewPeriod,
+  type ReviewTable,
+} from '../../api/review/review.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
+import { findingsOf } from '../../replay/reader/findings.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import { readReview } from '../../replay/review/review.ts';
+import { csvLines, terminalCells, type Cells } from '../../replay/review/tables.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
+import { cellText, outputOption, terminalLines, terminalWidth } from '../shared/render-table.ts';
+import { POINT_HELP, rangeOf, sentenceOf, zoneOption, type RangeFlags } from './range-options.ts';
+import { inRange } from './recorded-range.ts';
+import { Progress } from './replay-progress.ts';
+import { exitOf } from './replay-summary.ts';
+
+interface Flags extends RangeFlags {
+  readonly team?: string;
+  readonly table?: ReviewTable;
+  readonly output: 'table' | 'json' | 'csv';
+}
+
+export function reviewCommand(io: CommandIo): Command {
+  const command: Command = new Command('review')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .option('--from <point>', 'start of the period (default: 30 days before its end)')
+    .option('--to <point>', 'the period ends just before this point (default: the end of the history)')
+    .option('--team <name>', 'count only the incidents, pages and schedules of this team')
+    .addOption(
+      new Option('--table <name>', 'print only this table; the default for CSV is people').choices(
+        REVIEW_TABLES,
+      ),
+    )
+    .addOption(zoneOption())
+    .addOption(outputOption(['table', 'json', 'csv']))
+    .addHelpText('after', HELP);
+  return command.action(async (directory: string, flags: Flags) => {
+    if (flags.output === 'json' && flags.table !== undefined)
+      command.error('error: the JSON has all tables (hint: remove --table, or write -o csv)');
+    const { range: written, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    const run = (recording: Recording, range: Range): Promise<ExitCode> =>
+      printReview(recording, range, flags, io);
+    io.finish(await inRange({ directory, written }, io, run));
+  });
+}
+
+const HELP = `${POINT_HELP}
+
+Each figure is followed by the figure of the period before, in brackets.
+  incidents      firings that began an escalation of high urgency
+  interruptions  delivered pages; the pages of a person within five minutes count once
+  working        interruptions from 08:00 to 18:00, Monday to Friday
+  sleep          interruptions from 22:00 to 08:00
+  healed         the share of incidents that recovered before anybody answered
+  quiet-for      the value of \`for\` that would have prevented the flaps, as in tocsin noise
+
+Without --tz, days are in UTC, and a person's hours are in the time zone of their schedule.
+
+Exit codes:
+  0  success
+  1  the replayed state differs from a snapshot
+  2  invalid command line
+  3  part of the period is not known
+  5  stored data is damaged
+
+Examples:
+  tocsin review /var/lib/tocsin
+  tocsin review /var/lib/tocsin --from 2026-01-01 --to 2026-02-01 --tz Europe/Berlin
+  tocsin review /var/lib/tocsin --from -90d --table schedules -o csv`;
+
+const HEADINGS: Readonly<Partial<Record<ReviewTable, string>>> = {
+  summary: 'Summary',
+  teams: 'Teams',
+  people: 'People',
+  schedules: 'Hours on call by schedule',
+  alerts: 'The alerts that woke people most',
+};
+
+async function printReview(
+  recording: Recording,
+  range: Range,
+  { output, table, team, tz }: Flags,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
+  const progress = new Progress(stderr, recording, range.to);
+  const onProgress = (index: number): void => progress.at(index);
+  const zones = { zone: tz ?? 'UTC', hoursZone: tz ?? null };
+  const read = await readReview(recording, { range, team, ...zones, onProgress });
+  progress.clear();
+  if (!read.ok) return diagnostics.fail(EXIT.usage, sentenceOf(read));
+  const { review } = read.value;
+  const findings = findingsOf(read.value.reader);
+  if (output === 'json') await out.lines([JSON.stringify(review, null, 2)]);
+  else if (output === 'csv') await out.lines(csvLines(review, table ?? 'people'));
+  else await out.lines(textLines(review, table));
+  const { damages, proof, unreadable } = findings;
+  await diagnostics.lines([
+    ...damages.map((damage) => `damaged: ${damage}`),
+    ...unreadable.map((problem) => `unreadable: ${problem}`),
+    ...proof.differences.map(({ index }) => `differs: the snapshot of index ${index}`),
+    ...(output === 'table' ? [] : unknownLines(review)),
+  ]);
+  const exit = exitOf({ ...findings, unknown: [] });
+  return exit === EXIT.ok && review.periods.current.unknown.length > 0 ? EXIT.unknown : exit;
+}
+
+function textLines(review: Review, only: ReviewTable | undefined): readonly string[] {
+  const { periods, team, zone } = review;
+  const tables = REVIEW_TABLES.filter((each) =>
+    only === undefined ? each in HEADINGS : each === only,
+  );
+  return [
+    `Review of ${team === undefined ? '' : `the team ${cellText(team)}, `}${periodText(periods.current, zone)} (${zone})`,
+    `In brackets: ${periodText(periods.previous, zone)}`,
+    ...unknownLines(review),
+    ...tables.flatMap((table) => {
+      const lines = tableLines(review, table);
+      return lines.length === 0 ? [] : ['', ...(only ? [] : [HEADINGS[table] ?? '']), ...lines];
+    }),
+  ];
+}
+
+/** Returns the lines of a table, or no line if it has no rows. */
+function tableLines(review: Review, table: ReviewTable): readonly string[] {
+  const cells = terminalCells(review, table);
+  // These tables have many figures and few rows, so each figure gets a line.
+  const [titles = [], ...rows] =
+    table === 'summary' || table === 'teams' ? byFigure(cells, table) : cells;
+  const columns = titles.map((title, i) => ({
+    title: table === 'teams' && i > 0 ? cellText(title) : title.toUpperCase().replace(' ', '-'),
+    text: (row: readonly string[]) => row[i] ?? '',
+  }));
+  return cells.length === 1 ? [] : terminalLines(columns, rows, terminalWidth());
+}
+
+/** Swaps the rows and the columns of a table. */
+function byFigure(cells: Cells, table: 'summary' | 'teams'): Cells {
+  const swapped = (cells[0] ?? []).map((_, i) => cells.map((row) => row[i] ?? ''));
+  if (table === 'summary') return [['figure', 'value'], ...swapped];
+  const [[, ...teams] = [], ...figures] = swapped;
+  return [['figure', ...teams.map((team) => team || '(no team)')], ...figures];
+}
+
+function unknownLines({ periods, zone }: Review): readonly string[] {
+  return [...periods.previous.unknown, ...periods.current.unknown].map(
+    (part) => `unknown: ${periodText(part, zone)}: ${part.reason}`,
+  );
+}
+
+function periodText({ from, to }: Pick<ReviewPeriod, 'from' | 'to'>, zone: string): string {
+  return [from, to]
+    .map((time) => timeTextIn(Date.parse(time) || 1, zone).slice(0, 16).replace('T', ' '))
+    .join(' to ');
+}

@@ -1,0 +1,87 @@
+/** Reads the incidents, pages and flaps of both periods of a review in one pass, and gives them their latest names and teams. */
+
+import { labelValue } from '../../../commands/labels.ts';
+import type { AlertingState } from '../../../projections/state.ts';
+import { addToList } from '../../../projections/store/collections.ts';
+import { answerOf, durationMsOf, type Incident } from '../incidents/incident.ts';
+import { readIncidents } from '../incidents/read.ts';
+import type { SentPage } from '../incidents/sent-pages.ts';
+import { Noise } from '../noise.ts';
+import type { Question } from '../reader/question.ts';
+import type { HistoryReader } from '../reader/reader.ts';
+import type { Recording } from '../recording/recording.ts';
+import type { Served } from '../shifts/served-shifts.ts';
+import type { CountedIncident, Facts, Scope } from './figures.ts';
+import { INTERRUPTION_MS } from './interruptions.ts';
+import { PastOwners } from './past-owners.ts';
+
+/** `latest` is the state at the end of the history; null if it is unknown. */
+export async function readFacts(
+  recording: Recording,
+  reading: Pick<Question, 'isQuick' | 'journal' | 'onProgress'>,
+  { current, hoursZone, previous }: Scope,
+  { names, schedules }: Served,
+  latest: AlertingState | null,
+): Promise<{ readonly facts: Omit<Facts, 'teams' | 'unknown'>; readonly reader: HistoryReader }> {
+  const owners = new PastOwners(latest, names);
+  const noise = new Noise(['check'], null);
+  const incidents: CountedIncident[] = [];
+  const sent: SentPage[] = [];
+  /** A page itself names only its first alerts, so its incidents supply the other names. */
+  const alertnames = new Map<SentPage, string[]>();
+  const reader = await readIncidents(recording, {
+    ...reading,
+    // The first pages of a period may belong to an interruption that began just before it.
+    range: {
+      from: { kind: 'time', at: previous.from - INTERRUPTION_MS },
+      to: { kind: 'time', at: current.to - 1 },
+    },
+    tables: owners.hasTeams ? ['config', 'definitions'] : ['config'],
+    alertFilter: null,
+    onStart: ({ state }, { at, index }) => owners.take(state, { at, index: index - 1 }),
+    onEntry: (entry) => void (entry.after && owners.take(entry.after.state, entry)),
+    onEvent(event, from) {
+      if (event.at >= current.from && (event.what === 'firing' || event.what === 'resolved'))
+        noise.take(event, from);
+    },
+    onPage: (page) => void sent.push(page),
+    onIncident(incident) {
+      const counted = countedOf(incident, owners);
+      for (const page of incident.pages) addToList(alertnames, page, counted.alertname);
+      if (incident.isUrgent) incidents.push(counted);
+    },
+  });
+  const pages = sent.map((page) => ({
+    person: names.person(page.person, owners.indexAt(page.at)),
+    at: page.at,
+    zone: hoursZone ?? page.zone,
+    isDelivered: page.result === 'delivered',
+    alertnames: [
+      ...page.alerts.map(({ labels }) => labelValue(labels, 'alertname')),
+      ...(alertnames.get(page) ?? []),
+    ],
+    teams: owners.teamsOfPolicies(page.policies, page.at),
+  }));
+  const shifts = schedules.flatMap(({ name: schedule, shifts: served }) =>
+    served.flatMap(({ endsAt, people, startsAt }) =>
+      owners
+        .teamsOfSchedule(schedule, { from: startsAt, to: endsAt })
+        .flatMap((part) => people.map((person) => ({ ...part, person, schedule }))),
+    ),
+  );
+  return { facts: { incidents, pages, shifts, noise: noise.rows }, reader };
+}
+
+function countedOf(incident: Incident, owners: PastOwners): CountedIncident {
+  const { acknowledged, end, labels, policies, startedAt } = incident;
+  const [answer, durationMs] = [answerOf(incident), durationMsOf(incident)];
+  return {
+    alertname: labelValue(labels, 'alertname'),
+    firedAt: startedAt,
+    answer,
+    acknowledgedAt: acknowledged?.at ?? null,
+    resolvedAt: durationMs === null ? null : startedAt + durationMs,
+    hasHealed: answer === 'unanswered' && (end?.cause === 'recovered' || end?.cause === 'pushed'),
+    teams: owners.teamsOfPolicies(policies, startedAt),
+  };
+}

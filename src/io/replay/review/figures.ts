@@ -1,0 +1,287 @@
+/** Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock. */
+
+import { groupBy } from '../../../projections/store/collections.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import type {
+  AlertFigures,
+  Compared,
+  IncidentFigures,
+  LoadFigures,
+  Review,
+  ReviewPeriod,
+  Totals,
+} from '../../api/review/review.ts';
+import type { answerOf } from '../incidents/incident.ts';
+import type { NoiseRow } from '../noise.ts';
+import type { Period } from '../shifts/served-shifts.ts';
+import {
+  interruptionsOf,
+  type CountedPage,
+  type Interruption,
+} from './interruptions.ts';
+import { coveredMs, daysOf, within } from './periods.ts';
+
+export interface CountedIncident {
+  readonly alertname: string;
+  readonly firedAt: number;
+  readonly answer: ReturnType<typeof answerOf>;
+  /** When a person first acknowledged the incident; null if nobody did. */
+  readonly acknowledgedAt: number | null;
+  /** Null if the incident goes on, or if its end is unknown. */
+  readonly resolvedAt: number | null;
+  /** Whether the alert recovered by itself before anybody answered. */
+  readonly hasHealed: boolean;
+  readonly teams: readonly string[];
+}
+
+export interface CountedShift extends Period {
+  readonly person: string;
+  readonly schedule: string;
+  readonly teams: readonly string[];
+}
+
+export interface UnknownPeriod extends Period {
+  readonly reason: string;
+}
+
+/** What happened in both periods. People, schedules and teams have their latest names. */
+export interface Facts {
+  readonly incidents: readonly CountedIncident[];
+  readonly pages: readonly CountedPage[];
+  readonly shifts: readonly CountedShift[];
+  readonly unknown: readonly UnknownPeriod[];
+  /** The names of all teams. */
+  readonly teams: readonly string[];
+  /** The rows of `noise` by check, for the current period. */
+  readonly noise: readonly NoiseRow[];
+}
+
+export interface Scope extends Pick<Review, 'hoursZone' | 'team' | 'zone'> {
+  readonly current: Period;
+  readonly previous: Period;
+}
+
+/** The facts of one period. */
+interface Tally {
+  readonly incidents: readonly CountedIncident[];
+  readonly interruptions: readonly Interruption[];
+  readonly shifts: readonly CountedShift[];
+}
+
+const ALERTS_LISTED = 10;
+
+export function reviewOf(all: Facts, scope: Scope): Review {
+  const { hoursZone, team, zone } = scope;
+  const facts = team === undefined ? all : factsOfTeam(all, team);
+  const tallies = talliesOf(facts, scope);
+  return {
+    schema: 'tocsin.review/1',
+    zone,
+    hoursZone,
+    ...(team !== undefined && { team }),
+    periods: {
+      current: periodOf(scope.current, tallies.current, facts.unknown, zone),
+      previous: periodOf(scope.previous, tallies.previous, facts.unknown, zone),
+    },
+    summary: forBoth(tallies, totalsOf),
+    ...(all.teams.length > 0 && { teams: teamRows(all, scope) }),
+    people: personRows(tallies),
+    alerts: alertRows(tallies, facts.noise),
+  };
+}
+
+/** Keeps what belongs to a team. For null, keeps what belongs to no team. */
+function factsOfTeam(facts: Facts, team: string | null): Facts {
+  const isOwn = ({ teams }: { readonly teams: readonly string[] }): boolean =>
+    team === null ? teams.length === 0 : teams.includes(team);
+  const { incidents, pages, shifts } = facts;
+  return {
+    ...facts,
+    incidents: incidents.filter(isOwn),
+    pages: pages.filter(isOwn),
+    shifts: shifts.filter(isOwn),
+  };
+}
+
+function talliesOf(facts: Facts, scope: Scope): Compared<Tally> {
+  const interruptions = interruptionsOf(facts.pages);
+  const tallyOf = (period: Period): Tally | null => {
+    const isInside = (at: number): boolean => period.from <= at && at < period.to;
+    const tally = {
+      incidents: facts.incidents.filter(({ firedAt }) => isInside(firedAt)),
+      interruptions: interruptions.filter(({ at }) => isInside(at)),
+      shifts: within(facts.shifts, period),
+    };
+    // The thinned journal of a storm counts as unknown, but still has the pages.
+    const isUnknown = coveredMs(within(facts.unknown, period)) === period.to - period.from;
+    return isUnknown && isEmpty(tally) ? null : tally;
+  };
+  return { current: tallyOf(scope.current), previous: tallyOf(scope.previous) };
+}
+
+function isEmpty({ incidents, interruptions, shifts }: Tally): boolean {
+  return incidents.length + interruptions.length + shifts.length === 0;
+}
+
+function forBoth<From, To>(
+  { current, previous }: Compared<From>,
+  convert: (from: From) => To,
+): Compared<To> {
+  return { current: current && convert(current), previous: previous && convert(previous) };
+}
+
+function periodOf(
+  period: Period,
+  tally: Tally | null,
+  allUnknown: readonly UnknownPeriod[],
+  zone: string,
+): ReviewPeriod {
+  const unknown = within(allUnknown, period);
+  const firings = (tally?.incidents ?? []).map(({ firedAt }) => firedAt).sort((a, b) => b - a);
+  const days = daysOf(period, zone).map((day) => {
+    let count = 0;
+    for (; (firings.at(-1) ?? Infinity) < day.to; firings.pop()) count++;
+    const isComplete = within(unknown, day).length === 0;
+    return { ...withTimeTexts(day), isComplete, incidents: isComplete || count > 0 ? count : null };
+  });
+  const hours = tally && hoursOf(tally.interruptions);
+  return { ...withTimeTexts(period), unknown: unknown.map(withTimeTexts), days, hours };
+}
+
+function withTimeTexts<Each extends Period>(
+  span: Each,
+): Omit<Each, keyof Period> & Record<keyof Period, string> {
+  return { ...span, from: new Date(span.from).toISOString(), to: new Date(span.to).toISOString() };
+}
+
+function hoursOf(interruptions: readonly Interruption[]): number[][] {
+  const weekdays = Array.from({ length: 7 }, () => new Array<number>(24).fill(0));
+  for (const { hour, kind, weekday } of interruptions) {
+    const hours = weekdays[weekday] ?? [];
+    if (kind !== 'unconfirmed') hours[hour] = (hours[hour] ?? 0) + 1;
+  }
+  return weekdays;
+}
+
+function totalsOf(tally: Tally): Totals {
+  return { ...incidentFiguresOf(tally.incidents), ...loadOf(tally) };
+}
+
+function incidentFiguresOf(incidents: readonly CountedIncident[]): IncidentFigures {
+  const acknowledged = incidents.filter(({ answer }) => answer === 'acknowledged');
+  const others = incidents.filter(({ answer }) => answer !== 'acknowledged');
+  const held = others.filter(({ answer }) => answer === 'held').length;
+  return {
+    incidents: incidents.length,
+    acknowledged: acknowledged.length,
+    held,
+    unanswered: others.length - held,
+    unresolved: incidents.filter(({ resolvedAt }) => resolvedAt === null).length,
+    toAcknowledge: percentilesUntil('acknowledgedAt', acknowledged),
+    toResolve: percentilesUntil('resolvedAt', acknowledged),
+    toResolveUnacknowledged: percentilesUntil('resolvedAt', others),
+  };
+}
+
+/** As in `noise`, a percentile is always a measured time: the median of an even number of times is the upper one. */
+function percentilesUntil(
+  end: 'acknowledgedAt' | 'resolvedAt',
+  incidents: readonly CountedIncident[],
+): IncidentFigures['toResolve'] {
+  const sorted = incidents
+    .flatMap((each) => (each[end] === null ? [] : [each[end] - each.firedAt]))
+    .sort((a, b) => a - b);
+  const [medianMs, p90Ms] = [50, 90].map((rank) => sorted[Math.floor((sorted.length * rank) / 100)]);
+  return medianMs === undefined || p90Ms === undefined ? null : { medianMs, p90Ms };
+}
+
+function loadOf({ interruptions, shifts }: Omit<Tally, 'incidents'>): LoadFigures {
+  const counts = { working: 0, sleep: 0, other: 0, unconfirmed: 0 };
+  for (const { kind } of interruptions) counts[kind]++;
+  let onCallMs = 0;
+  for (const own of groupBy(shifts, ({ person }) => person).values()) onCallMs += coveredMs(own);
+  return { interruptions: interruptions.length - counts.unconfirmed, ...counts, onCallMs };
+}
+
+function teamRows(facts: Facts, scope: Scope): NonNullable<Review['teams']> {
+  return [...facts.teams.toSorted(compareStrings), null].flatMap((team) => {
+    const tallies = talliesOf(factsOfTeam(facts, team), scope);
+    const hasFacts = [tallies.current, tallies.previous].some((each) => each && !isEmpty(each));
+    return team === null && !hasFacts ? [] : [{ team, ...forBoth(tallies, totalsOf) }];
+  });
+}
+
+/** Lists everybody who was interrupted or on call in either period, with the most interruptions first. */
+function personRows(tallies: Compared<Tally>): Review['people'] {
+  const byPerson = forBoth(tallies, ({ interruptions, shifts }) => ({
+    interruptions: groupBy(interruptions, ({ person }) => person),
+    shifts: groupBy(shifts, ({ person }) => person),
+  }));
+  const people = namesIn(byPerson, (each) => [...each.interruptions.keys(), ...each.shifts.keys()]);
+  const rows = people.map((person) => {
+    const own = forBoth(byPerson, ({ interruptions, shifts }) => ({
+      interruptions: interruptions.get(person) ?? [],
+      shifts: shifts.get(person) ?? [],
+    }));
+    const schedules = namesIn(own, ({ shifts }) => shifts.map((each) => each.schedule)).map(
+      (schedule) => ({
+        schedule,
+        ...forBoth(own, ({ shifts }) => ({
+          onCallMs: coveredMs(shifts.filter((each) => each.schedule === schedule)),
+        })),
+      }),
+    );
+    return { person, ...forBoth(own, loadOf), schedules };
+  });
+  return rows.sort((a, b) => (b.current?.interruptions ?? 0) - (a.current?.interruptions ?? 0));
+}
+
+/** Returns the distinct names of both periods, sorted. */
+function namesIn<Each>(
+  { current, previous }: Compared<Each>,
+  namesOf: (each: Each) => readonly string[],
+): readonly string[] {
+  const names = [current, previous].flatMap((each) => (each === null ? [] : namesOf(each)));
+  return [...new Set(names)].sort(compareStrings);
+}
+
+function alertRows(tallies: Compared<Tally>, noise: readonly NoiseRow[]): Review['alerts'] {
+  const byName = forBoth(tallies, alertFiguresOf);
+  return [...(byName.current ?? [])]
+    .filter(([, { interruptions }]) => interruptions > 0)
+    .sort(
+      ([aName, a], [bName, b]) =>
+        b.sleep - a.sleep || b.interruptions - a.interruptions || compareStrings(aName, bName),
+    )
+    .slice(0, ALERTS_LISTED)
+    .map(([alertname]) => {
+      const { flaps = 0, quietForMs = null } = noise.find(({ by }) => by['check'] === alertname) ?? {};
+      const figures = forBoth(byName, (all) => all.get(alertname) ?? noAlertFigures());
+      return { alertname, ...figures, flaps, quietForMs };
+    });
+}
+
+/** Counts by the name of the alert. An interruption that was about several alerts counts for each of their names. */
+function alertFiguresOf({ incidents, interruptions }: Tally): ReadonlyMap<string, AlertFigures> {
+  const byName = new Map<string, AlertFigures>();
+  const figuresOf = (name: string): AlertFigures => {
+    const figures = byName.get(name) ?? noAlertFigures();
+    byName.set(name, figures);
+    return figures;
+  };
+  for (const { alertnames, kind } of interruptions) {
+    for (const name of kind === 'unconfirmed' ? [] : alertnames) {
+      figuresOf(name).interruptions++;
+      if (kind === 'sleep') figuresOf(name).sleep++;
+    }
+  }
+  for (const { alertname, hasHealed } of incidents) {
+    figuresOf(alertname).incidents++;
+    if (hasHealed) figuresOf(alertname).healed++;
+  }
+  return byName;
+}
+
+function noAlertFigures(): AlertFigures {
+  return { interruptions: 0, sleep: 0, incidents: 0, healed: 0 };
+}
