@@ -36,7 +36,10 @@ export function reviewCommand(io: CommandIo): Command {
   const command: Command = new Command('review')
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .option('--from <point>', 'start of the period (default: 30 days before its end)')
-    .option('--to <point>', 'the period ends just before this point (default: the end of the history)')
+    .option(
+      '--to <point>',
+      'the period ends just before this point (default: the end of the history)',
+    )
     .option('--team <name>', 'count only the incidents, pages and schedules of this team')
     .addOption(
       new Option('--table <name>', 'print only this table; the default for CSV is people').choices(
@@ -163,6 +166,10 @@ function unknownLines({ periods, zone }: Review): readonly string[] {
 
 function periodText({ from, to }: Pick<ReviewPeriod, 'from' | 'to'>, zone: string): string {
   return [from, to]
-    .map((time) => timeTextIn(Date.parse(time) || 1, zone).slice(0, 16).replace('T', ' '))
+    .map((time) =>
+      timeTextIn(Date.parse(time) || 1, zone)
+        .slice(0, 16)
+        .replace('T', ' '),
+    )
     .join(' to ');
 }

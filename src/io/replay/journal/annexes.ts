@@ -43,6 +43,8 @@ export interface Annex {
 interface StoredRenames {
   readonly receivers: readonly (readonly [string, string])[];
   readonly schedules: readonly (readonly [string, string])[];
+  /** Absent if no policy was renamed. */
+  readonly policies?: readonly (readonly [string, string])[];
   readonly integrations: readonly (readonly [string, PairedIntegration | null])[];
 }
 
@@ -129,16 +131,18 @@ function* renamesOf(
     return undefined;
   const known = RENAMES.get(state.config);
   if (known !== undefined) return isSameData(known.event, event) ? known.annex : undefined;
-  const { integrations, receivers, schedules } = yield* pairingSince(
+  const { integrations, policies, receivers, schedules } = yield* pairingSince(
     state,
     before.config?.command.config,
   );
   const renames = {
     receivers: [...receivers],
     schedules: [...schedules],
+    ...(policies.size > 0 && { policies: [...policies] }),
     integrations: [...integrations],
   };
-  const annex = integrations.size + receivers.size + schedules.size === 0 ? undefined : { renames };
+  const count = integrations.size + policies.size + receivers.size + schedules.size;
+  const annex = count === 0 ? undefined : { renames };
   RENAMES.set(state.config, { event, annex });
   return annex;
 }

@@ -14,11 +14,7 @@ import type {
 import type { answerOf } from '../incidents/incident.ts';
 import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
-import {
-  interruptionsOf,
-  type CountedPage,
-  type Interruption,
-} from './interruptions.ts';
+import { interruptionsOf, type CountedPage, type Interruption } from './interruptions.ts';
 import { coveredMs, daysOf, within } from './periods.ts';
 
 export interface CountedIncident {
@@ -191,7 +187,9 @@ function percentilesUntil(
   const sorted = incidents
     .flatMap((each) => (each[end] === null ? [] : [each[end] - each.firedAt]))
     .sort((a, b) => a - b);
-  const [medianMs, p90Ms] = [50, 90].map((rank) => sorted[Math.floor((sorted.length * rank) / 100)]);
+  const [medianMs, p90Ms] = [50, 90].map(
+    (rank) => sorted[Math.floor((sorted.length * rank) / 100)],
+  );
   return medianMs === undefined || p90Ms === undefined ? null : { medianMs, p90Ms };
 }
 
@@ -255,7 +253,8 @@ function alertRows(tallies: Compared<Tally>, noise: readonly NoiseRow[]): Review
     )
     .slice(0, ALERTS_LISTED)
     .map(([alertname]) => {
-      const { flaps = 0, quietForMs = null } = noise.find(({ by }) => by['check'] === alertname) ?? {};
+      const { flaps = 0, quietForMs = null } =
+        noise.find(({ by }) => by['check'] === alertname) ?? {};
       const figures = forBoth(byName, (all) => all.get(alertname) ?? noAlertFigures());
       return { alertname, ...figures, flaps, quietForMs };
     });

@@ -53,7 +53,9 @@ export class PastOwners {
   teamsOfPolicies(policies: readonly string[], at: number): readonly string[] {
     if (!this.hasTeams) return [];
     const version = this.#versionAt(at);
-    return [...new Set(policies.flatMap((name) => this.#owner('escalations', name, version) ?? []))];
+    return [
+      ...new Set(policies.flatMap((name) => this.#owner('escalations', name, version) ?? [])),
+    ];
   }
 
   /** Divides a period into parts in which the teams of a schedule stay the same. `schedule` is the latest name. */

@@ -21,7 +21,10 @@ export function periodBefore({ from, to }: Period, zone: string): Period {
 }
 
 /** Returns the calendar days of a period. The first and the last day are cut to the period. */
-export function daysOf(period: Period, zone: string): readonly (Period & { readonly day: string })[] {
+export function daysOf(
+  period: Period,
+  zone: string,
+): readonly (Period & { readonly day: string })[] {
   const days = [];
   for (let date = dateOf(period.from, zone); startOf(date, zone) < period.to; date += DAY_MS) {
     const whole = { from: startOf(date, zone), to: startOf(date + DAY_MS, zone) };
@@ -31,7 +34,10 @@ export function daysOf(period: Period, zone: string): readonly (Period & { reado
 }
 
 /** Cuts each span to the period, and drops the spans that lie outside of the period. */
-export function within<Each extends Period>(spans: readonly Each[], period: Period): readonly Each[] {
+export function within<Each extends Period>(
+  spans: readonly Each[],
+  period: Period,
+): readonly Each[] {
   return spans
     .filter(({ from, to }) => Math.max(from, period.from) < Math.min(to, period.to))
     .map((each) => ({

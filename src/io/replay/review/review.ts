@@ -42,7 +42,8 @@ export async function readReview(
   const { endsAt, state: latest } = await readEnd(recording, reading);
   const teams = latest?.config?.command.config.teams?.map(({ name }) => name) ?? [];
   if (team !== undefined && !teams.includes(team)) {
-    const hint = teams.length === 0 ? 'no team is defined' : 'tocsin definition ls teams lists them';
+    const hint =
+      teams.length === 0 ? 'no team is defined' : 'tocsin definition ls teams lists them';
     return bad(`there is no team ${JSON.stringify(team)}`, hint);
   }
   const now = Math.max(question.now ?? 0, endsAt + 1);

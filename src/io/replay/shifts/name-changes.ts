@@ -1,4 +1,4 @@
-/** Follows the renames of people and schedules through the history, so that each has one name in an answer. */
+/** Follows the renames of people, schedules and policies through the history, so that each has one name in an answer. */
 
 import type { Annex } from '../journal/annexes.ts';
 import { loadChunks, type JournalFile } from '../journal/files.ts';
@@ -50,14 +50,19 @@ export class NameChanges {
     return this.#latest('schedules', name, index);
   }
 
-  #latest(kind: 'receivers' | 'schedules', name: string, index: number): string {
+  /** Returns the latest name of the policy that was called `name` after the entry `index`. */
+  policy(name: string, index: number): string {
+    return this.#latest('policies', name, index);
+  }
+
+  #latest(kind: 'receivers' | 'schedules' | 'policies', name: string, index: number): string {
     let latest = name;
     for (const change of this.#changes) {
       if (change.index <= index) continue;
-      const renamed = change[kind].find(([former]) => former === latest);
+      const renamed = change[kind]?.find(([former]) => former === latest);
       if (renamed !== undefined) latest = renamed[1];
       // A rename has given the name of a deleted person or schedule to another one. The two must not be added up.
-      else if (change[kind].some(([, taken]) => taken === latest)) return `${latest} (deleted)`;
+      else if (change[kind]?.some(([, taken]) => taken === latest)) return `${latest} (deleted)`;
     }
     return latest;
   }

@@ -69,6 +69,12 @@ export const VIEWS: readonly View[] = [
     load: async () => (await import('./views/history/history.tsx')).History,
   },
   {
+    name: 'review',
+    title: 'Review',
+    key: 'v',
+    load: async () => (await import('./views/review/review.tsx')).Review,
+  },
+  {
     name: 'cluster',
     title: 'Cluster',
     load: async () => (await import('./views/cluster/cluster.tsx')).Cluster,

@@ -1,0 +1,27 @@
+/** Builds the links from the figures of a review to their incidents, and to its tables as CSV. */
+
+import type { Review, ReviewPeriod, ReviewTable } from '../../../../api/review/review.ts';
+import { withQuery } from '../../core/address.ts';
+import { linkTo } from '../../core/router.ts';
+
+export const REVIEW_PATH = 'tocsin/v1/history/review';
+
+/** Parameters of the tab Incidents of History, such as `person`. */
+export type Selection = Readonly<Record<string, string>>;
+
+export function incidentsLink(
+  { team }: Review,
+  { from, to }: Pick<ReviewPeriod, 'from' | 'to'>,
+  selection: Selection,
+): string {
+  // A period ends just before `to`, whereas a range of History includes its end.
+  const range = { from, to: new Date(Date.parse(to) - 1).toISOString() };
+  const query = { show: 'incidents', ...range, urgent: 'true', ...(team && { team }) };
+  return linkTo(['history'], { ...query, ...selection });
+}
+
+/** Returns the path of a table. It names the exact period, so that the file has the figures that the page shows. */
+export function csvPath({ periods, team, zone }: Review, csv: ReviewTable): string {
+  const { from, to } = periods.current;
+  return withQuery(REVIEW_PATH, { from, to, team, days_tz: zone, csv });
+}
