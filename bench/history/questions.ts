@@ -32,9 +32,10 @@ const HIDDEN =
 const MONTH_MS = 31 * DAY_MS;
 /** No alert has had these labels, but many alerts are alike. */
 const NEW_LABELS = '{alertname="HostDown",severity="critical",env="prod",instance="new"}';
+const QUARTER_MS = 91 * DAY_MS;
 
 export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
-  const { alwaysFiring, beginsAt, fiveFirings, oldIncident } = ledger;
+  const { alwaysFiring, beginsAt, endsAt, fiveFirings, oldIncident } = ledger;
   const story = ({ fingerprint }: Firing, from: number): string =>
     `history/explain?alert=${fingerprint}&from=${timeText(from)}&quick=true`;
   const earlier = `from=${timeText(ledger.endsAt - 90 * DAY_MS)}&ended=true&limit=25`;
@@ -87,6 +88,12 @@ export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
       target: 1,
       path: `history/pages?person=${person}&limit=10000`,
       shows: [`"${person}"`, 'CheckoutDown'],
+    },
+    {
+      what: 'review of a quarter, and of the quarter before',
+      target: 1,
+      path: `history/review?from=${timeText(Math.max(beginsAt, endsAt - QUARTER_MS))}`,
+      shows: [`"person":"${person}"`, '"alertname":"', '"toAcknowledge":{'],
     },
     {
       what: 'preview of a subscription',

@@ -24,6 +24,7 @@ export const VIEWS = [
   { address: '#/notifications?show=receivers&open=night-mail', shows: 'Send a test' },
   { address: '#/routing?labels=severity%3Dcritical', shows: 'Who would be notified' },
   { address: '#/history', shows: 'OPS-1182' },
+  { address: '#/review', shows: 'The load of each person' },
   { address: '#/cluster', shows: 'works alone' },
   { address: '#/manual/on-call-reference?section=keys', shows: 'Each person needs a channel' },
 ] as const;

@@ -197,11 +197,15 @@ export class Noise {
       return;
     }
     const before = this.#episodes.get(fingerprint);
-    const lastedMs = before === undefined ? 0 : before.endedAt - before.firedAt;
-    const soonMs = Math.max(FLAP_DURATION_FACTOR * lastedMs, intervalOf(labels, state));
-    const isFlap = before !== undefined && at - before.endedAt <= soonMs;
+    const isFlap =
+      before !== undefined &&
+      at - before.endedAt <=
+        Math.max(
+          FLAP_DURATION_FACTOR * (before.endedAt - before.firedAt),
+          intervalOf(labels, state),
+        );
     this.#episodes.set(fingerprint, { firedAt: at, endedAt: 0, isFlap, isCarried: false });
-    for (const { row } of this.#rowsOf([labels], receiversOf(labels, state), at)) {
+    for (const { row } of this.#rowsOf([labels], this.#receiversOf(labels, state), at)) {
       row.firings++;
       if (isFlap) row.flaps++;
     }
@@ -220,7 +224,7 @@ export class Noise {
     const forMs = forOf(labels, state);
     for (const { durations, row } of this.#rowsOf(
       [labels],
-      receiversOf(labels, state),
+      this.#receiversOf(labels, state),
       episode.firedAt,
     )) {
       durations.add(lastedMs);
@@ -243,7 +247,7 @@ export class Noise {
     this.#hasPeople = true;
     for (const { people, untilAck } of this.#rowsOf(
       [labels],
-      receiversOf(labels, state),
+      this.#receiversOf(labels, state),
       at,
       author,
     )) {
@@ -322,6 +326,11 @@ export class Noise {
       if (isNeedless) row.needless++;
       if (isAsleep) row.asleep++;
     }
+  }
+
+  /** Routing an alert costs more than counting it, so it is routed only if the rows are by receiver. */
+  #receiversOf(labels: Labels, state: AlertingState | null): readonly string[] {
+    return this.#dimensions.includes('receiver') ? receiversOf(labels, state) : [''];
   }
 
   /** Returns the rows in which an event counts: one row for each distinct combination of dimension values. */

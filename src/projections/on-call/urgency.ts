@@ -37,7 +37,7 @@ export function isSilent(notification: Pick<Notification, 'onCall' | 'reason'>):
   return onCall?.person !== undefined && isResolution(reason);
 }
 
-export function isResolution(reason: Notification['reason']): boolean {
+export function isResolution(reason: string): boolean {
   return reason === 'some alerts resolved' || reason === 'all alerts resolved';
 }
 

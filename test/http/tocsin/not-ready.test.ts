@@ -14,6 +14,7 @@ const NEED_NOTHING = [
   '/history/incidents',
   '/history/output',
   '/history/pages',
+  '/history/review',
   '/history/timeline',
   '/me',
   '/members',

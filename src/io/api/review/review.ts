@@ -1,7 +1,7 @@
 /** The schema of the review, which `GET /history/review` and `tocsin review -o json` share, and its operation. */
 
 import { z } from 'zod';
-import { time } from '../common-schemas.ts';
+import { stringList, time } from '../common-schemas.ts';
 import { AT_ANY_TIME, inQuery, json, type Operation } from '../operation.ts';
 
 /** The tables of a review. Each is also available as CSV. */
@@ -99,6 +99,7 @@ export const reviewSchema = z.object({
     .array(
       z.object({
         team: z.string().nullable().describe('Null for whatever belongs to no team.'),
+        policies: stringList.describe("The names that the policies of the team's incidents had."),
         ...compared(totals),
       }),
     )
@@ -107,6 +108,7 @@ export const reviewSchema = z.object({
   people: z.array(
     z.object({
       person: z.string().describe('The latest name of the person.'),
+      formerNames: stringList.describe('Other names under which the person was paged.'),
       ...compared(loadFigures),
       schedules: z.array(
         z.object({ schedule: z.string(), ...compared(z.object({ onCallMs: z.number() })) }),

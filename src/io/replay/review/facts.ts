@@ -1,6 +1,7 @@
 /** Reads the incidents, pages and flaps of both periods of a review in one pass, and gives them their latest names and teams. */
 
 import { labelValue } from '../../../commands/labels.ts';
+import { isResolution } from '../../../projections/on-call/urgency.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { answerOf, durationMsOf, type Incident } from '../incidents/incident.ts';
@@ -44,7 +45,10 @@ export async function readFacts(
       if (event.at >= current.from && (event.what === 'firing' || event.what === 'resolved'))
         noise.take(event, from);
     },
-    onPage: (page) => void sent.push(page),
+    onPage(page) {
+      // A resolution makes no sound, even if it also lists alerts that still fire.
+      if (!isResolution(page.reason)) sent.push(page);
+    },
     onIncident(incident) {
       const counted = countedOf(incident, owners);
       for (const page of incident.pages) addToList(alertnames, page, counted.alertname);
@@ -53,6 +57,7 @@ export async function readFacts(
   });
   const pages = sent.map((page) => ({
     person: names.person(page.person, owners.indexAt(page.at)),
+    nameThen: page.person,
     at: page.at,
     zone: hoursZone ?? page.zone,
     isDelivered: page.result === 'delivered',
@@ -82,6 +87,10 @@ function countedOf(incident: Incident, owners: PastOwners): CountedIncident {
     acknowledgedAt: acknowledged?.at ?? null,
     resolvedAt: durationMs === null ? null : startedAt + durationMs,
     hasHealed: answer === 'unanswered' && (end?.cause === 'recovered' || end?.cause === 'pushed'),
+    policies: policies.map((name) => ({
+      name,
+      team: owners.teamsOfPolicies([name], startedAt)[0],
+    })),
     teams: owners.teamsOfPolicies(policies, startedAt),
   };
 }

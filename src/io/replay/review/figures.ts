@@ -27,6 +27,8 @@ export interface CountedIncident {
   readonly resolvedAt: number | null;
   /** Whether the alert recovered by itself before anybody answered. */
   readonly hasHealed: boolean;
+  /** The policies, by the names that they had then, each with its team. */
+  readonly policies: readonly { readonly name: string; readonly team: string | undefined }[];
   readonly teams: readonly string[];
 }
 
@@ -81,7 +83,7 @@ export function reviewOf(all: Facts, scope: Scope): Review {
     },
     summary: forBoth(tallies, totalsOf),
     ...(all.teams.length > 0 && { teams: teamRows(all, scope) }),
-    people: personRows(tallies),
+    people: personRows(tallies, facts.pages),
     alerts: alertRows(tallies, facts.noise),
   };
 }
@@ -205,12 +207,20 @@ function teamRows(facts: Facts, scope: Scope): NonNullable<Review['teams']> {
   return [...facts.teams.toSorted(compareStrings), null].flatMap((team) => {
     const tallies = talliesOf(factsOfTeam(facts, team), scope);
     const hasFacts = [tallies.current, tallies.previous].some((each) => each && !isEmpty(each));
-    return team === null && !hasFacts ? [] : [{ team, ...forBoth(tallies, totalsOf) }];
+    if (team === null && !hasFacts) return [];
+    const policies = namesIn(tallies, ({ incidents }) =>
+      incidents
+        .flatMap((each) => each.policies)
+        .filter((each) => (each.team ?? null) === team)
+        .map(({ name }) => name),
+    );
+    return [{ team, policies, ...forBoth(tallies, totalsOf) }];
   });
 }
 
 /** Lists everybody who was interrupted or on call in either period, with the most interruptions first. */
-function personRows(tallies: Compared<Tally>): Review['people'] {
+function personRows(tallies: Compared<Tally>, pages: readonly CountedPage[]): Review['people'] {
+  const renamed = pages.filter(({ nameThen, person }) => nameThen !== person);
   const byPerson = forBoth(tallies, ({ interruptions, shifts }) => ({
     interruptions: groupBy(interruptions, ({ person }) => person),
     shifts: groupBy(shifts, ({ person }) => person),
@@ -229,7 +239,10 @@ function personRows(tallies: Compared<Tally>): Review['people'] {
         })),
       }),
     );
-    return { person, ...forBoth(own, loadOf), schedules };
+    const formerNames = distinct(
+      renamed.flatMap((page) => (page.person === person ? [page.nameThen] : [])),
+    );
+    return { person, formerNames, ...forBoth(own, loadOf), schedules };
   });
   return rows.sort((a, b) => (b.current?.interruptions ?? 0) - (a.current?.interruptions ?? 0));
 }
@@ -239,7 +252,10 @@ function namesIn<Each>(
   { current, previous }: Compared<Each>,
   namesOf: (each: Each) => readonly string[],
 ): readonly string[] {
-  const names = [current, previous].flatMap((each) => (each === null ? [] : namesOf(each)));
+  return distinct([current, previous].flatMap((each) => (each === null ? [] : namesOf(each))));
+}
+
+function distinct(names: readonly string[]): readonly string[] {
   return [...new Set(names)].sort(compareStrings);
 }
 

@@ -6,7 +6,9 @@ import { localTimeIn } from '../../lib/time/zone.ts';
 
 /** A page that was delivered, or that may have been delivered. */
 export interface CountedPage {
+  /** The latest name of the person, and the name at the time of the page. */
   readonly person: string;
+  readonly nameThen: string;
   readonly at: number;
   /** The time zone of the person's hours. */
   readonly zone: string;

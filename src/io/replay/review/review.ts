@@ -55,7 +55,7 @@ export async function readReview(
   if (!served.ok) return served;
   // The default period of a young cluster begins with its history, so that the first review is complete.
   const [firstUnknown] = served.value.unknown;
-  const beginsAt = firstUnknown?.from === both.from ? firstUnknown.to : 0;
+  const beginsAt = firstUnknown?.from === both.from && both.from < now ? firstUnknown.to : 0;
   const isYoung = range.from === null && beginsAt > asked.value.from && beginsAt < asked.value.to;
   const current = isYoung ? { ...asked.value, from: beginsAt } : asked.value;
   const scope = { current, previous: periodBefore(current, zone), team, zone, hoursZone };
@@ -95,7 +95,7 @@ async function periodIn(
   if (!from.ok) return from;
   // A period that begins after the history is unknown, and no mistake.
   if (range.to === null && from.value >= now)
-    return good({ from: from.value, to: from.value + PERIOD_MS_DEFAULT });
+    return good({ from: from.value, to: Math.max(Date.now(), from.value + MINUTE_MS) });
   if (from.value >= to.value)
     return bad('the period is empty, because it ends just before --to', 'give a later end');
   if (to.value - from.value > PERIOD_YEARS_MAX * 366 * DAY_MS)

@@ -4,6 +4,7 @@
  */
 
 import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import type { ReviewPeriod } from '../../../../api/review/review.ts';
 import { counted } from '../../core/counted.ts';
 import { dayText } from '../../core/days.ts';
@@ -22,7 +23,6 @@ export function Days({ review }: ReviewProps) {
   const most = Math.max(1, ...[...previous.days, ...current.days].map((it) => it.incidents ?? 0));
   const shown = review.summary.previous === null ? ['current'] : ['previous', 'current'];
   const periods = shown as readonly (keyof typeof PERIOD_TITLES)[];
-  const open = (day: Day): void => go(incidentsLink(review, day, {}));
   return (
     <Section
       review={review}
@@ -45,7 +45,7 @@ export function Days({ review }: ReviewProps) {
                     key={day.day}
                     class={day.isComplete ? undefined : 'unknown'}
                     title={`${dayText(day.day)}: ${incidentsText(day)}`}
-                    onClick={() => open(day)}
+                    onClick={() => day.incidents && go(incidentsLink(review, day, {}))}
                   >
                     {(day.incidents ?? 0) > 0 && (
                       <i style={{ height: `${(100 * (day.incidents ?? 0)) / most}%` }} />
@@ -77,7 +77,12 @@ export function Days({ review }: ReviewProps) {
           <ul key={which} class="numbers" aria-label={PERIOD_TITLES[which]}>
             {review.periods[which].days.map((day) => (
               <li key={day.day}>
-                <a href={incidentsLink(review, day, {})}>{dayText(day.day)}</a> {incidentsText(day)}
+                <span>{dayText(day.day)}</span>{' '}
+                {day.incidents ? (
+                  <a href={incidentsLink(review, day, {})}>{incidentsText(day)}</a>
+                ) : (
+                  incidentsText(day)
+                )}
               </li>
             ))}
           </ul>
@@ -94,17 +99,23 @@ function incidentsText({ incidents, isComplete }: Day): string {
 
 export function Hours({ review }: ReviewProps) {
   const { current, previous } = review.periods;
-  const most = Math.max(1, ...(current.hours ?? []).flat());
+  const [which, setWhich] = useState<keyof typeof PERIOD_TITLES>('current');
+  const period = review.periods[which];
+  // Both periods have one scale, so that their colours can be compared.
+  const most = Math.max(1, ...[current, previous].flatMap(({ hours }) => hours?.flat() ?? []));
   const cell = (weekday: number, hour: number) => {
-    const count = current.hours?.[weekday]?.[hour] ?? 0;
-    const before = previous.hours?.[weekday]?.[hour] ?? 'unknown';
+    const count = period.hours?.[weekday]?.[hour] ?? 0;
+    const selection = { weekday: String(weekday + 1), hour: String(hour) };
     return (
       <td
         key={`${weekday} ${hour}`}
         class={`level${Math.ceil((4 * count) / most)} ${timeOfDay(weekday, hour)}`}
-        title={`${WEEKDAYS[weekday]} ${hourText(hour)}:00: ${counted(count, 'interruption')}, was ${before}`}
       >
-        <span class={count === 0 ? 'hidden-text' : undefined}>{count}</span>
+        {count === 0 ? (
+          <span class="hidden-text">0</span>
+        ) : (
+          <a href={incidentsLink(review, period, selection)}>{count}</a>
+        )}
       </td>
     );
   };
@@ -116,6 +127,20 @@ export function Hours({ review }: ReviewProps) {
       about="Each interruption is at the local time of its person, which is the time zone of their schedule."
       tables={{ hours: 'CSV' }}
     >
+      {previous.hours !== null && (
+        <div class="choice" role="group" aria-label="Period of the interruptions">
+          {(['current', 'previous'] as const).map((each) => (
+            <button
+              key={each}
+              type="button"
+              aria-pressed={each === which}
+              onClick={() => setWhich(each)}
+            >
+              {PERIOD_TITLES[each]}
+            </button>
+          ))}
+        </div>
+      )}
       {/* A phone has no space for 24 columns, so it gets the same table with a column for each weekday. */}
       <Grid shape="wide" rows={weekdays} columns={hours} cell={cell} />
       <Grid shape="tall" rows={hours} columns={weekdays} cell={(hour, day) => cell(day, hour)} />

@@ -7,17 +7,18 @@ import { linkTo } from '../../core/router.ts';
 export const REVIEW_PATH = 'tocsin/v1/history/review';
 
 /** Parameters of the tab Incidents of History, such as `person`. */
-export type Selection = Readonly<Record<string, string>>;
+export type Selection = Readonly<Record<string, string | readonly string[]>>;
 
 export function incidentsLink(
-  { team }: Review,
+  { team, teams }: Review,
   { from, to }: Pick<ReviewPeriod, 'from' | 'to'>,
   selection: Selection,
 ): string {
   // A period ends just before `to`, whereas a range of History includes its end.
   const range = { from, to: new Date(Date.parse(to) - 1).toISOString() };
-  const query = { show: 'incidents', ...range, urgent: 'true', ...(team && { team }) };
-  return linkTo(['history'], { ...query, ...selection });
+  const policy = teams?.find((row) => row.team === team)?.policies;
+  const query = { show: 'incidents', ...range, urgency: 'high', policy, ...selection };
+  return withQuery(linkTo(['history']), query);
 }
 
 /** Returns the path of a table. It names the exact period, so that the file has the figures that the page shows. */

@@ -26,6 +26,8 @@ const count = <Key extends string>(
   selection: Selection = {},
 ): Measure<Record<Key, number>> => ({ of: (figures) => figures[key], selection });
 
+const SLEEP = count('sleep', { hour: '22-7' });
+const UNCONFIRMED: Measure<LoadFigures> = { of: ({ unconfirmed }) => unconfirmed };
 const ON_CALL: Measure<{ onCallMs: number }> = { of: ({ onCallMs }) => onCallMs, unit: 'hours' };
 
 /** The tiles of the summary. The first figure of each tile is its headline. */
@@ -44,12 +46,12 @@ const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
     'Median time to resolve': timeTo('toResolve', 'medianMs'),
     '90th percentile': timeTo('toResolve', 'p90Ms'),
     'Held or unanswered': { of: (it) => it.toResolveUnacknowledged?.medianMs, unit: 'duration' },
-    'Not resolved': { of: ({ unresolved }) => unresolved },
+    'Not resolved': count('unresolved', { ended: 'false' }),
   },
   {
     Interruptions: count('interruptions'),
-    'During sleep': count('sleep'),
-    Unconfirmed: count('unconfirmed'),
+    'During sleep': SLEEP,
+    Unconfirmed: UNCONFIRMED,
     'On call': ON_CALL,
   },
 ];
@@ -80,19 +82,17 @@ export function Summary({ review }: ReviewProps) {
   );
 }
 
-/** Returns a column for each measure. `selectionOf` selects the incidents of a row; null means that none can be selected. */
+/** Returns a column for each measure. `selectionOf` selects the incidents of a row. */
 function figureColumns<Figures, Row extends Compared<Figures>>(
   review: Review,
-  selectionOf: (row: Row) => Selection | null,
+  selectionOf: (row: Row) => Selection,
   measures: Readonly<Record<string, Measure<Figures>>>,
 ): readonly Column<Row>[] {
   return Object.entries(measures).map(([title, measure]) => ({
     title,
     isNumber: true,
     cell(row) {
-      const own = selectionOf(row);
-      const selection =
-        own === null || !measure.selection ? undefined : { ...own, ...measure.selection };
+      const selection = measure.selection && { ...selectionOf(row), ...measure.selection };
       return <Figure review={review} row={row} {...measure} selection={selection} />;
     },
   }));
@@ -105,18 +105,14 @@ export function Teams({ review }: ReviewProps) {
   const query = Object.fromEntries(route.value.query);
   const name = ({ team }: TeamRow): ComponentChildren =>
     team === null ? 'No team' : <a href={linkTo(['review'], { ...query, team })}>{team}</a>;
-  const figures = figureColumns<Totals, TeamRow>(
-    review,
-    ({ team }) => (team === null ? null : { team }),
-    {
-      Incidents: count('incidents'),
-      Unanswered: count('unanswered', { answer: 'unanswered' }),
-      'To acknowledge': timeTo('toAcknowledge', 'medianMs'),
-      'To resolve': timeTo('toResolve', 'medianMs'),
-      Interruptions: count('interruptions'),
-      Sleep: count('sleep'),
-    },
-  );
+  const figures = figureColumns<Totals, TeamRow>(review, ({ policies }) => ({ policy: policies }), {
+    Incidents: count('incidents'),
+    Unanswered: count('unanswered', { answer: 'unanswered' }),
+    'To acknowledge': timeTo('toAcknowledge', 'medianMs'),
+    'To resolve': timeTo('toResolve', 'medianMs'),
+    Interruptions: count('interruptions'),
+    Sleep: SLEEP,
+  });
   return (
     <Section
       review={review}
@@ -163,14 +159,18 @@ export function People({ review }: ReviewProps) {
       </p>
     ));
   const hasUnconfirmed = counts.some((load) => load !== null && load.unconfirmed > 0);
-  const figures = figureColumns<LoadFigures, PersonRow>(review, ({ person }) => ({ person }), {
-    Interruptions: count('interruptions'),
-    Sleep: count('sleep'),
-    Other: count('other'),
-    Working: count('working'),
-    ...(hasUnconfirmed && { Unconfirmed: count('unconfirmed') }),
-    'On call': ON_CALL,
-  });
+  const figures = figureColumns<LoadFigures, PersonRow>(
+    review,
+    ({ formerNames, person }) => ({ person: [person, ...formerNames] }),
+    {
+      Interruptions: count('interruptions'),
+      Sleep: SLEEP,
+      Other: { of: ({ other }) => other },
+      Working: count('working', { hour: '8-17', weekday: '1-5' }),
+      ...(hasUnconfirmed && { Unconfirmed: UNCONFIRMED }),
+      'On call': ON_CALL,
+    },
+  );
   return (
     <Section
       review={review}
@@ -206,7 +206,7 @@ export function Alerts({ review }: ReviewProps) {
     review,
     ({ alertname }) => ({ filter: `alertname=${JSON.stringify(alertname)}` }),
     {
-      Sleep: count('sleep'),
+      Sleep: SLEEP,
       Interruptions: count('interruptions'),
       Incidents: count('incidents'),
       Healed: {
