@@ -34,7 +34,7 @@ test('entries that the node has not applied are not shown: they may never be com
   expect(beyond.talk).toContain(`is beyond the log, which ends at entry ${lastIndex}`);
 });
 
-test.for([['replay'], ['explain', 'HighCpu'], ['noise'], ['config', 'log']])(
+test.for([['replay'], ['explain', 'HighCpu'], ['noise'], ['review'], ['config', 'log']])(
   '%s stops at the checkpoint at which its query is cancelled',
   async (args) => {
     const desk = incident();
