@@ -5,6 +5,7 @@
 
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { fingerprintOf } from '../../projections/on-call/desk.ts';
 import { Desk } from '../../support/scenario.ts';
 import { override } from '../../support/schedules.ts';
@@ -75,6 +76,7 @@ export class Company {
   readonly desk = new Desk({ config: null, startsAt: new Date(BEGINS_AT).toISOString() });
   readonly ledger: Ledger = { incidents: [], interruptions: [], hours: [] };
   readonly #random: SeededRandom;
+  readonly #receiverUrl: string;
   #turns = FIRST_TURNS;
   #nameOfAna = 'ana';
   #eastPolicy = 'east-urgent';
@@ -82,7 +84,10 @@ export class Company {
   #overrides: { id: string; schedule: Schedule; person: string; from: number; to: number }[] = [];
 
   /** `incidentShare` is the share of the four-hour slots in which something breaks. */
-  constructor(seed: number, incidentShare: number) {
+  constructor(seed: number, incidentShare: number, receiverUrl = 'http://127.0.0.1:1') {
+    this.#receiverUrl = receiverUrl;
+    // A data directory has an entry of Raft in place of the first entry, so the second entry repeats the first.
+    this.desk.append({ kind: 'reducers', version: REDUCERS_MAX });
     this.#random = new SeededRandom(seed);
     this.#reload();
     for (let at = BEGINS_AT; at < ENDS_AT; at += HOUR_MS) {
@@ -256,7 +261,7 @@ export class Company {
     const owner = (team: string): string => (this.#hasTeams ? `, team: ${team}` : '');
     const people = [...new Set(Object.values(this.#turns).flat())].map(
       (name) =>
-        `  - {name: ${this.#nameNow(name)}, webhook_configs: [{url: 'http://127.0.0.1:1/${name}'}]}`,
+        `  - {name: ${this.#nameNow(name)}, webhook_configs: [{url: '${this.#receiverUrl}/${name}'}]}`,
     );
     // The schedules of the team east have no owner, and belong to it through its policy.
     const schedules = SCHEDULES.map((name) => {
