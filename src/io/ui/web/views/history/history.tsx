@@ -1,7 +1,7 @@
 /** The History view. It lists what fired, resolved, was sent and was changed in a time range, newest first. */
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Button } from '../../components/button.tsx';
+import { Button, ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
@@ -13,7 +13,7 @@ import { messageOf } from '../../core/data.ts';
 import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
-import { setQuery, type Route } from '../../core/router.ts';
+import { linkTo, setQuery, type Route } from '../../core/router.ts';
 import { dateTimeText, inPageZone, now } from '../../core/time.ts';
 import { Entry } from './entry.tsx';
 import './history.css';
@@ -91,6 +91,9 @@ export function History({ query }: Route) {
       <div class="bar">
         <h1>History</h1>
         <span class="end">
+          <ButtonLink icon="review" href={linkTo(['review'])}>
+            Review
+          </ButtonLink>{' '}
           <Button icon="refresh" onClick={again}>
             Refresh
           </Button>
