@@ -3,7 +3,7 @@
  * definitions. Ids and names are the vendor's, and may contain any character. Times are epoch milliseconds.
  */
 
-import type { Note } from './notes.ts';
+import type { Note, SubjectKind } from './notes.ts';
 
 export interface Account {
   /** The people who can be paged. Deleted and blocked users are not among them. */
@@ -12,6 +12,8 @@ export interface Account {
   readonly policies: readonly Policy[];
   readonly heartbeats: readonly Heartbeat[];
   readonly intakes: readonly Intake[];
+  /** Absent if the account has no teams. */
+  readonly teams?: readonly Team[];
   /** What the reader has approximated or dropped. */
   readonly notes: readonly Note[];
 }
@@ -21,6 +23,13 @@ export interface Member {
   readonly id: string;
   /** Any text by which a colleague recognises the user. It is the id if the vendor gives nothing better. */
   readonly name: string;
+}
+
+export interface Team {
+  readonly id: string;
+  readonly name: string;
+  /** The people who are members, and the items that the team owns, alone or with other teams. */
+  readonly items: readonly { readonly kind: SubjectKind; readonly id: string }[];
 }
 
 export interface Person {

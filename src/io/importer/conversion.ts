@@ -6,8 +6,10 @@ import type { Note, SubjectKind } from './notes.ts';
 /** An item of the configuration, with the keys that the file has. */
 export type Definition = { readonly name: string } & Readonly<Record<string, unknown>>;
 
-/** The name in Tocsin of each item that is written, by the vendor's id. */
-export type Names = Readonly<Record<SubjectKind, ReadonlyMap<string, string>>>;
+/** The name in Tocsin of each item that is written, by the vendor's id. `team` is absent if no team is written. */
+export type Names = Readonly<Record<Exclude<SubjectKind, 'team'>, ReadonlyMap<string, string>>> & {
+  readonly team?: ReadonlyMap<string, string>;
+};
 
 export interface Override extends Period {
   readonly schedule: string;
@@ -58,7 +60,7 @@ export interface Conversion {
       'people' | 'time_intervals' | 'schedules' | 'escalations' | 'intakes' | 'heartbeats',
       readonly Definition[]
     >
-  >;
+  > & { readonly teams?: readonly Definition[] };
   readonly names: Names;
   /** The vendor's name of each item, by the section and by the item's name in Tocsin. */
   readonly vendorNames?: Readonly<

@@ -9,7 +9,7 @@ import { compareStrings } from '../../projections/store/compare-strings.ts';
  */
 export type NoteLevel = 'action' | 'approximated' | 'dropped';
 
-export type SubjectKind = 'person' | 'schedule' | 'policy' | 'heartbeat' | 'intake';
+export type SubjectKind = 'person' | 'schedule' | 'policy' | 'heartbeat' | 'intake' | 'team';
 
 /** An item of the account. `id` and `name` are the vendor's. The report adds the item's name in Tocsin, if it has one. */
 export interface Subject {

@@ -48,6 +48,7 @@ export interface MockSchedule {
   readonly enabled: boolean;
   readonly rotations: readonly MockRotation[];
   readonly overrides?: readonly MockOverride[];
+  readonly ownerTeam?: object;
 }
 
 export interface MockUser {

@@ -110,7 +110,7 @@ function dataOf(account: MockAccount, { path, query }: MockRequest): unknown {
       return team?.routingRules;
     case 'v2/schedules':
       return account.schedules.map((one) => ({
-        ...only(one, 'id', 'name', 'timezone', 'enabled'),
+        ...only(one, 'id', 'name', 'timezone', 'enabled', 'ownerTeam'),
         rotations: query.get('expand') === 'rotation' ? one.rotations : [],
       }));
     case 'v2/schedules/ID':

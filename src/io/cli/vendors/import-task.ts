@@ -9,6 +9,7 @@ export interface ConvertTask {
   readonly fetch?: { readonly url: URL; readonly tokenFile: string };
   readonly personTemplate: string | undefined;
   readonly out: string | undefined;
+  readonly withTeams: boolean;
 }
 
 export interface OverridesTask {

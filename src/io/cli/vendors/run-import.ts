@@ -110,6 +110,7 @@ async function runConversion(vendor: Vendor, task: ConvertTask, io: Terminals): 
     convert(keys.withPastedKeys(account, tokenRemovedFrom), {
       template,
       savedNames,
+      withTeams: task.withTeams,
       secretFor: (kind, id, name) => keys.secretFor(kind, id, name),
     }),
   );

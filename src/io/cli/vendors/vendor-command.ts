@@ -42,11 +42,12 @@ interface Flags extends NodeFlags {
   readonly saved?: string;
   readonly personTemplate?: string;
   readonly out?: string;
+  readonly teams?: true;
   readonly overrides?: true;
 }
 
 const FETCH_FLAGS = ['api-url', 'token-file', 'save'];
-const CONVERT_FLAGS = ['person-template', 'out'];
+const CONVERT_FLAGS = ['person-template', 'teams', 'out'];
 const NODE_FLAGS = ['url', 'timeout', 'web-client-config'];
 
 export function vendorCommands(io: CommandIo): readonly Command[] {
@@ -67,6 +68,7 @@ export function vendorCommands(io: CommandIo): readonly Command[] {
         '--person-template <file>',
         'file with the channels that each imported person gets (default: e-mail)',
       )
+      .option('--teams', 'also write the teams, and give each team the items that only it owns')
       .option(
         '--out <file>',
         'file for the definitions; - is standard output (default: definitions.yml in the directory)',
@@ -113,6 +115,7 @@ Examples:
 /** Returns what the flags ask for. Ends the command with a usage error if they contradict each other. */
 function taskOf(flags: Flags, command: Command, { exampleUrl, title }: ListedVendor): ImportTask {
   const { apiUrl, out, overrides, personTemplate, save, saved, tokenFile } = flags;
+  const withTeams = flags.teams === true;
   const refuse = (message: string): never => command.error(`error: ${message}`);
   const typed = command.options.filter(
     (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
@@ -143,7 +146,7 @@ function taskOf(flags: Flags, command: Command, { exampleUrl, title }: ListedVen
       FETCH_FLAGS,
       `cannot be used with --saved, which does not contact ${title}; to fetch again, use --save`,
     );
-    return { kind: 'convert', folder: saved, personTemplate, out };
+    return { kind: 'convert', folder: saved, personTemplate, out, withTeams };
   }
   if (apiUrl === undefined || tokenFile === undefined || save === undefined) {
     const missing = FETCH_FLAGS.filter((name) => !typed.some((each) => each.name() === name));
@@ -159,5 +162,12 @@ function taskOf(flags: Flags, command: Command, { exampleUrl, title }: ListedVen
     return refuse(`--api-url is no HTTP address; write for example ${exampleUrl}`);
   if (url.username !== '' || url.password !== '')
     refuse('--api-url must not contain credentials; put the token into the file of --token-file');
-  return { kind: 'convert', folder: save, fetch: { url, tokenFile }, personTemplate, out };
+  return {
+    kind: 'convert',
+    folder: save,
+    fetch: { url, tokenFile },
+    personTemplate,
+    out,
+    withTeams,
+  };
 }

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { groupBy } from '../../../projections/store/collections.ts';
+import type { Member } from '../account.ts';
 import { audited } from '../fields.ts';
 import { listReaders } from '../pages.ts';
 
@@ -52,6 +53,7 @@ export const SCHEDULE = audited(
     id: z.string(),
     name: text,
     type: text,
+    team_id: text,
     time_zone: text,
     shifts: ids,
     ical_url_overrides: text,
@@ -105,8 +107,7 @@ export const SWAP = z.object({
 
 export const CHAIN = audited(
   'an escalation chain',
-  z.object({ id: z.string(), name: text }),
-  'team_id',
+  z.object({ id: z.string(), name: text, team_id: text }),
 );
 
 /** OnCall calls one step of an escalation chain an escalation policy. */
@@ -129,6 +130,13 @@ export const CHAIN_STEP = audited(
   'action_to_trigger num_alerts_in_window num_minutes_in_window severity',
   ['escalation_chain_id'],
 );
+
+export const TEAM = z.object({ id: z.string(), name: text });
+
+/** Turns ids of teams into references. OnCall has the names only in its list of teams. */
+export function teamsWithIds(...teamIds: readonly (string | null | undefined)[]): Member[] {
+  return teamIds.flatMap((id) => (id ? [{ id, name: id }] : []));
+}
 
 export const USER_GROUP = z.object({
   id: z.string(),
@@ -162,6 +170,7 @@ export const INTEGRATION = audited(
     id: z.string(),
     name: text,
     type: text,
+    team_id: text,
     link: text,
     inbound_email: text,
     default_route: ROUTE.nullish(),

@@ -3,6 +3,7 @@
 import { labelsFor, type Account, type Heartbeat, type Intake, type Route } from '../account.ts';
 import { hasValue, noteFields } from '../fields.ts';
 import { notesAbout, type AddNote, type Note, type NoteLevel } from '../notes.ts';
+import type { Teams } from '../teams.ts';
 import type { Source } from '../vendor.ts';
 import {
   inOrderBy,
@@ -12,6 +13,7 @@ import {
   WEBHOOK,
   type ApiIntegration,
   type ApiRoute,
+  teamsWithIds,
 } from './api.ts';
 import { ALWAYS, translateCondition, type Caveat } from './conditions.ts';
 import type { Chains } from './policies.ts';
@@ -73,6 +75,7 @@ export async function readIntakes(
   chains: Chains,
   hasSlack: boolean,
   notes: Note[],
+  teams: Teams,
 ): Promise<Pick<Account, 'heartbeats' | 'intakes'>> {
   const integrations = await listIfAllowed(source, INTEGRATION, '/api/v1/integrations/');
   const allRoutes = integrations?.length
@@ -138,7 +141,10 @@ export async function readIntakes(
       ...(to > source.year.from && { maintenance: [{ from, to }] }),
       ...routing,
     });
+    const owners = teamsWithIds(integration.team_id);
+    teams.add('intake', id, owners);
     if (!integration.heartbeat) continue;
+    teams.add('heartbeat', id, owners);
     heartbeats.push({
       id,
       name,

@@ -5,6 +5,7 @@ import { SECOND_MS } from '../../lib/time/durations.ts';
 import { membersOf, type Policy, type Schedule, type Step, type Target } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { notesAbout, type Note, type NoteLevel } from '../notes.ts';
+import type { Teams } from '../teams.ts';
 import type { Source } from '../vendor.ts';
 import {
   CHAIN,
@@ -16,6 +17,7 @@ import {
   type ApiSchedule,
   type ApiStep,
   type ApiUser,
+  teamsWithIds,
 } from './api.ts';
 import type { Members, RuleSets } from './people.ts';
 
@@ -114,7 +116,12 @@ type Groups = ReadonlyMap<
   { readonly id?: string | null | undefined; readonly handle?: string | null | undefined }
 >;
 
-export async function readPolicies(source: Source, known: Known, notes: Note[]): Promise<Chains> {
+export async function readPolicies(
+  source: Source,
+  known: Known,
+  notes: Note[],
+  teams: Teams,
+): Promise<Chains> {
   const chains = await list(source, CHAIN, '/api/v1/escalation_chains/');
   const allSteps = await list(source, CHAIN_STEP, '/api/v1/escalation_policies/');
   const hasGroups = allSteps.some((step) => step.group_to_notify);
@@ -132,6 +139,7 @@ export async function readPolicies(source: Source, known: Known, notes: Note[]):
   const [policies, quiet] = [[] as Policy[], new Set<string>()];
   for (const chain of chains) {
     const [id, name] = [chain.id, chain.name || chain.id];
+    teams.add('policy', id, teamsWithIds(chain.team_id));
     const addNote = notesAbout(notes, { kind: 'policy', id, name });
     const note = (which: NoteName, detail?: string): void => {
       const [level, text] = NOTES[which];

@@ -9,6 +9,7 @@ import { personOf } from './people.ts';
 import { Policies } from './policies.ts';
 import { scheduleOf } from './schedules.ts';
 import { heartbeatOf, intakeOf, NOT_SAVED, type SideEffect } from './senders.ts';
+import { teamsOf } from './teams.ts';
 import { isOutgoing } from './tools.ts';
 
 export const OPSGENIE: Vendor = {
@@ -40,7 +41,9 @@ function accountOf(given: Download): Account {
   const intakes = (given.integrations ?? []).flatMap((one) => intakeOf(one, context) ?? []);
   const heartbeats = (given.heartbeats ?? []).flatMap((one) => heartbeatOf(one, context) ?? []);
   noteWhatIsLeft(given, directory);
-  return { people, schedules, policies: policies.all, heartbeats, intakes, notes: directory.notes };
+  const teams = teamsOf(given, directory, policies.all);
+  const { notes } = directory;
+  return { people, schedules, policies: policies.all, heartbeats, intakes, ...teams, notes };
 }
 
 function sideEffectsOf({ alertPolicies, integrations, teams }: Download): SideEffect[] {

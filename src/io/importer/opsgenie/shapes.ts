@@ -153,6 +153,7 @@ export const Schedule = audited(
     name: text,
     timezone: text,
     enabled,
+    ownerTeam: Reference.nullish(),
     rotations: listOf(
       z.object({
         id: text,
@@ -165,7 +166,7 @@ export const Schedule = audited(
       }),
     ),
   }),
-  '_parent ownerTeam',
+  '_parent',
 );
 
 export const TimelinePeriod = z.object({

@@ -7,12 +7,14 @@ import type { Member } from '../account.ts';
 import { audited, type Audited } from '../fields.ts';
 import type { Note } from '../notes.ts';
 import { itemsThatFit } from '../pages.ts';
+import type { Teams } from '../teams.ts';
 import type { Query, Source } from '../vendor.ts';
 
-/** One run of the reader. Each part of the reader adds to `notes`. */
+/** One run of the reader. Each part of the reader adds to `notes` and `teams`. */
 export interface Reading {
   readonly source: Source;
   readonly notes: Note[];
+  readonly teams: Teams;
 }
 
 export const text = z.string().nullish();
@@ -33,6 +35,9 @@ export function listOf<T>(item: z.ZodType<T>): z.ZodType<T[]> {
 export const reference = z.object({ id: z.string(), type: text, name: text, summary: text });
 
 export type Reference = z.infer<typeof reference>;
+
+/** The field `teams` of an item. Teams decide no page, so the item is still imported if the field has another form. */
+export const teams = listOf(reference.transform(named)).catch([]);
 
 /** Like `audited`, with the harmless fields that any item of PagerDuty may have. */
 export function auditedItem<T extends object>(

@@ -2,8 +2,9 @@
 
 import { membersOf, type Account } from '../account.ts';
 import { distinctNotes } from '../notes.ts';
+import { Teams } from '../teams.ts';
 import type { Source, Vendor } from '../vendor.ts';
-import { named, type Reading } from './api.ts';
+import { named, readList, reference, type Reading } from './api.ts';
 import { reportEventRules } from './event-rules.ts';
 import { readPeople, readUsers } from './people.ts';
 import { lowUrgencyId, readPolicies, withLowUrgency } from './policies.ts';
@@ -27,8 +28,10 @@ export const PAGERDUTY: Vendor = {
 };
 
 async function read(source: Source): Promise<Account> {
-  const reading: Reading = { source, notes: [] };
+  const teams = new Teams();
+  const reading: Reading = { source, notes: [], teams };
   const users = await readUsers(reading);
+  for (const user of users) teams.add('person', user.id, user.teams);
   const members = new Map(users.map((user) => [user.id, named(user)]));
   const { policies, namedSchedules } = await readPolicies(reading, members);
   const schedules = await readSchedules(reading, namedSchedules, members);
@@ -46,6 +49,10 @@ async function read(source: Source): Promise<Account> {
     const ackTimeoutMs = ackTimeouts.get(policy.id);
     return ackTimeoutMs === undefined ? policy : { ...policy, ackTimeoutMs };
   });
+  // Only some plans have teams, so the list is asked for only if something has referred to a team.
+  const list = { path: '/teams', field: 'teams', item: reference };
+  if (!teams.isEmpty)
+    teams.addListed(((await readList(reading, list, 'optional')) ?? []).map(named));
   const notes = distinctNotes(reading.notes);
-  return { people, schedules, policies: timed, heartbeats: [], intakes, notes };
+  return { people, schedules, policies: timed, heartbeats: [], intakes, ...teams.field, notes };
 }

@@ -45,6 +45,7 @@ const user = api.auditedItem(
   api.reference.extend({
     email: api.text,
     role: api.text,
+    teams: api.teams,
     contact_methods: api.listOf(contactMethod),
     notification_rules: z.array(notificationRule).nullish(),
   }),

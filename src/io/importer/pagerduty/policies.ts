@@ -11,6 +11,7 @@ const policy = api.auditedItem(
   'an escalation policy',
   api.reference.extend({
     num_loops: api.number,
+    teams: api.teams,
     escalation_rules: api.listOf(
       z.object({
         escalation_delay_in_minutes: api.number,
@@ -53,12 +54,13 @@ function kindOf({ type }: api.Reference): Target['kind'] | null {
 }
 
 function policyOf(
-  { notes }: api.Reading,
+  { notes, teams }: api.Reading,
   listed: z.infer<typeof policy>,
   users: ReadonlyMap<string, Member>,
 ): Policy {
   const note = notesAbout(notes, { kind: 'policy', ...api.named(listed) });
   noteFields(note, listed);
+  for (const id of [listed.id, lowUrgencyId(listed.id)]) teams.add('policy', id, listed.teams);
   const levels = listed.escalation_rules.map((rule, index) => {
     const level = `level ${index + 1}`;
     if (rule.escalation_rule_assignment_strategy === 'round_robin') {

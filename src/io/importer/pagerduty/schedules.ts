@@ -12,7 +12,7 @@ import type { Query } from '../vendor.ts';
 import * as api from './api.ts';
 import { event, place, rotationOfEvent } from './events.ts';
 
-const listed = api.reference.extend({ time_zone: api.text });
+const listed = api.reference.extend({ time_zone: api.text, teams: api.teams.optional() });
 
 const entry = z
   .object({ start: api.time, end: api.time, user: api.reference.nullish() })
@@ -104,6 +104,7 @@ export async function readSchedules(
     ...(withLayers ?? []),
     ...(withEvents ?? []).map((each) => ({ ...each, type: 'schedule_v3' })),
   ];
+  for (const { id, teams = [] } of mentioned) reading.teams.add('schedule', id, teams);
   const all = uniqueBy(mentioned, ({ id }) => id);
   const schedules = await source.each('Reading the shifts of schedules', all, async (each) => {
     const schedule = each.type?.startsWith('schedule_v3')
@@ -126,8 +127,8 @@ function rangeQuery({ from, to }: Period): Query {
 type Part<T> = Period & { readonly schedule: T };
 
 /** Asks for a schedule once for each part of the year. The result is empty if the token may not read the schedule. */
-async function readParts<T extends api.Reference & Audited>(
-  { source, notes }: api.Reading,
+async function readParts<T extends Listed & Audited>(
+  { source, notes, teams }: api.Reading,
   schema: z.ZodType<{ schedule: T }>,
   path: string,
   query: Query,
@@ -145,6 +146,7 @@ async function readParts<T extends api.Reference & Audited>(
       break;
     }
     noteFields(note, schedule);
+    teams.add('schedule', schedule.id, schedule.teams ?? []);
     parts.push({ ...range, schedule });
   }
   return parts;

@@ -155,6 +155,7 @@ async function readService(
   };
   await reportOwnRules(reading, of, rules, isQuiet ? () => undefined : noteAll);
   for (const intake of intakes) {
+    reading.teams.add('intake', intake.id, of.teams.map(api.named));
     const note = notesAbout(notes, subjectOf('intake', intake));
     if (isQuiet) {
       const text = `These services are disabled at PagerDuty. Their intakes accept alerts, and page nobody until you give their route an "escalation".`;

@@ -23,6 +23,7 @@ const PLURALS: Readonly<Record<SubjectKind, string>> = {
   policy: 'policies',
   intake: 'intakes',
   heartbeat: 'heartbeats',
+  team: 'teams',
 };
 const KINDS = Object.keys(PLURALS) as readonly SubjectKind[];
 
@@ -32,7 +33,9 @@ const ITEM_LINES_MAX = 8;
 export function reportText(conversion: Conversion, context: ReportContext): string {
   const { names, verdicts } = conversion;
   const { title } = context.vendor;
-  const counts = KINDS.map((kind) => countedWithCommas(names[kind].size, kind, PLURALS[kind]));
+  const counts = KINDS.flatMap((kind) =>
+    names[kind] === undefined ? [] : countedWithCommas(names[kind].size, kind, PLURALS[kind]),
+  );
   const agreeing = verdicts.filter(isProved).length;
   const lines = [
     ...paragraph('', `Imported from ${title}: ${counts.join(', ')}.`),
@@ -102,7 +105,7 @@ function itemText({ detail, subject }: Note, names: Conversion['names']): string
 }
 
 function subjectText({ id, kind, name }: Subject, names: Conversion['names']): string {
-  const here = names[kind].get(id);
+  const here = names[kind]?.get(id);
   if (here === undefined) return `${kind} "${name}"`;
   return here === name ? `${kind} ${here}` : `${kind} ${here} ("${name}")`;
 }
@@ -112,7 +115,7 @@ function exactLines({ names, notes, verdicts }: Conversion): readonly string[] {
   const noted = new Set(notes.map(({ subject }) => subject && `${subject.kind} ${subject.id}`));
   const unproved = new Set(verdicts.filter((each) => !isProved(each)).map((each) => each.schedule));
   return KINDS.flatMap((kind) => {
-    const exact = [...names[kind]]
+    const exact = [...(names[kind] ?? [])]
       .filter(([id]) => !noted.has(`${kind} ${id}`))
       .map(([, name]) => name)
       .filter((name) => kind !== 'schedule' || !unproved.has(name));

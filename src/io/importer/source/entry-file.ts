@@ -90,6 +90,7 @@ export class EntryFile<Kind extends string> {
     const { titleField } = this.#layout;
     for (const kind of this.#kinds) {
       const { field, section } = this.#layout.places[kind];
+      if (!document.has(section) && this.entries(kind).size === 0) continue;
       const found = document.get(section);
       const list = isSeq(found) ? found : new YAMLSeq();
       list.flow = this.entries(kind).size === 0;

@@ -19,6 +19,7 @@ const PLACES = {
   policy: { section: 'policies', field: 'name' },
   intake: { section: 'intakes', field: 'name' },
   heartbeat: { section: 'heartbeats', field: 'name' },
+  team: { section: 'teams', field: 'name' },
 } as const;
 
 const NAME_LENGTH_MAX = Math.min(INTAKE_NAME_MAX, HEARTBEAT_NAME_MAX);
@@ -34,6 +35,7 @@ const EMPTY_FILE = `# tocsin import keeps the name in Tocsin of each item here. 
 # A heartbeat of Grafana OnCall is not listed, because it always has the name of its intake.
 
 ${Object.values(PLACES)
+  .filter((place) => place !== PLACES.team)
   .map(({ section }) => `${section}: []\n`)
   .join('')}`;
 
@@ -55,6 +57,7 @@ export class NamesFile implements SavedNames {
     });
     this.#check(['person', 'schedule'], /^[\w.-]+$/, '_, . or -');
     this.#check(['policy'], /^[\w.-]+$/, '_, . or -');
+    this.#check(['team'], /^[\w.-]+$/, '_, . or -');
     this.#check(['intake'], /^[\w-]+$/, '_ or -');
     this.#check(['heartbeat'], /^[\w-]+$/, '_ or -');
     this.#file.throwProblems();

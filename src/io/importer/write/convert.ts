@@ -5,14 +5,14 @@
  * vendor lists its items.
  */
 
-import { DEFINITIONS_MAX } from '../../../commands/config/definitions.ts';
+import { DEFINITIONS_MAX, TEAMS_MAX } from '../../../commands/config/definitions.ts';
 import { ESCALATIONS_MAX } from '../../../commands/on-call/escalations.ts';
 import { SCHEDULES_MAX } from '../../../commands/on-call/schedules.ts';
 import { uniqueBy } from '../../../projections/store/collections.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Account, Target } from '../account.ts';
 import type { Conversion, Definition } from '../conversion.ts';
-import { distinctNotes, type Note } from '../notes.ts';
+import { distinctNotes, type Note, type SubjectKind } from '../notes.ts';
 import { writeSchedule } from '../schedules/schedules.ts';
 import { acceptedDuration } from './acceptance.ts';
 import type { RoutedPolicy } from './alert-sources.ts';
@@ -30,10 +30,13 @@ import {
 import { writePeople } from './people.ts';
 import type { PersonTemplate } from './person-template.ts';
 import { writePolicy } from './policies.ts';
+import { writeTeams } from './teams.ts';
 
 export interface ConvertSettings {
   readonly template: PersonTemplate | null;
   readonly savedNames?: SavedNames;
+  /** If true, the account's teams are written too, and own their items. */
+  readonly withTeams?: boolean;
   /**
    * Returns the key of an intake, or the `${secret}` of a person. It must return the same value whenever it gets the
    * same kind and id. `name` is the item's name in Tocsin.
@@ -42,7 +45,7 @@ export interface ConvertSettings {
 }
 
 export function convert(given: Account, settings: ConvertSettings): Conversion {
-  const account = inFixedOrder(given);
+  const account = inFixedOrder(settings.withTeams === true ? given : { ...given, teams: [] });
   const notes = [...account.notes];
   const { savedNames = NO_SAVED_NAMES } = settings;
   const names = nameAccount(account, savedNames, notes);
@@ -52,6 +55,7 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
     secretFor: (id, name) => settings.secretFor('person', id, name),
     notes,
   });
+  const teams = writeTeams(account, { names: { team: names.team, person: people.names }, notes });
   const turnedNames = nameTurnedSchedules(account, names, savedNames);
   const schedules = account.schedules.map((schedule) => {
     const turned = TURNS.flatMap((by) => {
@@ -59,7 +63,13 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
       return name === undefined ? [] : [{ by, name }];
     });
     const name = names.schedule.get(schedule.id) ?? '';
-    return writeSchedule(schedule, { name, people: people.names, turned });
+    const own = writeSchedule(schedule, { name, people: people.names, turned });
+    const owned = (each: Definition): Definition => teams.withTeam('schedule', schedule, each);
+    return {
+      ...own,
+      schedules: own.schedules.map(owned),
+      timeIntervals: own.timeIntervals.map(owned),
+    };
   });
   const nameOf = (target: Target): string | undefined => {
     if (target.kind === 'person') return people.names.get(target.id);
@@ -70,7 +80,7 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
   const policies = new Map<string, RoutedPolicy>();
   for (const policy of account.policies) {
     const written = writePolicy(policy, { name: names.policy.get(policy.id) ?? '', nameOf, notes });
-    if (written !== null) escalations.push(written);
+    if (written !== null) escalations.push(teams.withTeam('policy', policy, written));
     policies.set(policy.id, {
       vendorName: policy.name,
       name: written?.name ?? null,
@@ -85,13 +95,20 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
     ...routing,
   });
   const heartbeats = writeHeartbeats(account.heartbeats, intakes, savedNames, routing);
+  const ownedBy = (kind: SubjectKind, items: readonly Item[]) => {
+    const byId = new Map(items.map((item) => [item.id, item]));
+    return ({ definition, id }: { readonly definition: Definition; readonly id: string }) =>
+      teams.withTeam(kind, byId.get(id) ?? { id, name: definition.name }, definition);
+  };
+  const hasTeams = teams.definitions.length > 0;
   const definitions = {
     people: byName(people.definitions),
+    ...(hasTeams && { teams: byName(teams.definitions) }),
     time_intervals: byName(timeIntervals),
     schedules: byName(schedules.flatMap((each) => each.schedules)),
     escalations: byName(escalations),
-    intakes: byName(intakes.map(({ definition }) => definition)),
-    heartbeats: byName(heartbeats.map(({ definition }) => definition)),
+    intakes: byName(intakes.map(ownedBy('intake', account.intakes))),
+    heartbeats: byName(heartbeats.map(ownedBy('heartbeat', account.heartbeats))),
   };
   const written = {
     person: people.names,
@@ -99,6 +116,7 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
     policy: new Map([...names.policy].filter(([id]) => policies.get(id)?.name !== null)),
     intake: names.intake,
     heartbeat: new Map(heartbeats.map(({ definition, id }) => [id, definition.name])),
+    ...(hasTeams && { team: names.team }),
   };
   return {
     definitions,
@@ -109,6 +127,7 @@ export function convert(given: Account, settings: ConvertSettings): Conversion {
       escalations: vendorNamesOf(account.policies, written.policy),
       intakes: vendorNamesOf(account.intakes, written.intake),
       heartbeats: vendorNamesOf(account.heartbeats, written.heartbeat),
+      teams: vendorNamesOf(account.teams ?? [], names.team),
     },
     overrides: schedules.flatMap(({ overrides }) => overrides),
     verdicts: schedules
@@ -134,6 +153,7 @@ function inFixedOrder(account: Account): Account {
     policies: byId(account.policies),
     heartbeats: byId(account.heartbeats),
     intakes: byId(account.intakes),
+    teams: byId(account.teams ?? []),
     notes: account.notes,
   };
 }
@@ -183,6 +203,7 @@ function notesOnSize(definitions: Conversion['definitions']): readonly Note[] {
   const limits: Readonly<Record<string, number>> = {
     schedules: SCHEDULES_MAX,
     escalations: ESCALATIONS_MAX,
+    teams: TEAMS_MAX,
   };
   return Object.entries(definitions).flatMap(([section, { length }]): readonly Note[] => {
     const max = limits[section] ?? DEFINITIONS_MAX;

@@ -17,6 +17,7 @@ const COMMENT_LIMIT = inUnits(100);
 /** Each section refers only to the sections before it. */
 const SECTIONS = [
   'people',
+  'teams',
   'time_intervals',
   'schedules',
   'escalations',
@@ -41,11 +42,11 @@ export function definitionsText(
       ? []
       : [`# The section \`global\` of the configuration file needs: ${globalKeys.join(', ')}`]),
   ];
-  const sections = SECTIONS.filter((section) => definitions[section].length > 0).flatMap(
+  const sections = SECTIONS.filter((section) => (definitions[section] ?? []).length > 0).flatMap(
     (section) => [
       '',
       `${section}:`,
-      ...definitions[section].flatMap((item) =>
+      ...(definitions[section] ?? []).flatMap((item) =>
         itemLines(item, vendorNames?.[section]?.get(item.name)),
       ),
     ],

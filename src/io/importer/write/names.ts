@@ -47,7 +47,7 @@ interface Wish {
 }
 
 /**
- * Returns the names of people, schedules, policies and intakes. Appends a note for each name that the import chose and
+ * Returns the names of people, schedules, policies, intakes and teams. Appends a note for each name that the import chose and
  * that is not obvious.
  */
 export function nameAccount(
@@ -97,6 +97,7 @@ export function nameAccount(
     schedule: name('schedule', account.schedules, notified, byName('schedule')),
     policy: name('policy', account.policies, new Set(), byName('policy')),
     intake: name('intake', account.intakes, new Set(), byName('intake')),
+    team: name('team', account.teams ?? [], new Set(), byName('team')),
   };
 }
 
