@@ -47,8 +47,7 @@ const DELIVERY: Readonly<Record<string, Hint | null>> = {
 
 const TEAM: Hint = {
   title: 'Team',
-  help: 'Only members of the team and admins can change this.',
-  placeholder: 'no team',
+  help: 'With a team, only its members and admins can change this.',
 };
 const INTERVAL: Hint = { noun: 'time interval', isFolded: true };
 const LIKE_ROOT: Hint = { placeholder: 'as the root route', isFolded: true };

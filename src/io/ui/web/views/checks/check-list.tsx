@@ -82,7 +82,7 @@ function withPositions(items: readonly DefinitionItem<'checks'>[]): readonly Che
   });
 }
 
-function CheckRow({ definition, name, owner, position, status }: Check) {
+function CheckRow({ definition, name, owner, position, status, team }: Check) {
   return (
     <li class={matchesNothing(status) || hasNoValue(status) ? 'troubled' : undefined}>
       <a
@@ -97,7 +97,8 @@ function CheckRow({ definition, name, owner, position, status }: Check) {
             <bdi class="title">{name}</bdi> {conditionText(definition)}
           </span>
           <span>
-            <code class="soft">{patternsOf(definition).join(', ')}</code> <Owner owner={owner} />
+            <code class="soft">{patternsOf(definition).join(', ')}</code>{' '}
+            <Owner owner={owner} team={team} />
           </span>
         </span>
         <Counts {...status} />

@@ -3,6 +3,7 @@
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
 import { messageOf } from '../../../core/data.ts';
+import { isOtherTeam } from '../ownership.ts';
 import { isMap, type Definition } from '../words.ts';
 import {
   boundName,
@@ -28,6 +29,7 @@ import { extentOf, useRecorded } from './recorded.ts';
 import { hasStatus } from './requests.ts';
 import { SeriesField } from './series-field.tsx';
 import { SummaryField } from './summary-field.tsx';
+import { TeamField } from './team-field.tsx';
 
 /** The text fields in the "More" section, each with its key, its title and an example. */
 const MORE = [
@@ -58,7 +60,7 @@ export function CheckEditor({ isCopy, ...subject }: Subject & { readonly isCopy:
   const named = (editing.problems.length > 0 ? editing.problems : previewed).filter(
     ({ key }) => key !== '' && key !== 'from' && key !== 'to',
   );
-  const fielded = ['series', 'for', 'routes', conditionOf(check), 'name', ...MORE_KEYS];
+  const fielded = ['series', 'for', 'routes', conditionOf(check), 'name', 'team', ...MORE_KEYS];
   const form: Form = {
     check,
     change: (edit) =>
@@ -68,9 +70,10 @@ export function CheckEditor({ isCopy, ...subject }: Subject & { readonly isCopy:
       }),
     faultsOf: (key) => named.filter((each) => each.key === key).map(({ text }) => text),
   };
-  const isLocked = editing.unreadable !== null;
+  const isReadOnly = isOtherTeam(editing.base?.team);
+  const isLocked = isReadOnly || editing.unreadable !== null;
   return (
-    <Frame editing={editing} refusal={previewed[0]?.text}>
+    <Frame editing={editing} isReadOnly={isReadOnly} refusal={previewed[0]?.text}>
       <fieldset class="card stack" disabled={isLocked} aria-label="When it fires">
         {inputsOf(check).map(([input, pattern], i) => (
           <SeriesField
@@ -97,12 +100,14 @@ export function CheckEditor({ isCopy, ...subject }: Subject & { readonly isCopy:
       <div class="halves">
         <fieldset class="card stack" disabled={isLocked} aria-label="Its alerts">
           <KeyField form={form} name="name" title="Name" isRequired />
+          <TeamField form={form} />
           <SummaryField form={form} />
           <NotifyField form={form} isOfFile={editing.base?.owner === 'file'} />
           <More form={form} />
         </fieldset>
         <TextPanel
           editing={editing}
+          isReadOnly={isReadOnly}
           problems={named.filter(({ key }) => editing.isTyped || !fielded.includes(key))}
         >
           The form and this text are the same check. Keys without a field, such as{' '}

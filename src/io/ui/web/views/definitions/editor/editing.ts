@@ -14,6 +14,7 @@ import { onChange } from '../../../core/live.ts';
 import { go, leaving } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { KINDS, linkAfterEditing } from '../kinds.ts';
+import { withOwnTeam } from '../ownership.ts';
 import { keysText, type Definition } from '../words.ts';
 import { fieldText } from './draft.ts';
 import { problemsOf, type KeyProblem } from './problems.ts';
@@ -68,7 +69,7 @@ let parser: typeof readYaml | null = null;
 
 export function useEditing({ first, item, kind, onStored, prepare }: Subject) {
   const [base, setBase] = useState(item);
-  const [draft, setDraft] = useState(draftOf(first));
+  const [draft, setDraft] = useState(draftOf(item === null ? withOwnTeam(kind, first) : first));
   const [conflict, setConflict] = useState<Conflict | null>(null);
   const [problems, setProblems] = useState<readonly KeyProblem[]>([]);
   const [isBusy, setBusy] = useState(false);

@@ -7,6 +7,7 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { DefinitionItem, DefinitionKind } from '../../../../../api/definitions.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
+import { loadAccess } from '../../../core/access.ts';
 import { watchedLink } from '../../../core/attention.ts';
 import { messageOf } from '../../../core/data.ts';
 import { loadSetup, proposedRoutes } from '../../../core/setup.ts';
@@ -46,7 +47,9 @@ function NewIntake({ tool }: { readonly tool: Tool }) {
   useLayoutEffect(() => {
     scrollTo({ top: 0 });
   }, []);
-  const { error, isBusy, value } = useAnswer(`${tries}`, 0, () => proposeIntake(tool));
+  const { error, isBusy, value } = useAnswer(`${tries}`, 0, () =>
+    loadAccess().then(() => proposeIntake(tool)),
+  );
   if (isBusy) return <Loading />;
   if (value === null)
     return <Problem message={messageOf(error)} onRetry={() => setTries(tries + 1)} />;
@@ -61,8 +64,10 @@ function LoadedEditor({ kind, query }: EditorProps) {
   }, []);
   const position = Number(query.get('position')) || 0;
   const { error, isBusy, value } = useAnswer(`${tries}`, 0, () =>
-    // Whom a new check notifies at first depends on how far the cluster is set up.
-    name === null ? loadSetup().then(() => null) : readItem(kind, name, position),
+    // Whom a new check notifies at first depends on how far the cluster is set up. Its team is the user's team.
+    name === null
+      ? Promise.all([loadSetup(), loadAccess()]).then(() => null)
+      : readItem(kind, name, position),
   );
   if (isBusy) return <Loading />;
   if (name !== null && value === null) {

@@ -16,6 +16,7 @@ import { missingScopeMessage } from '../../../core/access.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { go, leaving, linkTo, route } from '../../../core/router.ts';
 import { editLink, KINDS, linkAfterEditing } from '../kinds.ts';
+import { isOtherTeam } from '../ownership.ts';
 import { sectionText, type Definition } from '../words.ts';
 import { Conflict } from './conflict.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
@@ -38,6 +39,9 @@ function whyNoSaving({ base, conflict, kind }: Editing): string | null {
   if (base !== null && (conflict?.theirs ?? base).owner === 'file') {
     return `The configuration file owns this ${noun}, so it cannot be saved here.`;
   }
+  const team = (conflict?.theirs ?? base)?.team;
+  if (isOtherTeam(team))
+    return `This ${noun} belongs to the team ${team}. Only its members and admins can change it.`;
   return missingScopeMessage(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
@@ -133,15 +137,18 @@ export function Frame({
           <Button kind="primary" type="submit" icon={why === null ? 'check' : 'copy'}>
             {why !== null ? 'Copy YAML' : isBusy ? 'Saving…' : 'Save'}
           </Button>
-          {base?.owner === 'file' && kind !== 'people' && pastPoint === null && (
-            <ButtonLink
-              icon="plus"
-              needs={KINDS[kind].scope}
-              href={editLink(kind, { copy: base.name, position })}
-            >
-              Make an editable copy
-            </ButtonLink>
-          )}
+          {base !== null &&
+            (base.owner === 'file' || isOtherTeam(base.team)) &&
+            kind !== 'people' &&
+            pastPoint === null && (
+              <ButtonLink
+                icon="plus"
+                needs={KINDS[kind].scope}
+                href={editLink(kind, { copy: base.name, position })}
+              >
+                Make an editable copy
+              </ButtonLink>
+            )}
           <ButtonLink href={back}>{why === null ? 'Cancel' : 'Close'}</ButtonLink>
           {isUnsaved && why === null && <span class="soft small unsaved">Not saved yet</span>}
           {base !== null && why === null && (

@@ -23,6 +23,7 @@ import { BodyPanel, useBodyPreview } from '../intakes/body-preview.tsx';
 import { rememberKey } from '../intakes/new-keys.ts';
 import { splitQuietRoute } from '../intakes/severities.ts';
 import { mayNeedMapping, type Tool } from '../intakes/tools.ts';
+import { isOtherTeam } from '../ownership.ts';
 import { PingCommand } from '../ping-command.tsx';
 
 import { textsOf } from '../sentences.ts';
@@ -96,7 +97,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
   const body = useBodyPreview(editing, tool);
   const { definition, isTyped, text, unreadable } = editing;
   const problems = editing.problems.filter(({ key }) => key !== '');
-  const isReadOnly = editing.base?.owner === 'file';
+  const isReadOnly = editing.base?.owner === 'file' || isOtherTeam(editing.base?.team);
   const change: Editing['change'] = (edit, isSuggestion) =>
     editing.change((before) => {
       const edited = { before, after: edit(before), stored: editing.base?.definition ?? null };

@@ -7,6 +7,7 @@ import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { fieldText } from '../editor/draft.ts';
 import { FieldErrors } from '../editor/fields.tsx';
 import { editLink, KINDS } from '../kinds.ts';
+import { isOtherTeam } from '../ownership.ts';
 import { durationWords } from '../sentences.ts';
 import { useField, type FieldProps } from './draft-context.ts';
 import { isMask } from '../editor/masks.ts';
@@ -211,9 +212,9 @@ function NameControl({ field, onChange, path, value, wiring }: ControlProps & Fi
   const [isUsed, setUsed] = useState(false);
   const groups = refersTo.map((kind) => ({
     kind,
-    offered: (names[kind] ?? []).filter(
-      ({ name }) => kind !== editing.kind || name !== editing.name,
-    ),
+    offered: (names[kind] ?? [])
+      .filter(({ name }) => kind !== editing.kind || name !== editing.name)
+      .filter(({ name }) => kind !== 'teams' || !isOtherTeam(name) || chosen.includes(name)),
   }));
   const isLoaded = refersTo.every((kind) => kind in names);
   const known = new Set(groups.flatMap(({ offered }) => offered.map(({ name }) => name)));
@@ -264,15 +265,19 @@ function NameControl({ field, onChange, path, value, wiring }: ControlProps & Fi
           />
         )}
       </div>
-      {isLoaded && known.size === 0 && !isReadOnly && refersTo[0] !== undefined && (
-        <p class="soft small help">
-          There is nothing to choose yet.{' '}
-          <a href={editLink(refersTo[0])} target="_blank" rel="noreferrer">
-            Add a {KINDS[refersTo[0]].noun} in a new tab
-          </a>
-          , and it appears here.
-        </p>
-      )}
+      {isLoaded &&
+        known.size === 0 &&
+        !isReadOnly &&
+        key !== 'team' &&
+        refersTo[0] !== undefined && (
+          <p class="soft small help">
+            There is nothing to choose yet.{' '}
+            <a href={editLink(refersTo[0])} target="_blank" rel="noreferrer">
+              Add a {KINDS[refersTo[0]].noun} in a new tab
+            </a>
+            , and it appears here.
+          </p>
+        )}
     </>
   );
 }

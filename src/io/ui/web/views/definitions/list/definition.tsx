@@ -6,38 +6,49 @@ import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { editLink } from '../kinds.ts';
+import { isOtherTeam } from '../ownership.ts';
 import { yamlText } from '../words.ts';
 
-interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | 'owner'> {
+interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | 'owner' | 'team'> {
   readonly kind: DefinitionKind;
 }
 
-export function DefinitionText({ definition, kind, name, owner }: DefinitionProps) {
+export function DefinitionText({ definition, kind, name, owner, team }: DefinitionProps) {
+  const editable = isOtherTeam(team) ? `owned by the team ${team}` : 'editable here';
   return (
     <figure class="definition">
       <figcaption>
-        Definition, {owner === 'file' ? 'from the configuration file' : 'editable here'}
+        Definition, {owner === 'file' ? 'from the configuration file' : editable}
       </figcaption>
       <pre>{yamlText(definition)}</pre>
-      {kind !== 'checks' && <EditButton kind={kind} name={name} owner={owner} />}
+      {kind !== 'checks' && <EditButton {...{ kind, name, owner, team }} />}
     </figure>
   );
 }
 
-/** Opens the editor. For a definition of the file, the editor shows the definition and says how to change it. */
-export function EditButton({ kind, name, owner }: Omit<DefinitionProps, 'definition'>) {
+/** Opens the editor. For a definition of the file or of another team, the editor only shows the definition. */
+export function EditButton({ kind, name, owner, team }: Omit<DefinitionProps, 'definition'>) {
+  const title = owner === 'file' ? 'How to edit' : isOtherTeam(team) ? 'View' : 'Edit';
   return (
-    <ButtonLink icon={owner === 'api' ? 'edit' : 'info'} href={editLink(kind, { name })}>
-      {owner === 'api' ? 'Edit' : 'How to edit'}
+    <ButtonLink icon={title === 'Edit' ? 'edit' : 'info'} href={editLink(kind, { name })}>
+      {title}
     </ButtonLink>
   );
 }
 
-export function Owner({ owner }: Pick<DefinitionItem, 'owner'>) {
-  return owner === 'api' ? (
-    <span class="owner editable">editable here</span>
-  ) : (
-    <span class="owner">from the file</span>
+export function Owner({ owner, team }: Pick<DefinitionItem, 'owner' | 'team'>) {
+  return (
+    <>
+      {team !== undefined && (
+        <>
+          <span class="owner team">
+            team <bdi>{team}</bdi>
+          </span>{' '}
+        </>
+      )}
+      {owner === 'file' && <span class="owner">from the file</span>}
+      {owner === 'api' && !isOtherTeam(team) && <span class="owner editable">editable here</span>}
+    </>
   );
 }
 

@@ -1,0 +1,23 @@
+/** Says in advance what a team's ownership lets the user change. The server decides. */
+
+import { isOwnable, type DefinitionKind } from '../../../../../commands/config/kinds.ts';
+import { access } from '../../core/access.ts';
+import type { Definition } from './words.ts';
+
+/** Whether `team` is a team whose definitions the user may not change. Undefined stands for a definition without a team. */
+export function isOtherTeam(team: string | undefined): boolean {
+  const { scopes = [], teams } = access.value ?? {};
+  if (team === undefined || teams === undefined) return false;
+  return !scopes.includes('admin') && !teams.includes(team);
+}
+
+/**
+ * Returns the first draft of a new definition, with the user's team if the user has exactly one. A copy keeps its team,
+ * unless the user could not save it with that team.
+ */
+export function withOwnTeam(kind: DefinitionKind, draft: Definition): Definition {
+  const { team, ...keys } = draft;
+  if (!isOwnable(kind) || (typeof team === 'string' && !isOtherTeam(team))) return draft;
+  const [own, second] = access.peek()?.teams ?? [];
+  return own === undefined || second !== undefined ? keys : { ...keys, team: own };
+}
