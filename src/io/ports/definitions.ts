@@ -55,7 +55,7 @@ export type DefinitionsChanged =
       /** The configuration with the changes. After a dry run, `state` is `before`, and only this has the changes. */
       readonly config: Config;
       readonly warnings: readonly string[];
-      /** The `warnings` about what the change does to alerts and pages, without the warnings about a definition's content. */
+      /** The `warnings` about what the change does to alerts, pages and tokens, without the warnings about a definition's content. */
       readonly consequences: readonly string[];
     }
   | {

@@ -191,7 +191,9 @@ describe('references', () => {
   it('follow the rename of a team and of a member', async () => {
     const { ok } = await openCompany();
     await ok('sam', 'PUT checks/Load', { ...CHECK, team: 'search' });
-    await ok('admin', 'POST teams/search/rename', { name: 'find' });
+    expect(await ok('admin', 'POST teams/search/rename', { name: 'find' })).toMatchObject({
+      warnings: [expect.stringContaining('these tokens still list it: "bothToken"')],
+    });
     await ok('admin', 'POST people/sam/rename', { name: 'samuel' });
     expect(await ok('sam', 'GET checks/Load')).toMatchObject({ definition: { team: 'find' } });
     expect(await ok('sam', 'GET teams/find')).toMatchObject({ definition: { people: ['samuel'] } });

@@ -67,6 +67,7 @@ import type { Clock, Random } from '../../ports/system.ts';
 import type { GlobalSettings } from '../../schema/global.ts';
 import { refusalOfOverrides, scheduleWarnings } from './on-call-definitions.ts';
 import { loginWarnings } from './login-warnings.ts';
+import { tokenTeamWarnings } from './token-teams.ts';
 import { definitionRefusal } from './versioned-settings.ts';
 
 /**
@@ -85,7 +86,7 @@ export interface DefinitionsModules {
   readonly classicNames: boolean;
   /** Returns the `global` section of the configuration text `source`. Rejects if this member cannot read it. */
   readonly globalOf: (source: string) => Promise<GlobalSettings>;
-  /** Returns the web configuration of this node, against which a person's `login` is checked. */
+  /** Returns the web configuration of this node, which has the users that people name, and the teams of tokens. */
   readonly webSettings: () => WebSettings;
 }
 
@@ -234,7 +235,8 @@ export class DefinitionChanges implements Definitions {
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
-    const consequences = [...lost, ...unrouted, ...moved];
+    const ofTokens = tokenTeamWarnings(changes, this.#modules.webSettings());
+    const consequences = [...lost, ...unrouted, ...moved, ...ofTokens];
     return {
       ...done,
       consequences,

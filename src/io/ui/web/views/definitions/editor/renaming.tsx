@@ -22,7 +22,7 @@ const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
   subscriptions:
     'Running escalations go on, but holds end: an alert that an acknowledgement only holds pages at once.',
   teams:
-    'Everything that it owns follows the new name. If a token is a member, change its teams in the web configuration file too.',
+    'Everything that it owns follows the new name. A token that is a member does not: change its teams in the web configuration file.',
   time_intervals: 'Everything that uses it follows the new name.',
 };
 
