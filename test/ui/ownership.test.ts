@@ -38,9 +38,6 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
     const url = daemon.url(`/tocsin/v1/definitions/${path}`);
     return (await fetch(url, { method, headers, body: JSON.stringify(body) })).json();
   };
-  const shoot = async (p: typeof admin, name: string) => { //SHOT
-    await show(p, PHONE); await p.screenshot({ path: `/tmp/s/teams-${name}-phone.png` }); //SHOT
-    await show(p, WIDE); await p.screenshot({ path: `/tmp/s/teams-${name}.png` }); }; //SHOT
 
   const admin = await open(ADMIN, 'on-call?edit=escalations');
   await admin.getByLabel('Name', { exact: true }).waitFor();
@@ -51,9 +48,8 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
 
   await visit(admin, daemon.url('/#/on-call?edit=teams'));
   await admin.getByLabel('Name', { exact: true }).fill('payments');
-  await admin.getByRole('button', { name: 'Add a person' }).click();
-  await admin.getByRole('combobox').first().selectOption('gita');
-  await shoot(admin, 'form'); //SHOT
+  await admin.getByRole('button', { name: 'Add person' }).click();
+  await admin.locator('select').selectOption('gita');
   await admin.getByRole('button', { name: 'Save' }).click();
   await expectMessage(admin, 'The team payments is saved.');
   await api('PUT', 'teams/search', { people: ['gita'], groups: ['search-sre', 'search-dev'] });
@@ -61,25 +57,21 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   await api('PUT', 'checks/Slow', { team: 'search', series: 'search.ms', above: 500 });
   await admin.getByText('whoever signs in with the group').waitFor();
   await expectUsable(admin);
-  await shoot(admin, 'tab'); //SHOT
 
   const lead = await open(LEAD, 'checks?edit=checks&series=pay.errors');
   const team = lead.getByLabel('Team', { exact: true });
   await expect.poll(() => team.inputValue()).toBe('payments');
   expect(await team.locator('option').allTextContents()).toEqual(['None', 'payments']);
   await lead.getByLabel('Name', { exact: true }).fill('Errors');
-  await shoot(lead, 'check'); //SHOT
   await lead.getByRole('button', { name: 'Save' }).click();
   await expectMessage(lead, 'The check Errors is saved.');
   expect(await api('GET', 'checks/Errors')).toMatchObject({ team: 'payments' });
-  await visit(lead, daemon.url('/#/checks')); await lead.getByText('Slow').waitFor(); await shoot(lead, 'checks'); //SHOT
 
   await visit(lead, daemon.url('/#/on-call?show=escalations'));
   await lead.getByRole('link', { name: 'View' }).click();
   await lead.getByText('This policy belongs to the team search.').waitFor();
   expect(await lead.getByLabel('Name', { exact: true }).isDisabled()).toBe(true);
   expect(await lead.getByRole('button', { name: /^(Save|Delete)$/ }).count()).toBe(0);
-  await shoot(lead, 'readonly'); //SHOT
   await show(lead, PHONE);
   await expectUsable(lead);
   await show(lead, WIDE);
