@@ -29,7 +29,7 @@ export async function startNight(
   return { url, close: () => close().then(sink.close) };
 }
 
-/** Resolves once the node is ready. `files` are texts by name, among them `tocsin.yml`. */
+/** Resolves once the node is ready. `files` are texts by name, among them `tocsin.yml`. A flag names one as `FOLDER/NAME`. */
 export async function startNode(
   root: string,
   files: Readonly<Record<string, string>>,
@@ -42,7 +42,16 @@ export async function startNode(
   const free = ['--http', '--peer', '--carbon'].flatMap((flag) => [flag, '127.0.0.1:0']);
   const node = spawn(
     process.execPath,
-    [main, 'start', '--config', config, '--data-dir', path.join(folder, 'data'), ...free, ...flags],
+    [
+      main,
+      'start',
+      '--config',
+      config,
+      '--data-dir',
+      path.join(folder, 'data'),
+      ...free,
+      ...flags.map((flag) => flag.replace(/^FOLDER(?=\/)/, folder)),
+    ],
     { stdio: ['ignore', 'ignore', 'pipe'] },
   );
   const ended = new Promise<void>((resolve) => node.once('exit', () => resolve()));

@@ -53,8 +53,8 @@ export function* refusalOfOverrides(
 }
 
 /**
- * Returns the warnings of moved shifts, own backups, gaps and suspicious rotations that a reload would get. They cover the changed
- * schedules, and the schedules that use a changed time interval.
+ * Returns the warnings of moved shifts, own backups, gaps and suspicious rotations that a reload would get. They
+ * cover the changed schedules, and the schedules that use a changed time interval.
  */
 export async function scheduleWarnings(
   state: State,

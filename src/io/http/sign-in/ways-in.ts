@@ -48,7 +48,7 @@ function grantWarnings(
       const alternative = by === 'email' ? ', or remove that grant' : '';
       return (
         `the grant for the ${by} ${JSON.stringify(value)} in ${section}.grants still lets ${quoted} sign in, ` +
-        `with ${scopes.join(', ')} (hint: disable their account at the provider${alternative})`
+        `with the ${scopes.length === 1 ? 'scope' : 'scopes'} ${scopes.join(', ')} (hint: disable their account at the provider${alternative})`
       );
     });
   if (groups !== null || !grants.some(({ by }) => by === 'group')) return warnings;

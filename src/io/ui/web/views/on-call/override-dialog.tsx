@@ -170,9 +170,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
         <div class="actions">
           <Help page="schedules" section="overrides" />
           {traveller !== undefined && (
-            <Button kind="quiet" onClick={() => setAway(true)}>
-              <bdi>Cover {traveller} in every schedule</bdi>
-            </Button>
+            <Button onClick={() => setAway(true)}>Away in all schedules</Button>
           )}
         </div>
       </div>

@@ -95,10 +95,12 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
             )}
             <Warnings warnings={value.warnings} />
             <ResultingCalendars calendars={value.schedules} marked={cover} />
-            <p class="soft small">
-              {hasShifts && 'Saving creates overrides, and later edits do not move them. '}If a
-              rotation changes before the absence ends, enter the absence again.
-            </p>
+            {hasShifts && (
+              <p class="soft small">
+                Saving creates overrides, and later edits do not move them. If a rotation changes
+                before the absence ends, cancel these overrides, and enter the absence again.
+              </p>
+            )}
           </div>
         )}
         <Problem message={problem ?? (error ? messageOf(error) : onCall.problem)} />

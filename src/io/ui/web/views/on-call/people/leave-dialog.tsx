@@ -83,7 +83,7 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
             disabled={value === null || isBusy || isSaving}
             onClick={save}
           >
-            Hand over and delete
+            Hand over
           </Button>
         </div>
       </div>
@@ -118,7 +118,7 @@ function effectsOf(
     ...sentence(`${person} loses`, [
       ...counted(ended.sessions, 'session'),
       ...counted(ended.calendarLinks, 'calendar link'),
-      'the links in their pages',
     ]),
+    `The links in pages that went to ${person} stop working.`,
   ];
 }
