@@ -58,6 +58,10 @@ function isOfHistory(command: Command): boolean {
   return ['history', 'whatIf'].includes(COMMANDS[command.name()]?.group ?? '');
 }
 
+function isOfOnCall(command: Command): boolean {
+  return ['page', 'oncall', 'me', 'session'].includes(command.name());
+}
+
 function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entry>): string {
   const lines = groups.flatMap((group) => [
     `### tocsin ${group.name()}`,
@@ -66,12 +70,18 @@ function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entr
   return lines.join('\n');
 }
 
-export async function historyCommandsPage(): Promise<string> {
+export function historyCommandsPage(): Promise<string> {
+  return commandsPage('reference/cli-history.md', isOfHistory);
+}
+
+export function onCallCommandsPage(): Promise<string> {
+  return commandsPage('reference/cli-on-call.md', isOfOnCall);
+}
+
+async function commandsPage(page: string, isOwn: (group: Command) => boolean): Promise<string> {
   const groups = await loadGroups();
   const shared = sharedEntries(groups.flatMap(runnable).flatMap(entriesOf));
-  return filledPage('reference/cli-history.md', {
-    commands: sectionsOf(groups.filter(isOfHistory), shared),
-  });
+  return filledPage(page, { commands: sectionsOf(groups.filter(isOwn), shared) });
 }
 
 export async function cliPage(): Promise<string> {
@@ -86,7 +96,7 @@ export async function cliPage(): Promise<string> {
     'exit codes': table(['code', 'meaning'], exits),
     shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,
     commands: sectionsOf(
-      groups.filter((group) => !isOfHistory(group)),
+      groups.filter((group) => !isOfHistory(group) && !isOfOnCall(group)),
       shared,
     ),
   });

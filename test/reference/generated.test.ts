@@ -2,13 +2,19 @@
 
 import { expect, test } from 'vitest';
 import { apiPage } from './api-page.ts';
-import { alertmanagerFlagsPage, cliPage, historyCommandsPage } from './cli-page.ts';
+import {
+  alertmanagerFlagsPage,
+  cliPage,
+  historyCommandsPage,
+  onCallCommandsPage,
+} from './cli-page.ts';
 import { metricsPage } from './metrics-page.ts';
 import { CONFIGURATION, schemaText, WEB_CONFIGURATION } from './schemas.ts';
 
 test.each([
   ['reference/cli.md', cliPage],
   ['reference/cli-history.md', historyCommandsPage],
+  ['reference/cli-on-call.md', onCallCommandsPage],
   ['reference/cli-alertmanager.md', alertmanagerFlagsPage],
   ['reference/api.md', apiPage],
   ['reference/metrics.md', metricsPage],
