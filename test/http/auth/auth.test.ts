@@ -68,6 +68,11 @@ async function ask(desk: Desk, route: string, authorization: string | null): Pro
   return desk.request(url, { method: verb, headers, ...(method === 'POST' ? { body: '[]' } : {}) });
 }
 
+/** These routes answer 403 to a client without a person, whatever its scopes. test/http/me tests them. */
+function needsPerson(route: string): boolean {
+  return route.includes(' /tocsin/v1/me/');
+}
+
 describe('each route with each credential', () => {
   it.each(['', '/ops/alerts'])('each route has a scope, under %j', async (prefix) => {
     const desk = await openDesk({ prefix });
@@ -96,7 +101,9 @@ describe('each route with each credential', () => {
         expect([route, status]).toEqual([route, 401]);
         continue;
       }
-      if (may === true) expect([route, status === 401 || status === 403]).toEqual([route, false]);
+      if (may === true && needsPerson(route)) expect([route, status]).not.toEqual([route, 401]);
+      else if (may === true)
+        expect([route, status === 401 || status === 403]).toEqual([route, false]);
       else expect([route, status]).toEqual([route, scopes === null ? 401 : 403]);
       const challenge = headers.get('www-authenticate') ?? '';
       // A browser that uses a token must not ask for a password when the token has expired.
@@ -154,9 +161,11 @@ describe('each route with each credential', () => {
     }
   });
 
-  it('without users and tokens every client may do everything that needs no key of an intake', async () => {
+  it('without users and tokens every client may do everything that needs no key of an intake, and no person', async () => {
     const desk = await openDesk();
-    for (const route of desk.routes().filter((each) => !(each in INTAKE_ROUTES))) {
+    for (const route of desk
+      .routes()
+      .filter((each) => !(each in INTAKE_ROUTES) && !needsPerson(each))) {
       expect([401, 403]).not.toContain((await ask(desk, route, null)).status);
     }
   });
