@@ -102,7 +102,7 @@ describe('on the page of a link', () => {
     desk.clock.advance(MINUTE);
     await phone.notify();
     expect(await open()).toMatch(
-      /1 alert held by cem.*Acknowledge as ana.*Held by cem for another 55m/s,
+      /1 alert held by cem.*Acknowledge as ana.*it is held until .*, because cem acknowledged/s,
     );
     await open('');
     expect(authors(desk)).toEqual(['ana', 'cem']);

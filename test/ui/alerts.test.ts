@@ -64,7 +64,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.keyboard.press('o');
     const why = page.getByRole('region', { name: 'Timeline' });
     await why.getByText('database-pager was notified').waitFor();
-    expect(await why.innerText()).toContain('database-pager');
+    expect(await why.innerText()).toMatch(/^What happened/);
     expect(await why.innerText()).not.toMatch(/#\d+/);
     await page.keyboard.press('?');
     await page.getByRole('dialog').getByText('Show or hide the details').waitFor();
@@ -181,7 +181,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     const shown = await why.innerText();
     answer();
     await page.unrouteAll({ behavior: 'wait' });
-    expect(shown).not.toContain('database-pager');
+    expect(shown).not.toMatch(/database-pager/i);
   });
 
   longIt('says that the alert of an old link has ended', async () => {

@@ -10,7 +10,7 @@ import { expectUsable } from './expectations.ts';
 export const VIEWS = [
   { address: '#/alerts', shows: 'DatabaseDown' },
   // CheckoutLatencyHigh, with its decisions and readings.
-  { address: '#/alerts/2ce10c860f6ccedb', shows: 'First notification' },
+  { address: '#/alerts/2ce10c860f6ccedb', shows: 'was notified by' },
   { address: '#/alerts?by=alertname', shows: 'PaymentErrorsHigh' },
   { address: '#/checks/CheckoutLatencyHigh', shows: 'Readings of the last hour' },
   { address: '#/notifications?edit=receivers', shows: 'Choose how the notifications arrive' },

@@ -122,10 +122,10 @@ test('explain and the timeline have the time, the author and the actor, and a re
   );
   const folder = await recorded(forget(desk).at('31:00').reading('other', 1));
   expect(await ask(explainCommand, folder, 'series=servers.gone.cpu')).toContain(
-    'ended without a recovery: anabel forgot its series, actor: token deployer',
+    'ended without a recovery: anabel (with the token deployer) forgot its series',
   );
   expect(await ask(replayCommand, folder)).toMatch(
-    /forget +servers.gone.\* +anabel forgot 1 series, actor: token deployer\n.*resolved.*anabel forgot its series/,
+    /forget +servers.gone.\* +anabel forgot 1 series, actor: token deployer\n.*resolved.*anabel .*forgot its series/,
   );
   const copy = path.join(await temporaryFolder(), 'copy');
   await ask(exportCommand, folder, '--out', copy, '--redact');

@@ -73,8 +73,10 @@ describe('after an incident', { timeout: 120_000 }, () => {
     }
 
     const hot = await tocsin('explain', dataDir, 'series=servers.web-07.cpu');
-    expect(hot.stdout).toMatch(/web not reached: 503/);
-    expect(hot.stdout).toMatch(/web notified: first notification .* = \d+\.\d+ for/);
+    expect(hot.stdout).toMatch(/web was not reached by webhook: 503/);
+    expect(hot.stdout).toMatch(
+      /web was notified by webhook · first notification .* = \d+\.\d+ for/,
+    );
     expect(hot.stdout).toMatch(/new configuration: goes to chat instead of web/);
     const said = await tocsin('message', dataDir, notification);
     expect(said.stdout).toMatch(/^\d+\.\d+ to 127\.0\.0\.1:\d+\n.*"summary": "CPU at 95 %"/s);

@@ -160,12 +160,9 @@ describe('a warning that was notified before it turned critical', () => {
   it('is shown by explain as notified in each message that lists it', async () => {
     const folder = await recorded(incident(deskOf()));
     const { text } = await ask(explainCommand, folder, '{host="a",severity="warning"}', '--full');
-    expect(text.match(/(not )?notified: [a-z ]*[a-z]/g)).toEqual([
-      'notified: first notification',
-      'not notified: inhibited by',
-      'notified: new alerts added',
-      'notified: some alerts resolved',
-    ]);
+    expect(
+      text.match(/(?<=was notified by webhook · |nothing was sent to .*: )[a-z ]*[a-z]/g),
+    ).toEqual(['first notification', 'inhibited by', 'new alerts added', 'some alerts resolved']);
   });
 });
 

@@ -63,7 +63,8 @@ export const step = defineEvent(
     label: () => 'escalated',
     text: (event) =>
       `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
-    shortText: (event) => `${groupName(event.group) || 'its alerts'} ${stepSentence(event)}`,
+    shortText: (event) =>
+      `${groupName(event.group) || 'its alerts'} ${stepSentence(event)}; next step at ${timeText(event.nextAt)}`,
     fromTransition: {
       escalated({ escalation, group, previous }, position, entry) {
         const { alerts, name, nextAt, round, step } = escalation;
