@@ -80,7 +80,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
     expect(hot.stdout).toMatch(/new configuration: goes to chat instead of web/);
     const said = await tocsin('message', dataDir, notification);
     expect(said.stdout).toMatch(/^\d+\.\d+ to 127\.0\.0\.1:\d+\n.*"summary": "CPU at 95 %"/s);
-    const [, sent = ''] = /#(\d+) +web notified/.exec(hot.stdout) ?? [];
+    const [, sent = ''] = /#(\d+) +web was notified/.exec(hot.stdout) ?? [];
     expect((await inProcess('message', dataDir, sent)).stdout).toContain(
       '"summary": "CPU at 95 %"',
     );
