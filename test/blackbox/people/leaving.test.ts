@@ -98,6 +98,8 @@ oidc:
     stderr: expect.stringContaining('the grant for the domain "example.com"') as string,
   });
   expect(await Promise.all(all.map((each) => acknowledge(tab, each)))).toEqual([401, 401, 401]);
+  const [link = ''] = /\/ack\/[\w-]+/.exec(JSON.stringify(ben.notifications)) ?? [];
+  expect(await Promise.all(all.map((each) => send(each, 'POST', link)))).toEqual([410, 410, 410]);
   await until(() => cem.notifications.length > 0);
   expect(cem.notifications[0]).toMatchObject({
     status: 'firing',
