@@ -119,7 +119,7 @@ const stories: readonly (readonly [title: string, source: string, ...problems: s
   [
     'an unknown key of a check, with nothing near',
     check('above: 1, wat: 2'),
-    '6:38: checks[0].wat: unknown key (hint: known keys: name, series, exclude, value, above, below, outside, missing, when, recover, for, keep_firing_for, cooldown, step, delay, stale_after, no_data, severity, labels, annotations, routes)',
+    '6:38: checks[0].wat: unknown key (hint: known keys: name, team, series, exclude, value, above, below, outside, missing, when, recover, for, keep_firing_for, cooldown, step, delay, stale_after, no_data, severity, labels, annotations, routes)',
   ],
 
   [

@@ -112,6 +112,7 @@ const DEFINED = {
   schedules: { rotations: [{ people: ['ben'], start: '2026-01-05T09:00', shift: '1w' }] },
   escalations: { steps: [{ notify: ['primary'] }] },
   subscriptions: { matchers: ['severity="critical"'], receiver: 'team' },
+  teams: { people: ['ben'], groups: ['sre'] },
 };
 
 /** What to send to each operation that has parameters or a body. */
