@@ -26,12 +26,15 @@ export class Answers {
   readonly #cluster: SimulatedCluster;
   readonly #random: SeededRandom;
   readonly #untilMs: number;
+  /** True for every second seed. */
+  readonly #asksForCodes: boolean;
   #count = 0;
 
   constructor(cluster: SimulatedCluster, seed: number, untilMs: number) {
     this.#cluster = cluster;
     this.#random = new SeededRandom(seed ^ 0xa25e);
     this.#untilMs = untilMs;
+    this.#asksForCodes = seed % 2 === 0;
   }
 
   /** Acts through a random member, which may be lagging, and schedules the next action. */
@@ -55,7 +58,8 @@ export class Answers {
             isGone: problem === null,
           },
         ]);
-      if (hasRule(node.view().state, 'channelCodes')) void node.propose(triedCode('cy'));
+      if (this.#asksForCodes && hasRule(node.view().state, 'channelCodes'))
+        void node.propose(triedCode('cy'));
       this.#answer(node);
       if (this.#random.next() < 0.2) this.#page(node);
     }
