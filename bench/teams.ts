@@ -15,9 +15,9 @@ const TEAMS = 200;
 const PEOPLE_PER_TEAM = 10;
 const RATIO_MIN = 0.9;
 /** The median of these rounds counts. One more round comes first, while V8 compiles. */
-const ROUNDS = 9;
+const ROUNDS = 11;
 const ALERTS_PER_ROUND = 2_048;
-const CHANGES_PER_ROUND = 10;
+const CHANGES_PER_ROUND = 2;
 
 /** The first team has the label of the pushed alerts, so a catch-all yields each of them. */
 const teamAt = (i: number): string => (i === 0 ? 'shop-platform' : `team-${i}`);
