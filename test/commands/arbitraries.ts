@@ -89,6 +89,7 @@ const policy: fc.Arbitrary<EscalationPolicy> = fc.record(
     ackHoldMs: time,
     ackTimeoutMs: time,
     urgency: fc.constant('low'),
+    setup: fc.constantFrom('first', 'team'),
   },
   { requiredKeys: ['name', 'steps'] },
 );
@@ -182,7 +183,12 @@ const definition = fc.record({
   model: fc.oneof(
     fc.record({ checks }),
     fc.record({ escalations: policy }),
-    fc.record({ subscriptions: fc.record({ name: text }) }),
+    fc.record({
+      subscriptions: fc.record(
+        { name: text, isOtherwise: fc.constant(true), setup: fc.constantFrom('first', 'team') },
+        { requiredKeys: ['name'] },
+      ),
+    }),
     fc.record({ teams: fc.record({ name: text, people: list(text), groups: fc.constant(['a']) }) }),
     fc.record({ timeIntervals: fc.record({ name: text, parts: fc.constant([]) }) }),
   ),

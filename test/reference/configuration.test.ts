@@ -142,6 +142,7 @@ test('a default of the page, written out, changes nothing', () => {
     'intakes: [{name: a, key: 0123456789abcdef}]',
     'delivery_failures: {receiver: team}',
     'shard: {name: a, of: [a]}',
+    'subscriptions: [{name: a, matchers: [a=b], receiver: team}]',
     `people: [{name: a, webhook_configs: [{url: 'http://a'}]}]
 schedules: [{name: b, announce: {}, rotations: [{people: [a], start: 2026-01-01T00:00, shift: 1d}]}]
 escalations: [{name: c, steps: [{notify: [b]}]}]`,

@@ -141,6 +141,9 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await field('Notify').selectOption('escalation:on-call');
     await expect.poll(() => lesser.inputValue()).toBe('can-wait');
     expect(await page.locator('optgroup[label="Policies of payments"] option').count()).toBe(2);
+    await go('#/checks?edit=checks');
+    const yaml = page.locator('textarea').last();
+    await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
     expect(complaints).toEqual([]);
   });
 

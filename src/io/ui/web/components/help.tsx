@@ -28,7 +28,7 @@ export const HELP_OF_KIND: Readonly<Record<DefinitionKind, Place>> = {
   schedules: { page: 'schedules', section: 'rotations' },
   escalations: { page: 'on-call', section: 'the-rules' },
   subscriptions: { page: 'routing', section: 'subscriptions' },
-  teams: { page: 'definitions', section: 'teams' },
+  teams: { page: 'teams' },
 };
 
 export function manualLink({ page, section }: Place): string {

@@ -2,6 +2,7 @@
 
 import { isOwnable, type DefinitionKind } from '../../../../../commands/config/kinds.ts';
 import { access } from '../../core/access.ts';
+import { labelsOfTeam } from './team-labels.ts';
 import type { Definition } from './words.ts';
 
 /** Whether `team` is a team whose definitions the user may not change. Undefined stands for a definition without a team. */
@@ -13,11 +14,17 @@ export function isOtherTeam(team: string | undefined): boolean {
 
 /**
  * Returns the first draft of a new definition, with the user's team if the user has exactly one. A copy keeps its team,
- * unless the user could not save it with that team.
+ * unless the user could not save it with that team. A check or heartbeat also gets the label by which it pages that team.
  */
 export function withOwnTeam(kind: DefinitionKind, draft: Definition): Definition {
   const { team, ...keys } = draft;
   if (!isOwnable(kind) || (typeof team === 'string' && !isOtherTeam(team))) return draft;
   const [own, second] = access.peek()?.teams ?? [];
-  return own === undefined || second !== undefined ? keys : { ...keys, team: own };
+  if (own === undefined || second !== undefined) return keys;
+  const labels = kind === 'checks' || kind === 'heartbeats' ? labelsOfTeam(own) : undefined;
+  return {
+    ...keys,
+    team: own,
+    ...(labels && { labels: { ...(keys['labels'] as object), ...labels } }),
+  };
 }

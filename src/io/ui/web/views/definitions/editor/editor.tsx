@@ -16,6 +16,7 @@ import { randomKey } from '../forms/values.ts';
 import { proposeIntake, ToolChoice } from '../intakes/new-intake.tsx';
 import { toolNamed, type Tool } from '../intakes/tools.ts';
 import { KINDS } from '../kinds.ts';
+import { loadTeamLabels } from '../team-labels.ts';
 import type { Definition } from '../words.ts';
 import { CheckEditor } from './check-editor.tsx';
 import { literalPattern } from './completions.ts';
@@ -66,7 +67,7 @@ function LoadedEditor({ kind, query }: EditorProps) {
   const { error, isBusy, value } = useAnswer(`${tries}`, 0, () =>
     // Whom a new check notifies at first depends on how far the cluster is set up. Its team is the user's team.
     name === null
-      ? Promise.all([loadSetup(), loadAccess()]).then(() => null)
+      ? Promise.all([loadSetup(), loadAccess().then(loadTeamLabels)]).then(() => null)
       : readItem(kind, name, position),
   );
   if (isBusy) return <Loading />;
