@@ -14,10 +14,11 @@ import { Pushes } from './cluster/pushes.ts';
 const TEAMS = 200;
 const PEOPLE_PER_TEAM = 10;
 const RATIO_MIN = 0.9;
-/** The median of these rounds counts. One more round comes first, while V8 compiles. */
-const ROUNDS = 11;
-const ALERTS_PER_ROUND = 2_048;
-const CHANGES_PER_ROUND = 2;
+/** Each round measures both nodes, and the median of the rounds' ratios counts. */
+const ROUNDS = 31;
+/** These rounds come first and do not count, because V8 still compiles. */
+const WARM_ROUNDS = 3;
+const ALERTS_PER_ROUND = 1_024;
 
 /** The first team has the label of the pushed alerts, so a catch-all yields each of them. */
 const teamAt = (i: number): string => (i === 0 ? 'shop-platform' : `team-${i}`);
@@ -85,14 +86,12 @@ type Work = (side: Side, round: number) => Promise<unknown>;
 
 function changing(kind: string, keysOf: (n: number) => object): Work {
   return async ({ hasTeams, node }, round) => {
-    for (let i = 0; i < CHANGES_PER_ROUND; i++) {
-      const team = hasTeams && kind !== 'people' && { team: teamAt(2) };
-      const body = JSON.stringify({ ...keysOf(round * CHANGES_PER_ROUND + i), ...team });
-      const url = `${node.url}/tocsin/v1/definitions/${kind}/changed-${kind}`;
-      const answer = await fetch(url, { method: 'PUT', body });
-      const text = await answer.text();
-      if (!answer.ok) throw new Error(`${kind}: ${answer.status} ${text}`);
-    }
+    const team = hasTeams && kind !== 'people' && { team: teamAt(2) };
+    const body = JSON.stringify({ ...keysOf(round), ...team });
+    const url = `${node.url}/tocsin/v1/definitions/${kind}/changed-${kind}`;
+    const answer = await fetch(url, { method: 'PUT', body });
+    const text = await answer.text();
+    if (!answer.ok) throw new Error(`${kind}: ${answer.status} ${text}`);
   };
 }
 
@@ -104,7 +103,7 @@ function pushing(again: number): Work {
 /** The changes come first. With thousands of alerts, the walk over the alerts would hide what teams add to a change. */
 const WORKS: readonly (readonly [name: string, work: Work, count: number])[] = [
   ...Object.entries(CHANGES).map(
-    ([kind, keysOf]) => [`a change of ${kind}`, changing(kind, keysOf), CHANGES_PER_ROUND] as const,
+    ([kind, keysOf]) => [`a change of ${kind}`, changing(kind, keysOf), 1] as const,
   ),
   ['a new alert', pushing(0), ALERTS_PER_ROUND],
   ['a repeated alert', pushing(1), ALERTS_PER_ROUND],
@@ -128,16 +127,19 @@ async function compare(sides: readonly Side[]): Promise<void> {
   console.log('MICROSECONDS FOR           WITHOUT  WITH     SPEED');
   for (const [name, work, count] of WORKS) {
     const costs = new Map(sides.map((side) => [side, [] as number[]]));
-    for (let round = 0; round <= ROUNDS; round++) {
+    for (let round = 0; round < WARM_ROUNDS + ROUNDS; round++) {
       for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
         const before = mainThreadMs(side.node.child);
         await work(side, round);
         const ms = mainThreadMs(side.node.child) - before;
-        if (round > 0) costs.get(side)?.push((1_000 * ms) / count);
+        if (round >= WARM_ROUNDS) costs.get(side)?.push((1_000 * ms) / count);
       }
     }
-    const [without = 0, withTeams = 0] = [...costs.values()].map((each) => percentile(each, 0.5));
-    const ratio = without / withTeams;
+    const [plain = [], teamed = []] = costs.values();
+    const ratios = plain.map((cost, i) => cost / (teamed[i] ?? NaN));
+    const [without = 0, withTeams = 0, ratio = 0] = [plain, teamed, ratios].map((each) =>
+      percentile(each, 0.5),
+    );
     const cells = [without, withTeams].map((each) => each.toFixed(0).padEnd(9)).join('');
     console.log(`${name.padEnd(27)}${cells}${ratio.toFixed(2)}`);
     console.log(JSON.stringify({ bench: 'teams', name, without, with: withTeams, ratio }));

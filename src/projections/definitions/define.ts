@@ -97,9 +97,9 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   );
   const pairing = canRename ? yield* followRenames(tx, last.command.config) : NOTHING_CHANGED;
   if (canRename) yield* forgetFailures(tx, last.command.config, config, pairing);
-  const canChangeYields = canRename || namesOf('subscriptions').size > 0;
+  const changed = { subscriptions: namesOf('subscriptions'), policies: namesOf('escalations') };
   const subscribed = rerouted.subscribed.concat(
-    canChangeYields ? yield* routesWithChangedYields(last.command.config, config) : [],
+    yield* routesWithChangedYields(last.command.config, config, changed),
   );
   if (rerouted.names.size + rerouted.intakes.size + subscribed.length > 0)
     yield* reroute(tx, { ...rerouted, subscribed });

@@ -48,15 +48,25 @@ export interface Rerouted {
 /**
  * Returns the routes of the subscriptions that now yield to other subscriptions than before, or to which other
  * subscriptions now yield. The cause can be the key `otherwise`, a time interval, or the urgency or the steps of a policy.
+ *
+ * `names` has the changed definitions. Other kinds cannot matter: a person or a schedule that a policy names can be
+ * deleted only together with a change of that policy.
  */
-export function* routesWithChangedYields(before: Config, after: Config): Steps<readonly Route[]> {
+export function* routesWithChangedYields(
+  before: Config,
+  after: Config,
+  names: Readonly<Record<'subscriptions' | 'policies', ReadonlySet<string | undefined>>>,
+): Steps<readonly Route[]> {
   const isUsedIn = ({ subscriptions = [] }: Config): boolean =>
     subscriptions.some(({ isOtherwise }) => isOtherwise === true);
+  if (names.subscriptions.size + names.policies.size === 0) return [];
   if (!isUsedIn(before) && !isUsedIn(after)) return [];
   const [old, now] = [yield* routingInSteps(before), yield* routingInSteps(after)];
   const changed: Route[] = [];
   for (const [i, node] of now.subscriptions.nodes.entries()) {
     if (i % PREPARED_PER_YIELD === 0) yield;
+    const { escalation, subscription } = node.route;
+    if (!names.subscriptions.has(subscription) && !names.policies.has(escalation)) continue;
     // A subscription without a former route is new, and the caller routes its alerts again anyway.
     const former = routeAt(old, node.index) ?? node;
     const isSame =

@@ -134,6 +134,9 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await go(`#/silences/new?filter=${encodeURIComponent('{severity="critical"}')}`);
     await textOf(main).toContain('This mutes alerts of 1 other team: platform (1).');
 
+    await go('#/checks?edit=checks');
+    const yaml = page.locator('textarea').last();
+    await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
     await go('#/checks?edit=intakes&tool=zabbix');
     const lesser = page.getByLabel('The lesser severities go to');
     await expect.poll(() => lesser.inputValue()).toBe('payments-can-wait');
@@ -141,9 +144,6 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await field('Notify').selectOption('escalation:on-call');
     await expect.poll(() => lesser.inputValue()).toBe('can-wait');
     expect(await page.locator('optgroup[label="Policies of payments"] option').count()).toBe(2);
-    await go('#/checks?edit=checks');
-    const yaml = page.locator('textarea').last();
-    await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
     expect(complaints).toEqual([]);
   });
 
