@@ -68,7 +68,7 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   expect(await api('GET', 'checks/Errors')).toMatchObject({ team: 'payments' });
 
   await visit(lead, daemon.url('/#/on-call?show=escalations'));
-  await lead.getByRole('link', { name: 'View' }).click();
+  await lead.getByRole('link', { name: 'View', exact: true }).click();
   await lead.getByText('This policy belongs to the team search.').waitFor();
   expect(await lead.getByLabel('Name', { exact: true }).isDisabled()).toBe(true);
   expect(await lead.getByRole('button', { name: /^(Save|Delete)$/ }).count()).toBe(0);
