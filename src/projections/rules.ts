@@ -88,7 +88,7 @@ export const RULES = {
   /** One request can replace a person in every schedule. */
   absences: { since: 11 },
   /** The deletion of a person can name a successor. An older member cannot decode such a deletion. */
-  successors: { since: 11 },
+  leavers: { since: 11 },
   /** The sessions of a deleted person end, and the audit can record that an admin has ended a user's sessions. */
   endedSessions: { since: 11 },
   /** An alert counts how often it has returned since a person acknowledged it. */

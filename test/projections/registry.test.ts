@@ -2,6 +2,10 @@
 
 import { describe, expect, it, test } from 'vitest';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
+import { RULES_UP_TO_8 } from '../../src/projections/released-rules/up-to-8.ts';
+import { RULES_OF_10 } from '../../src/projections/released-rules/version-10.ts';
+import { RULES_OF_9 } from '../../src/projections/released-rules/version-9.ts';
+import { RULES } from '../../src/projections/rules.ts';
 import { IdSet } from '../../src/projections/store/id-set.ts';
 import { NameIndex } from '../../src/projections/store/name-index.ts';
 import { rowsOfPage } from '../../src/projections/store/page-rows.ts';
@@ -13,6 +17,11 @@ import { TABLES, type State, type TableName } from '../../src/projections/tables
 import { changedTimers } from '../../src/projections/store/timers.ts';
 import { Transaction } from '../../src/projections/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
+
+test('no fold rule takes the name of a released rule', () => {
+  const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10].flatMap((each) => Object.entries(each));
+  expect(released.filter(([name, rule]) => RULES[name] !== rule)).toEqual([]);
+});
 
 const ROW = { text: 'a', number: 1, list: [null, true], alerts: ['f1', 'f2'] };
 const BREACHES = [

@@ -98,7 +98,7 @@ function* planLeaving(
   const decline = (status: Rejection['status'], message: string): Declined<Rejection> => ({
     declined: { status, message },
   });
-  const tooEarly = ruleRefusal(state, 'successors', 'a person who leaves with a successor');
+  const tooEarly = ruleRefusal(state, 'leavers', 'a person who leaves with a successor');
   if (tooEarly !== null) return decline(409, tooEarly);
   if (!hasPerson(state, leaver))
     return decline(404, unknownName('person', leaver, peopleOf(state)));
