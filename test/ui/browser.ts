@@ -128,7 +128,9 @@ const FIND_VIOLATIONS = `(async () => {
     });
     const app = document.getElementById('app');
     if (app !== null) observer.observe(app, { childList: true, subtree: true });
-    const { violations } = await axe.run({ resultTypes: ['violations'] });
+    // The rule on the size of targets belongs to WCAG 2.2, and axe-core runs it only on request.
+    const rules = { 'target-size': { enabled: true } };
+    const { violations } = await axe.run({ resultTypes: ['violations'], rules });
     observer.disconnect();
     if (violations.length === 0 || !hasChanged) return violations;
   }
