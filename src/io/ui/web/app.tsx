@@ -4,7 +4,7 @@
  */
 
 import type { ComponentType } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { AppliedEvent } from '../../api/events.ts';
 import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.tsx';
 import { Button, ButtonLink } from './components/button.tsx';
@@ -71,11 +71,14 @@ export function App() {
     { keys: 't', does: 'Look at the past', run: opener('past') },
     { keys: '?', does: 'Show this sheet', run: opener('keys') },
   ]);
+  const tab = view?.tab ?? view?.name ?? '';
+  // Each key that is typed into a search changes the route, but not the header.
+  const header = useMemo(() => <Header current={tab} />, [tab]);
   if (view === undefined) return null;
   if (credentials.value !== 'good' && !hasAnswered.value) return <SignedOutPage />;
   return (
     <>
-      <Header current={view.tab ?? view.name} />
+      {header}
       {pastPoint !== null && <PastBanner />}
       <StaleBanner />
       <BannerIfShard />

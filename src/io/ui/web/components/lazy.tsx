@@ -11,7 +11,10 @@ export function lazy<Props extends object>(
   let Loaded: ComponentType<Props> | null = null;
   return function Lazy(props) {
     const [state, setState] = useState<'loading' | 'loaded' | 'failed'>('loading');
+    // A list may have a lazy component in each row. Only a component that has missed the code is drawn a second time.
+    const isMissing = Loaded === null;
     useEffect(() => {
+      if (!isMissing) return;
       load().then(
         (component) => {
           Loaded = component;

@@ -26,16 +26,25 @@ interface List {
  */
 const SPARE = 10;
 
-/** Returns the range of rows to render for the list in `container`, and updates it when the page scrolls. */
-export function useVisibleRows(container: RefObject<HTMLElement | null>, list: List): RowRange {
+/**
+ * Returns the range of rows to render for the list in `container`, and updates it when the page scrolls. While the user
+ * searches, each key may replace all rows, so the rows below the screen are left out until the page scrolls.
+ */
+export function useVisibleRows(
+  container: RefObject<HTMLElement | null>,
+  list: List,
+  isSearching: boolean,
+): RowRange {
   const { count, rowHeight, open, openHeight } = list;
   const [visibleRows, setVisibleRows] = useState<RowRange>(() =>
     visibleRowsOf(list, 0, innerHeight),
   );
   useLayoutEffect(() => {
-    const look = (): void => {
+    const look = (event?: Event): void => {
       const top = container.current?.getBoundingClientRect().top ?? 0;
-      const next = visibleRowsOf({ count, rowHeight, open, openHeight }, -top, innerHeight);
+      const { from, to } = visibleRowsOf(list, -top, innerHeight);
+      const end = isSearching && !event ? rowAt(list, innerHeight - top) + 1 : to;
+      const next = { from, to: Math.max(from, Math.min(to, end)) };
       setVisibleRows((now) => (now.from === next.from && now.to === next.to ? now : next));
     };
     look();
@@ -45,7 +54,7 @@ export function useVisibleRows(container: RefObject<HTMLElement | null>, list: L
       removeEventListener('scroll', look);
       removeEventListener('resize', look);
     };
-  }, [container, count, rowHeight, open, openHeight]);
+  }, [container, count, rowHeight, open, openHeight, isSearching]);
   return { from: Math.min(visibleRows.from, count), to: Math.min(visibleRows.to, count) };
 }
 

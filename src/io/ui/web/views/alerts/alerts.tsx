@@ -240,6 +240,7 @@ export function Alerts({ path, query }: Route) {
           <AlertList
             rows={shown}
             isWhole={isWhole}
+            isSearching={text !== ''}
             by={by}
             areGroupsOpen={!isMany}
             isShort={isShort}

@@ -10,16 +10,19 @@ import { useKeys } from '../../../core/keys.ts';
 import { rowAt, useVisibleRows, type RowRange } from '../../../core/windowed.ts';
 import { LazyDetail, loadRowActions, runAction } from '../lazy.tsx';
 import { useDetails } from './details.ts';
+import { groupValuesOf, KeptGroups } from './groups.ts';
 import { flatItems, groupedItems, rowsOf, sortedGroups, type Item } from './items.ts';
 import { ListRow } from './list-rows.tsx';
 import type { Ranking } from './needs.ts';
 import './table.css';
-import { canClose, groupRows, type Row } from './rows.ts';
+import { canClose, type Row } from './rows.ts';
 
 interface AlertListProps {
   readonly rows: readonly Row[];
   /** Whether `rows` is complete. It is false while only the most urgent alerts have been loaded. */
   readonly isWhole: boolean;
+  /** Whether the user has searched for words. */
+  readonly isSearching: boolean;
   /** The label by which rows are grouped, or '' for a flat list. */
   readonly by: string;
   /** Whether groups are open until the user closes them. */
@@ -62,9 +65,10 @@ export function AlertList(props: AlertListProps) {
   const rowHeight = isPhone ? PHONE_ROW_HEIGHT : ROW_HEIGHT;
   const body = useRef<HTMLTableSectionElement>(null);
 
+  const kept = useMemo(() => new KeptGroups(by), [by]);
   const groups = useMemo(
-    () => (by === '' ? null : sortedGroups(rows, by, sort, rankOf)),
-    [rows, by, sort, rankOf],
+    () => (by === '' ? null : sortedGroups(kept.of(rows), sort, rankOf)),
+    [rows, kept, sort, rankOf],
   );
   const items = useMemo(
     () =>
@@ -85,21 +89,18 @@ export function AlertList(props: AlertListProps) {
     open: openIndex,
     openHeight: openIndex < 0 ? 0 : openHeight,
   };
-  const visibleRows = useVisibleRows(body, list);
-  const details = useDetails(
-    isShort ? null : indexesIn(visibleRows).map((index) => rowsOf(items.at(index))),
-  );
+  const visibleRows = useVisibleRows(body, list, props.isSearching);
+  const visible = indexesIn(visibleRows).flatMap((index) => items.at(index) ?? []);
+  const details = useDetails(isShort ? null : visible.map(rowsOf));
 
   const toggle = (key: string, isOpen: boolean): void =>
     setToggled(new Map(toggled).set(key, isOpen));
   // Keep the group of the open alert open. A link may lead into a closed group, and a second alert may form a group.
   useEffect(() => {
     if (open === null || by === '') return;
-    const [group] = groupRows(
-      rows.filter(({ alert }) => alert.fingerprint === open),
-      by,
-    );
-    if (group !== undefined && toggled.get(group.value) !== true) toggle(group.value, true);
+    const row = rows.find(({ alert }) => alert.fingerprint === open);
+    const value = row && groupValuesOf(row, by)[0];
+    if (value !== undefined && toggled.get(value) !== true) toggle(value, true);
   }, [open, by, props.isWhole, openIndex < 0 && rows]);
   const act = (item: Item | undefined): void => {
     setCursorKey(item?.key ?? null);
@@ -217,9 +218,8 @@ export function AlertList(props: AlertListProps) {
       </thead>
       <tbody ref={body}>
         <Space height={above} />
-        {indexesIn(visibleRows).flatMap((index) => {
-          const item = items.at(index);
-          if (item === undefined) return [];
+        {visible.flatMap((item, offset) => {
+          const index = visibleRows.from + offset;
           const members = rowsOf(item);
           const row = (
             <ListRow

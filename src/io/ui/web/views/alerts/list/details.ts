@@ -73,7 +73,8 @@ export function useOnCallNames(isSearching: boolean): ReadonlyMap<string, string
           [policies, escalation?.paging, escalation?.notifying].join().toLowerCase(),
         ]),
       ),
-    [value],
+    // An empty answer must not make the list search all rows again.
+    [value?.length ? value : null],
   );
 }
 

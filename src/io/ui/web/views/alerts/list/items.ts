@@ -1,7 +1,7 @@
 /** Turns the rows of alerts into the items of the table: alerts, and the groups that stand for several alerts. */
 
 import { IDLE_RANK, type Ranking } from './needs.ts';
-import { groupRows, type Group, type Row } from './rows.ts';
+import type { Group, Row } from './rows.ts';
 
 export type Item =
   | {
@@ -39,16 +39,14 @@ export function flatItems(rows: readonly Row[]): Items {
 }
 
 /**
- * Groups sorted rows. Where the order depends on time, a group is as old as its oldest alert, so it keeps its place when
+ * Sorts the groups of sorted rows. Where the order depends on time, a group is as old as its oldest alert, so it keeps its place when
  * a further alert joins it.
  */
 export function sortedGroups(
-  rows: readonly Row[],
-  by: string,
+  groups: readonly Group[],
   sort: string,
   rankOf: Ranking,
 ): readonly Group[] {
-  const groups = groupRows(rows, by);
   const sign = sort.startsWith('-') ? -1 : 1;
   if (sort.replace(/^-/, '') === 'since')
     return groups.toSorted((a, b) => sign * (b.since - a.since));

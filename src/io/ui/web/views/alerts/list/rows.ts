@@ -1,4 +1,4 @@
-/** Converts alerts to the rows of the list, and filters, sorts and groups those rows. */
+/** Converts alerts to the rows of the list, and filters and sorts those rows. */
 
 import type { AckAnswer } from '../../../../../api/acks.ts';
 import type { AlertAnswer } from '../../../../../api/alertmanager.ts';
@@ -35,6 +35,8 @@ export interface Row {
   readonly since: number;
   /** The cached text for the full-text search. Null until it is first needed. */
   text: string | null;
+  /** The groups that the row was last put into, which only groups.ts uses. */
+  groups: readonly KeptGroup[] | null;
 }
 
 export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
@@ -52,6 +54,7 @@ export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
     ack,
     since: Date.parse(startsAt),
     text: null,
+    groups: null,
   };
 }
 
@@ -296,28 +299,15 @@ export interface Group {
   readonly since: number;
 }
 
-/**
- * Groups rows by their value for `name`. Rows keep their order within a group, and groups are ordered by their first
- * row.
- */
-export function groupRows(rows: readonly Row[], name: string): readonly Group[] {
-  const groups = new Map<string, { value: string; rows: [Row, ...Row[]]; since: number }>();
-  const add = (value: string, row: Row): void => {
-    const group = groups.get(value);
-    if (group === undefined) groups.set(value, { value, rows: [row], since: row.since });
-    else {
-      group.rows.push(row);
-      if (row.since < group.since) group.since = row.since;
-    }
-  };
-  const isLabel = !name.startsWith('@');
-  for (const row of rows) {
-    // The `alertname` of an intake would put all its unrelated problems behind one row.
-    if (name === 'alertname') add(row.name, row);
-    else if (isLabel) add(row.alert.labels[name] ?? '', row);
-    else if (name !== '@receiver') add(valuesOf(row, name)[0] ?? '', row);
-    else if (row.alert.receivers.length === 0) add('', row);
-    else for (const value of valuesOf(row, name)) add(value, row);
-  }
-  return [...groups.values()];
+/** A group, with how far the pass over the next list has come in it. */
+export interface KeptGroup {
+  /** Identifies the grouping that this group is a part of. */
+  readonly owner: object;
+  readonly value: string;
+  /** The group in the previous list. */
+  group: Group | null;
+  /** The number of its rows that the pass has met. */
+  count: number;
+  /** The rows that the pass has met; null as long as they are the first rows of `group`. */
+  changed: Row[] | null;
 }

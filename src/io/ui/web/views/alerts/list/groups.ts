@@ -1,0 +1,66 @@
+/**
+ * Groups the rows of the list. The groups are kept from one list to the next, because a typed key or a changed alert leaves
+ * most groups as they were.
+ */
+
+import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
+
+/** Groups without rows are kept too, because the next key may bring them back. Beyond about this many, all are forgotten. */
+const GROUPS_MAX = 20_000;
+
+/** Returns the values of the groups that a row belongs to. Only `@receiver` can give several. */
+export function groupValuesOf(row: Row, by: string): readonly string[] {
+  // The `alertname` of an intake would put all its unrelated problems behind one row.
+  if (by === 'alertname') return [row.name];
+  const values = valuesOf(row, by);
+  return by === '@receiver' && values.length > 0 ? values : [values[0] ?? ''];
+}
+
+/** Groups successive lists by one label. A group whose rows have not changed stays the same object. */
+export class KeptGroups {
+  readonly #by: string;
+  #byValue = new Map<string, KeptGroup>();
+
+  constructor(by: string) {
+    this.#by = by;
+  }
+
+  /** Rows keep their order within a group, and groups are ordered by their first row. */
+  of(rows: readonly Row[]): readonly Group[] {
+    if (this.#byValue.size > GROUPS_MAX + 2 * rows.length) this.#byValue = new Map();
+    const met: KeptGroup[] = [];
+    for (const row of rows) {
+      // A row remembers its groups, because looking them up for thousands of rows is slow.
+      if (row.groups?.[0]?.owner !== this.#byValue)
+        row.groups = groupValuesOf(row, this.#by).map((value) => this.#keptFor(value));
+      for (const kept of row.groups) {
+        if (kept.count === 0) met.push(kept);
+        if (kept.group?.rows[kept.count] !== row)
+          kept.changed ??= kept.group?.rows.slice(0, kept.count) ?? [];
+        kept.changed?.push(row);
+        kept.count++;
+      }
+    }
+    return met.map(finished);
+  }
+
+  #keptFor(value: string): KeptGroup {
+    let kept = this.#byValue.get(value);
+    if (kept === undefined)
+      this.#byValue.set(
+        value,
+        (kept = { owner: this.#byValue, value, group: null, count: 0, changed: null }),
+      );
+    return kept;
+  }
+}
+
+/** Ends the pass for a group, and returns the group with the rows that the pass has met. */
+function finished(kept: KeptGroup): Group {
+  const { changed, count, group, value } = kept;
+  [kept.count, kept.changed] = [0, null];
+  if (changed === null && group?.rows.length === count) return group;
+  const rows = (changed ?? group?.rows.slice(0, count)) as [Row, ...Row[]];
+  const since = rows.reduce((oldest, row) => Math.min(oldest, row.since), Infinity);
+  return (kept.group = { value, rows, since });
+}
