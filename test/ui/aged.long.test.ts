@@ -39,6 +39,14 @@ it.skipIf(CHROMIUM === '')(
     await visit(page, node.url('/#/history?range=90d'));
     await page.getByText('Configuration', { exact: true }).click();
     await textOf(page.getByRole('list', { name: 'Events' })).toContain('deleted person');
+
+    await visit(page, node.url(`/#/on-call/${ledger.departures[0]?.team}-primary`));
+    const earlier = page.getByRole('button', { name: 'Earlier weeks' });
+    await earlier.click();
+    await page.locator('p.shift').first().waitFor();
+    expect(await page.locator('button.shift, .shift.unknown, .shift.gap').count()).toBe(0);
+    await earlier.click({ clickCount: 2 });
+    await page.locator('.shift.unknown').first().waitFor();
     expect(complaints).toEqual([]);
   },
 );

@@ -172,7 +172,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await open('#/on-call', 360);
     await page.getByText('ana, ben reached').waitFor();
     await page.getByText('1 schedule has nobody').waitFor();
-    await page.locator('.shift').first().waitFor();
+    await page.locator('button.shift').first().waitFor();
     await expectUsable(page);
     await button('Acknowledge').click();
     await page.getByText('No escalation is running.').waitFor();
@@ -182,7 +182,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
 
   it('overrides a whole shift in two clicks, and cancels that', async () => {
     await open('#/on-call/second', 1280);
-    await page.locator('.calendar > li').nth(14).locator('.shift').first().click();
+    await page.locator('.calendar > li').nth(14).locator('button.shift').first().click();
     await button('cleo').click();
     await page.locator('.shift', { hasText: 'cleo' }).first().waitFor();
     const shifts = await get<Record<string, string>[]>('schedules/second/shifts');
@@ -218,7 +218,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.getByText('omar has it').waitFor();
     expect(await button(/cknowledge/).count()).toBe(0);
     await page.getByRole('link', { name: 'On call' }).click();
-    await page.locator('.shift').first().click();
+    await page.locator('button.shift').first().click();
     await expectMessage(page, 'Nothing can be changed in the past.');
   });
 });

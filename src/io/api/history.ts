@@ -101,6 +101,7 @@ export const HISTORY_PATHS = {
   incidents: `${TOCSIN_API}/history/incidents`,
   pages: `${TOCSIN_API}/history/pages`,
   review: `${TOCSIN_API}/history/review`,
+  shifts: `${TOCSIN_API}/history/shifts`,
   output: `${TOCSIN_API}/history/output`,
 } as const;
 

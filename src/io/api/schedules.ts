@@ -1,7 +1,7 @@
 /** The API schemas for on-call schedules, with their shifts, calendars and overrides. */
 
 import { z } from 'zod';
-import { inPath, inQuery, json, type Operations } from './operation.ts';
+import { inPath, inQuery, json, required, type Operations } from './operation.ts';
 import { optionalTime, owningTeam, stringList, time } from './common-schemas.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
@@ -29,9 +29,30 @@ export const shiftSchema = z.object({
   startsAt: time,
   endsAt: time,
   override: z.string().optional().describe('The id of the override; absent for a rotation.'),
+  unknown: z
+    .literal(true)
+    .optional()
+    .describe('Marks past time for which it is not known who was on call. `people` is empty.'),
+  noSchedule: z
+    .literal(true)
+    .optional()
+    .describe('Marks past time in which the schedule did not exist. `people` is empty.'),
 });
 
 export type ListedShift = z.infer<typeof shiftSchema>;
+
+export const servedShiftsSchema = z.object({
+  schedules: z
+    .array(z.object({ name: z.string(), location: z.string(), shifts: z.array(shiftSchema) }))
+    .describe(
+      'The schedules of that time, also deleted schedules. Schedules and people have their latest names.',
+    ),
+  unknown: z
+    .array(z.object({ startsAt: time, endsAt: time }))
+    .describe('The parts of the range that are not known. They have no shifts.'),
+});
+
+export type ServedShiftsAnswer = z.infer<typeof servedShiftsSchema>;
 
 export const postedOverrideSchema = z.object({
   person: z
@@ -156,9 +177,22 @@ export const SCHEDULE_OPERATIONS = {
     scope: 'read',
     hasPast: true,
     summary:
-      'The shifts of a schedule, trimmed to the range. They cover the range without gaps, and equal adjacent shifts are merged.',
+      'The shifts of a schedule, trimmed to the range. They cover the range without gaps, and equal adjacent shifts are merged. Past shifts are listed as they were served.',
     parameters: [NAME, ...RANGE],
     answer: json(z.array(shiftSchema)),
+  },
+  served: {
+    method: 'GET',
+    path: '/history/shifts',
+    scope: 'read',
+    skipsReadLimit: true,
+    summary: 'The past shifts of all schedules, as they were served.',
+    parameters: [
+      required(inQuery('from', 'RFC 3339.')),
+      inQuery('to', 'RFC 3339. Default, and at most: now.'),
+      inQuery('schedule', 'Lists only the schedule with this name.'),
+    ],
+    answer: json(servedShiftsSchema),
   },
   calendar: {
     method: 'GET',

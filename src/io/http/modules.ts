@@ -139,6 +139,8 @@ export interface HttpModules {
   readonly fetchFromProvider: FetchFromProvider;
   /** Answers queries about the history. */
   readonly history: History;
+  /** Set if `node` holds an earlier state, for a request with `at`. `history` then refuses every query. */
+  readonly isPastState?: true;
   /** Renders the message of a notification in `state`. Resolves to null if there is no such notification. */
   readonly previewMessage: (state: State, id: string) => Promise<MessageAnswer | null>;
   readonly page: StatusPage;

@@ -56,9 +56,9 @@ test('a node without any state also refuses the lookups that work without a lead
   ]);
 });
 
-test('the same reads, and a backup, skip the limit of concurrent reads', () => {
+test('the same reads, past shifts and a backup skip the limit of concurrent reads', () => {
   const skipping = OPERATIONS.filter(({ skipsReadLimit }) => skipsReadLimit);
   expect(new Set(skipping.map(({ path }) => path))).toEqual(
-    new Set([...NEED_NOTHING, ...NEED_A_STATE, '/backup']),
+    new Set([...NEED_NOTHING, ...NEED_A_STATE, '/history/shifts', '/backup']),
   );
 });

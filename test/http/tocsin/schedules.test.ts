@@ -58,6 +58,18 @@ describe('the routes of schedules', () => {
     expect(await read(await openDesk(), BASE)).toEqual([]);
   });
 
+  it('list the future without the history, and then call the past unknown', async () => {
+    const desk = await open();
+    expect(await read(desk, `${BASE}/primary/shifts?from=${hours(-5)}&to=${hours(2)}`)).toEqual([
+      { person: null, people: [], startsAt: hours(-5), endsAt: hours(0), unknown: true },
+      { person: 'ana', people: ['ana'], startsAt: hours(0), endsAt: hours(2) },
+    ]);
+    const past = `from=${hours(-5)}&to=${hours(-2)}`;
+    expect((await desk.get(`${BASE}/primary/shifts?${past}`)).status).toBe(503);
+    expect((await desk.get(`${BASE}/primary/calendar.ics?${past}`)).status).toBe(503);
+    expect((await desk.get(`/tocsin/v1/history/shifts?from=${hours(1)}`)).status).toBe(400);
+  });
+
   it('name everybody in a shared shift, also in the calendar of each of them', async () => {
     const people = [['ana', 'ben'], 'cy'];
     const rotations = [rotation({ people, start: NOON, shiftMs: 24 * HOUR })];

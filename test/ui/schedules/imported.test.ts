@@ -32,7 +32,8 @@ describe.skipIf(CHROMIUM === '')('imported definitions, in a browser', { timeout
   const button = (name: string) => controlsOf(page).button(name);
   const field = (name: string) => controlsOf(page).field(name);
   const open = (hash: string) => visit(page, `${node.url}/#/${hash}`);
-  const shiftToday = (hasText: string) => page.locator('[aria-current=date] .shift', { hasText });
+  const shiftToday = (hasText: string) =>
+    page.locator('[aria-current=date] button.shift', { hasText });
   const get = async <T>(route: string): Promise<T> =>
     (await (await fetch(`${node.url}/tocsin/v1/${route}`)).json()) as T;
   const put = async (item: string, definition: object): Promise<void> => {

@@ -42,6 +42,7 @@ import {
 } from './calendar-links.ts';
 import { away, leave, type AwayFlags, type LeaveFlags } from './people/absences.ts';
 import { durationOf, userName } from './change-flags.ts';
+import { whoWasOnCall } from './oncall-past.ts';
 import { parseTime, type WrittenTime } from './oncall-times.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
@@ -49,6 +50,7 @@ import { unreachableText } from './unreachable.ts';
 interface ListFlags extends TeamFlags {
   readonly output: Format;
   readonly config?: string;
+  readonly at?: WrittenTime;
   readonly from?: WrittenTime;
   readonly to?: WrittenTime;
 }
@@ -71,8 +73,13 @@ export function oncallCommand(io: CommandIo): Command {
   listing('who', 'show who is on call now, and until when')
     .argument('[schedule]', 'show only this schedule')
     .addOption(teamOption('schedules').conflicts(['config', 'at']))
+    .addOption(
+      new Option('--at <time>', 'show who was on call at this past time')
+        .argParser(parseTime)
+        .conflicts('config'),
+    )
     .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));
-  listing('shifts', 'show the shifts of a schedule')
+  listing('shifts', 'show the shifts of a schedule; past shifts are shown as they were served')
     .argument('<schedule>', 'name of the schedule')
     .option('--from <time>', 'start of the range (default: now)', parseTime)
     .option('--to <time>', 'end of the range (default: 4 weeks later)', parseTime)
@@ -174,6 +181,7 @@ ${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin oncall who
+  tocsin oncall who primary --at 2027-03-22T03:00
   tocsin oncall shifts primary --from 2027-03-22 --to 2027-04-05 --config tocsin.yml
   tocsin oncall override primary ben --start 18:00 --end 09:00 --comment "ana is ill"
   tocsin oncall override primary ana ben --duration 2d
@@ -201,7 +209,8 @@ const UNREACHABLE_COLUMN: Column<OnCallNow> = {
 async function who(name: string | undefined, flags: ListFlags): Promise<Lines> {
   const checked = await checkTeam(flags);
   if (!checked.ok) return checked;
-  const asked = await everybodyOnCall(flags);
+  const { at } = flags;
+  const asked = await (at === undefined ? everybodyOnCall(flags) : whoWasOnCall(name, at, flags));
   if (!asked.ok) return asked;
   const named = asked.value.filter((each) => each.name === (name ?? each.name));
   if (name !== undefined && named.length === 0) return noSchedule(name, asked.value);
@@ -250,10 +259,16 @@ async function shifts(name: string, flags: ListFlags): Promise<Lines> {
   const columns: readonly Column<ListedShift>[] = [
     { title: 'STARTS', text: ({ startsAt }) => local(startsAt) },
     { title: 'ENDS', text: ({ endsAt }) => local(endsAt) },
-    { title: 'PERSON', text: ({ people }) => people.join(', ') },
+    { title: 'PERSON', text: personCell },
     { title: 'OVERRIDE', text: (shift) => shift.override ?? '' },
   ];
   return { ok: true, value: listLines('shifts', columns, rows, output) };
+}
+
+/** An empty cell means that nobody is on call, so other shifts without people get a word. */
+function personCell({ noSchedule: isAbsent, people, unknown }: ListedShift): string {
+  if (unknown === true) return '(unknown)';
+  return isAbsent === true ? '(no schedule)' : people.join(', ');
 }
 
 async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<ZonedShifts>> {

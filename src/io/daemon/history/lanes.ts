@@ -45,6 +45,7 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
     case RECENT_READINGS_PATH:
       return 'plot';
     case HISTORY_PATHS.incidents:
+    case HISTORY_PATHS.shifts:
     case HISTORY_PATHS.pages:
       return 'view';
     case HISTORY_PATHS.review:

@@ -45,6 +45,7 @@ export function pastRoutesOf(
       }),
     fetchFromProvider: () => Promise.reject(new Error('nobody signs in to an earlier state')),
     webApp: null,
+    isPastState: true,
     history: {
       ask: () =>
         Promise.resolve({

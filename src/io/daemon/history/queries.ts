@@ -31,6 +31,7 @@ import { story, timeline, type Work } from './event-queries.ts';
 import { review } from './review.ts';
 import { RollupFiles } from './rollup-files.ts';
 import { SharedRecording } from './shared-recording.ts';
+import { shifts } from './shifts.ts';
 
 const LIMITS = {
   /** The default and the maximum number of steps in a plot. A screen has fewer pixels than the maximum. */
@@ -46,6 +47,7 @@ export class HistoryQueries {
   readonly #answers = new Map<string, (recording: Recording, work: Work) => Promise<Response>>([
     [HISTORY_PATHS.readings, (recording, work) => this.#readings(recording, work)],
     [RECENT_READINGS_PATH, (recording, work) => this.#recentReadings(recording, work)],
+    [HISTORY_PATHS.shifts, shifts],
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.incidents, incidents],
     [HISTORY_PATHS.explain, story],

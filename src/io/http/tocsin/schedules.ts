@@ -1,23 +1,29 @@
 /**
  * Serves the routes of on-call schedules: who is on call, shifts, calendars and overrides.
  *
- * Each response is computed from the configuration and the overrides of one state. So it shows who should be on call,
- * whereas the log records who was actually notified.
+ * The present and the future are computed from the configuration and the overrides of one state. Past shifts come from the
+ * history.
  */
 
 import type { Context } from 'hono';
 import { overridePeopleFields, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { teamOf } from '../../../projections/definitions/teams.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import { hasPerson } from '../../../projections/on-call/directory.ts';
 import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
-import type { Roster, Shift } from '../../../projections/on-call/schedules/shifts.ts';
+import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { API } from '../../api/operations.ts';
 import { good } from '../../lib/parsed.ts';
+import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
-import { shiftsOfFeed, shiftsOfRange } from '../../queries/on-call/calendar-shifts.ts';
+import {
+  FEED_PAST_MS,
+  shiftsOfFeed,
+  shiftsOfRange,
+} from '../../queries/on-call/calendar-shifts.ts';
 import { unusedScheduleWarnings } from '../../queries/on-call/lost-policies.ts';
 import { ownBackupWarnings } from '../../queries/on-call/own-backups.ts';
 import { relievedPeopleWarnings } from '../../queries/on-call/relieved-people.ts';
@@ -25,6 +31,7 @@ import {
   onCallNow,
   scheduleDetails,
   shiftJson,
+  shiftRange,
   shiftsBetween,
   unknownName,
 } from '../../queries/on-call/schedules.ts';
@@ -47,7 +54,12 @@ import { calendarText } from './calendar.ts';
 import { forbidden } from './identity.ts';
 import { commitOverrides, planReplacement } from './people/replacing-overrides.ts';
 import { readInstant, readPostedOverride } from './posted-override.ts';
-import { teamOf } from '../../../projections/definitions/teams.ts';
+import { getServedShifts, withServedShifts } from './shifts/served.ts';
+
+/** A range that began this recently, and goes on, counts as beginning now. A client's "now" is always a little old. */
+const PRESENT_MS = MINUTE_MS;
+/** A calendar reads this much more of the past, to find the start of its first shift. The event's UID has that start. */
+const SHIFT_START_MS = 35 * DAY_MS;
 
 export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.schedules.list, (c) => {
@@ -56,9 +68,8 @@ export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
     return jsonList(c, rows);
   });
   serve(API.schedules.onCall, getOnCall);
-  serve(API.schedules.shifts, (c) =>
-    withShifts(c, modules, (shifts) => jsonList(c, shifts.map(shiftJson))),
-  );
+  serve(API.schedules.shifts, getShifts);
+  serve(API.schedules.served, getServedShifts);
   serve(API.schedules.calendar, getCalendar);
   serve(API.schedules.createOverride, postOverride);
   serve(API.schedules.cancelOverride, deleteOverride);
@@ -132,11 +143,14 @@ async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
   return jsonText(c, text());
 }
 
-async function withShifts(
-  c: Context<HttpEnv>,
-  modules: HttpModules,
-  answer: (shifts: readonly Shift[]) => Response | Promise<Response>,
-): Promise<Response> {
+interface AskedRange {
+  readonly roster: Roster;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Returns the schedule and the range that a request names, or an error response. */
+function askedRange(c: Context<HttpEnv>, modules: HttpModules): AskedRange | Response {
   const name = c.req.param('name') ?? '';
   const [roster] = rostersOf(modules, name);
   if (roster === undefined) return noSchedule(c, modules, name);
@@ -145,37 +159,65 @@ async function withShifts(
   const end = c.req.query('to') ?? '';
   const to = end === '' ? undefined : readInstant('to', end);
   if (to?.ok === false) return badRequest(c, to);
-  const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
-  return shifts.ok ? answer(shifts.value) : badRequest(c, shifts);
+  const range = shiftRange(from.value, to?.value);
+  return range.ok ? { roster, ...range.value } : badRequest(c, range);
 }
 
-function getCalendar(c: Context<HttpEnv>, modules: HttpModules): Response | Promise<Response> {
-  const name = c.req.param('name') ?? '';
-  const [roster] = rostersOf(modules, name);
-  if (roster === undefined) return noSchedule(c, modules, name);
+async function getShifts(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const asked = askedRange(c, modules);
+  if (asked instanceof Response) return asked;
+  const { from, to } = asked;
+  const now = clientTime(modules.node);
+  const isAboutNow = from >= now - PRESENT_MS && to > now;
+  let roster = isAboutNow ? asked.roster : await withServedShifts(c, modules, asked.roster, asked);
+  if (typeof roster === 'string') {
+    if (to <= now) return noPast(c, roster);
+    const served = [{ people: [], startsAt: from, endsAt: now, unknown: true } as const];
+    roster = { ...asked.roster, served };
+  }
+  const shifts = await c.get('work').steps(shiftsBetween(roster, from, to));
+  return shifts.ok ? jsonList(c, shifts.value.map(shiftJson)) : badRequest(c, shifts);
+}
+
+function noPast(c: Context<HttpEnv>, reason: string): Response {
+  return problem(c, 503, `the shifts of the past could not be read: ${reason}`);
+}
+
+async function getCalendar(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
+  const asked = askedRange(c, modules);
+  if (asked instanceof Response) return asked;
   const person = c.req.query('person') || null;
   const people = peopleOf(modules.node.view().state);
   if (person !== null && !people.includes(person)) {
     return problem(c, 400, unknownName('person', person, people));
   }
-  if (!c.req.query('from') && !c.req.query('to')) return feedAnswer(c, modules, roster, person);
-  return withShifts(c, modules, (shifts) => {
-    const now = clientTime(modules.node);
-    return calendarAnswer(
-      c,
-      calendarText(roster, shiftsOfRange(roster, shifts, person), { now, person }),
-    );
-  });
+  if (!c.req.query('from') && !c.req.query('to'))
+    return feedAnswer(c, modules, asked.roster, person);
+  const now = clientTime(modules.node);
+  const period = { from: Math.min(asked.from, now) - SHIFT_START_MS, to: asked.to };
+  const served = await withServedShifts(c, modules, asked.roster, period);
+  if (typeof served === 'string' && asked.to <= now) return noPast(c, served);
+  const roster = typeof served === 'string' ? asked.roster : served;
+  const shifts = await c.get('work').steps(shiftsBetween(roster, asked.from, asked.to));
+  if (!shifts.ok) return badRequest(c, shifts);
+  const events = shiftsOfRange(roster, shifts.value, person);
+  return calendarAnswer(c, calendarText(roster, events, { now, person }));
 }
 
-/** Responds with the calendar that people subscribe to. If `person` is null, it has the shifts of all people. */
-export function feedAnswer(
+/**
+ * Responds with the calendar that people subscribe to. If `person` is null, it has the shifts of all people. If the
+ * history does not answer, the past comes from today's schedule, so that no app deletes the events of the last weeks.
+ */
+export async function feedAnswer(
   c: Context<HttpEnv>,
-  { node }: HttpModules,
-  roster: Roster,
+  modules: HttpModules,
+  planned: Roster,
   person: string | null,
-): Response {
-  const now = clientTime(node);
+): Promise<Response> {
+  const now = clientTime(modules.node);
+  const period = { from: now - FEED_PAST_MS - SHIFT_START_MS, to: Infinity };
+  const served = await withServedShifts(c, modules, planned, period);
+  const roster = typeof served === 'string' ? planned : served;
   return calendarAnswer(
     c,
     calendarText(roster, shiftsOfFeed(roster, now, person), { now, person }),

@@ -18,7 +18,8 @@ import {
 import type { Steps } from '../../../projections/store/steps.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 
-const PAST_MS = 28 * DAY_MS;
+/** How far a feed reaches into the past. */
+export const FEED_PAST_MS = 28 * DAY_MS;
 const FUTURE_MS = 366 * DAY_MS;
 /**
  * The most shifts before and after now in a feed. Both limits cover the whole range if shifts last at least 10 minutes.
@@ -140,7 +141,7 @@ function isShown({ people }: Shift, person: string | null): boolean {
  * shifts.
  */
 function* feedStart(roster: Roster, now: number): Steps<number> {
-  let spanMs = PAST_MS;
+  let spanMs = FEED_PAST_MS;
   while (yield* hasTooManyShifts(roster, now - spanMs, now)) spanMs = Math.floor(spanMs / 4);
   return now - spanMs;
 }

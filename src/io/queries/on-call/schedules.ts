@@ -31,16 +31,30 @@ const RANGE_MS_DEFAULT = 28 * DAY_MS;
 /** The most known names that an error message lists. */
 const NAMES_MAX = 20;
 
+const TOO_LONG_HINT = 'ask for a shorter one';
+
+/** Checks a range of shifts, and fills in its default end. */
+export function shiftRange(
+  from: number,
+  to: number = from + RANGE_MS_DEFAULT,
+): Parsed<{ readonly from: number; readonly to: number }> {
+  if (to <= from) return bad(`the range ends at ${iso(to)}`, `give an end after ${iso(from)}`);
+  return to - from > RANGE_MS_MAX
+    ? bad(`the range has over ${RANGE_DAYS_MAX} days`, TOO_LONG_HINT)
+    : good({ from, to });
+}
+
 export function* shiftsBetween(
   roster: Roster,
   from: number,
-  to: number = from + RANGE_MS_DEFAULT,
+  to?: number,
 ): Steps<Parsed<readonly Shift[]>> {
-  if (to <= from) return bad(`the range ends at ${iso(to)}`, `give an end after ${iso(from)}`);
-  const hint = 'ask for a shorter one';
-  if (to - from > RANGE_MS_MAX) return bad(`the range has over ${RANGE_DAYS_MAX} days`, hint);
-  const shifts = yield* listShifts(roster, from, to);
-  return shifts === null ? bad(`the range has over ${SHIFTS_MAX} shifts`, hint) : good(shifts);
+  const range = shiftRange(from, to);
+  if (!range.ok) return range;
+  const shifts = yield* listShifts(roster, from, range.value.to);
+  return shifts === null
+    ? bad(`the range has over ${SHIFTS_MAX} shifts`, TOO_LONG_HINT)
+    : good(shifts);
 }
 
 export function shiftJson(shift: Shift): ListedShift {

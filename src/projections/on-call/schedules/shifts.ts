@@ -42,6 +42,10 @@ export interface Shift {
   readonly endsAt: number;
   /** The id of the override that created this shift. Absent for a regular shift. */
   readonly override?: string;
+  /** Marks past time for which it is not known who was on call. */
+  readonly unknown?: true;
+  /** Marks past time in which the schedule did not exist. */
+  readonly noSchedule?: true;
 }
 
 /**
@@ -54,6 +58,8 @@ export interface Roster {
   /** The overrides of the schedule, oldest first. */
   readonly overrides: readonly Override[];
   readonly localTimeIn: LocalTimeIn;
+  /** The shifts of a past period as they were served, in order and without holes. In that period they replace the schedule. */
+  readonly served?: readonly Shift[];
 }
 
 /**
@@ -107,8 +113,15 @@ export function* partsOf(roster: Roster, from: number, to: number): Generator<Sh
       (each) => each.startsAt < to && from < each.endsAt && isOverrideInEffect(roster.config, each),
     )
     .reverse();
+  const { served = [] } = roster;
+  let next = 0;
   for (let at = from; at < to;) {
-    const part = partFrom(roster, newestFirst, at, to);
+    while ((served[next]?.endsAt ?? Infinity) <= at) next++;
+    const past = served[next];
+    const part =
+      past !== undefined && past.startsAt <= at
+        ? { ...past, startsAt: at, endsAt: Math.min(past.endsAt, to) }
+        : partFrom(roster, newestFirst, at, Math.min(past?.startsAt ?? to, to));
     yield part;
     at = part.endsAt;
   }
@@ -116,7 +129,12 @@ export function* partsOf(roster: Roster, from: number, to: number): Generator<Sh
 
 /** Whether two adjacent parts belong to one shift. */
 export function isSameShift(a: Shift, b: Shift): boolean {
-  return isSameList(a.people, b.people) && a.override === b.override;
+  return (
+    isSameList(a.people, b.people) &&
+    a.override === b.override &&
+    a.unknown === b.unknown &&
+    a.noSchedule === b.noSchedule
+  );
 }
 
 /** Returns the part of a shift that runs from `at` to the next instant at which the people on call can change. */

@@ -1,16 +1,16 @@
-/** Shows five weeks of one schedule as a grid of days. On a phone it becomes a list of shifts. */
+/** Shows five weeks of one schedule as a grid of days, or on a phone as a list of shifts. Past shifts cannot be chosen. */
 
 import { computed } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
+import type { ScheduleDetails } from '../../../../api/schedules.ts';
 import { mayChange } from '../../components/account/may-change.ts';
 import { Button } from '../../components/button.tsx';
 import { downloadWithToken } from '../../components/download.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { serverUrl, withQuery } from '../../core/address.ts';
-import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
+import { pastPoint } from '../../core/past.ts';
 import { route, setQuery } from '../../core/router.ts';
 import { now, zoneName } from '../../core/time.ts';
 import {
@@ -22,6 +22,7 @@ import {
   mondayOf,
   startOf,
 } from '../../core/days.ts';
+import { useShifts } from './calendar-shifts.ts';
 import { Names } from './names.tsx';
 import { OverrideDialog, type Draft } from './override-dialog.tsx';
 import { Overrides, pathOf } from './overrides.tsx';
@@ -54,17 +55,15 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
   const present = minute.value;
   const today = dayOf(present);
   const first = daysAfter(mondayOf(today), page * DAYS);
-  const from = Math.max(startOf(today), startOf(daysAfter(first, -MARGIN_DAYS)));
+  // A page that shows an earlier state has only the schedule of that time, which cannot tell what was served before.
+  const canGoBack = pastPoint === null || page > 0;
+  const from = startOf(daysAfter(first, -MARGIN_DAYS));
   const to = startOf(daysAfter(first, DAYS + MARGIN_DAYS));
-  const range = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
-  const { value, isOld, problem } = useData<readonly ListedShift[]>(
-    withQuery(`${pathOf(schedule)}/shifts`, range),
-    ['config', 'overrides'],
-  );
+  const { problem, refresh, shifts } = useShifts(schedule, { from, to, present });
   useEffect(() => {
     const top = heading.current?.getBoundingClientRect().top ?? 0;
     if (isAsked && top > innerHeight * 0.7) heading.current?.scrollIntoView();
-  }, [isAsked, value === null]);
+  }, [isAsked, shifts.length === 0]);
   const edit = (next: Draft): void => {
     if (mayChange()) setDraft(next);
   };
@@ -79,44 +78,53 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
   }, [asked]);
   useKeys('Calendar', [
     { keys: 'j', does: 'Later weeks', run: () => setPage(page + 1) },
-    { keys: 'k', does: 'Earlier weeks', run: () => setPage(Math.max(0, page - 1)) },
+    { keys: 'k', does: 'Earlier weeks', run: () => canGoBack && setPage(page - 1) },
     { keys: 'n', does: 'New override', run: editFreely },
   ]);
-  const shifts = (isOld ? [] : (value ?? []))
-    .map((shift) => ({ shift, start: Date.parse(shift.startsAt), end: Date.parse(shift.endsAt) }))
-    .filter(({ end }) => end > present);
   // Each person, and each set of people who share a shift, has a tone.
   const names = [
     ...new Set([...schedule.people, ...shifts.map(({ shift }) => shift.people.join())]),
   ];
   const dayItem = (day: string) => {
     const [dayStart, dayEnd] = [startOf(day), startOf(daysAfter(day, 1))];
-    const own =
-      day < today ? [] : shifts.filter(({ start, end }) => start < dayEnd && end > dayStart);
+    const own = shifts.filter(({ end, start }) => start < dayEnd && end > dayStart);
     return (
       <li key={day} aria-current={day === today ? 'date' : undefined}>
         <h3>{dayText(day)}</h3>
         {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end }) => {
-          const { override, person } = shift;
-          const begins = start >= dayStart && start > from;
-          const isListed = start >= dayStart || day === first;
+          const { override, people, person, unknown } = shift;
+          // Until the past has arrived, the running shift is cut at the present, which is not its real start.
+          const begins =
+            start >= dayStart && !(start === shifts[0]?.start && page === 0 && end > present);
+          const isOver = Math.min(end, dayEnd) <= now.peek() || unknown === true;
+          // A phone lists a shift once. The running shift is listed today, where it can be chosen.
+          const isListed =
+            start <= present && present < end && unknown !== true && page === 0
+              ? day === today
+              : start >= dayStart || day === first;
           const tone =
-            person === null ? 'bad gap' : TONES[names.indexOf(shift.people.join()) % TONES.length];
+            person === null ? 'bad gap' : TONES[names.indexOf(people.join()) % TONES.length];
+          const classes = [
+            unknown ? 'shift unknown' : `shift tone-${tone}`,
+            isListed && 'listed',
+            people.length > 1 && 'shared',
+          ];
           const part = [Math.max(start, dayStart, present), Math.min(end, dayEnd)] as const;
           // Offer the whole shift only if both of its ends are known. Otherwise one click could override an open-ended
           // period, so offer only this day.
           const isWhole = end < to && (start > from || from <= present);
           const span = isWhole ? ([Math.max(start, present), end] as const) : part;
+          const Element = isOver ? 'p' : 'button';
           return (
-            <button
+            <Element
               key={start}
-              type="button"
-              class={`shift tone-${tone}${isListed ? ' listed' : ''}${shift.people.length > 1 ? ' shared' : ''}`}
-              onClick={() => edit({ shift, span, part })}
+              class={classes.filter(Boolean).join(' ')}
+              {...(unknown && { title: 'The history does not say who was on call' })}
+              {...(!isOver && { type: 'button', onClick: () => edit({ shift, span, part }) })}
             >
-              {person === null && <Icon name="warning" />}
+              {person === null && <Icon name={unknown ? 'question' : 'warning'} />}
               {begins && <span>{hourText(start)}</span>}
-              <Names people={shift.people} />
+              <Names people={people} nobody={unknown ? 'unknown' : 'nobody'} />
               {override !== undefined && (
                 <span title="Override">
                   <Icon name="edit" />
@@ -124,7 +132,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
                 </span>
               )}
               <span class="until">{end < to ? `until ${momentText(end)}` : 'from then on'}</span>
-            </button>
+            </Element>
           );
         })}
         {own.length > SHIFTS_PER_DAY_MAX && (
@@ -133,7 +141,11 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
       </li>
     );
   };
-  const feed = `${pathOf(schedule)}/calendar.ics`;
+  const years = [...new Set([first, daysAfter(first, DAYS - 1)].map((day) => day.slice(0, 4)))];
+  // The plain calendar has only the last four weeks, so a page of the past downloads its own weeks.
+  const bound = (days: number): string => new Date(startOf(daysAfter(first, days))).toISOString();
+  const weeks = page < 0 ? { from: bound(0), to: bound(DAYS) } : {};
+  const feed = withQuery(`${pathOf(schedule)}/calendar.ics`, weeks);
   return (
     <section class="card">
       <div class="bar">
@@ -142,13 +154,20 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
         </h2>
         <span class="soft small">
           Times in {zoneName()}.
-          <span class="changes"> Choose a shift to give it to somebody else.</span>
+          {page < 0 ? (
+            ` Shifts of ${years.join(' and ')}, as they were served.`
+          ) : (
+            <span class="changes"> Choose a shift to give it to somebody else.</span>
+          )}
         </span>
         <span class="end weeks">
+          <Button disabled={page === 0} onClick={() => setPage(0)}>
+            Today
+          </Button>
           <Button
             icon="up"
             name="Earlier weeks"
-            disabled={page === 0}
+            disabled={!canGoBack}
             onClick={() => setPage(page - 1)}
           />
           <Button icon="down" name="Later weeks" onClick={() => setPage(page + 1)} />
@@ -171,7 +190,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
           </span>
         </span>
       </div>
-      <Problem message={problem} />
+      <Problem message={problem} onRetry={refresh} />
       {asked === 'swap' && (
         <p class="notice tone-info">
           <Icon name="info" />

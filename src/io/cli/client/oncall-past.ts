@@ -1,0 +1,70 @@
+/** `tocsin oncall who --at TIME` shows who was on call at a past time, also in schedules that were deleted since. */
+
+import { z } from 'zod';
+import { isSameList } from '../../../projections/store/collections.ts';
+import { HISTORY_PATHS } from '../../api/history.ts';
+import { TOCSIN_API } from '../../api/operation.ts';
+import { servedShiftsSchema, type OnCallNow } from '../../api/schedules.ts';
+import { EXIT } from '../../daemon/process/exit.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+import { timeText } from '../../lib/time/time-text.ts';
+import { unknownName } from '../../queries/on-call/schedules.ts';
+import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import type { WrittenTime } from './oncall-times.ts';
+
+const zonesSchema = z.object({
+  now: z.string(),
+  schedules: z.array(
+    z.object({ name: z.string(), location: z.string(), until: z.string().nullable() }),
+  ),
+});
+
+export async function whoWasOnCall(
+  name: string | undefined,
+  written: WrittenTime,
+  flags: NodeFlags,
+): Promise<NodeResponse<readonly OnCallNow[]>> {
+  const path = `${TOCSIN_API}/on-call`;
+  const today = await askNode({ method: 'GET', path }, zonesSchema, flags);
+  if (!today.ok) return today;
+  const { now, schedules } = today.value;
+  const zones = schedules.filter((it) => it.name === (name ?? it.name)).map((it) => it.location);
+  // A time of day means its next occurrence after yesterday's "now", which is its last occurrence.
+  const instants = (zones.length > 0 ? zones : ['UTC']).map((zone) =>
+    written(zone, Date.parse(now) - DAY_MS),
+  );
+  const [at = 0] = instants;
+  if (instants.some((each) => each !== at))
+    return refused('the schedules have different time zones: name one, or give --at an offset');
+  if (at >= Date.parse(now))
+    return refused('--at is not in the past: for the future, use `tocsin oncall shifts`');
+  const query = new URLSearchParams({ from: timeText(at), to: now });
+  const request = { method: 'GET', path: HISTORY_PATHS.shifts, query } as const;
+  const served = await askNode(request, servedShiftsSchema, flags);
+  if (!served.ok) return served;
+  if (served.value.unknown[0]?.startsAt === timeText(at))
+    return refused(
+      `it is not known who was on call at ${timeText(at)}: the history lacks that time`,
+    );
+  const all = served.value.schedules.flatMap((each): OnCallNow[] => {
+    const [first] = each.shifts;
+    if (first?.startsAt !== timeText(at)) return [];
+    const { people, person } = first;
+    let until: string | null = first.startsAt;
+    for (const shift of each.shifts)
+      if (shift.startsAt === until && isSameList(shift.people, people)) until = shift.endsAt;
+    const present = schedules.find((it) => it.name === each.name);
+    if (until === now && present !== undefined) until = present.until;
+    return [{ name: each.name, person, people, until }];
+  });
+  const rows = all.filter((each) => each.name === (name ?? each.name));
+  if (name !== undefined && rows.length === 0) {
+    const known = all.map((each) => each.name);
+    return refused(`at ${timeText(at)}: ${unknownName('schedule', name, known)}`);
+  }
+  return { ok: true, value: rows };
+}
+
+function refused(message: string): NodeResponse<never> {
+  return { ok: false, exit: EXIT.refused, message };
+}
