@@ -153,7 +153,7 @@ function withTimeTexts<Each extends Period>(
 }
 
 function hoursOf(interruptions: readonly Interruption[]): number[][] {
-  const weekdays = Array.from({ length: 7 }, () => new Array<number>(24).fill(0));
+  const weekdays = Array.from({ length: 7 }, () => Array.from({ length: 24 }, () => 0));
   for (const { hour, kind, weekday } of interruptions) {
     const hours = weekdays[weekday] ?? [];
     if (kind !== 'unconfirmed') hours[hour] = (hours[hour] ?? 0) + 1;
