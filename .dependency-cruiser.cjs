@@ -201,11 +201,11 @@ module.exports = {
     {
       name: 'api-is-schemas',
       comment:
-        'src/io/api says what requests and answers are; of src it needs only the kinds of definitions and the types of forms.',
+        'src/io/api says what requests and answers are; of src it needs only the kinds of definitions, and the types of forms and channels.',
       from: { path: '^src/io/api/' },
       to: {
         path: '^src/',
-        pathNot: '^src/io/api/|^src/(commands/config/definitions|io/ports/forms)\\.ts$',
+        pathNot: '^src/io/api/|^src/(commands/config/definitions|commands/on-call/channel-codes|io/ports/forms)\\.ts$',
       },
     },
     {

@@ -225,6 +225,8 @@ describe('while members of an earlier build may be in the cluster', () => {
     'obstacle',
     'scheduleReview',
     'intake',
+    'note',
+    'reassign',
   ];
 
   it('with version 3 nothing is written that needs version 4', () => {

@@ -7,8 +7,8 @@ import { note } from '../../../actions/note.ts';
 import { reassign } from '../../../actions/reassign.ts';
 import { noteRequestSchema, reassignRequestSchema } from '../../../api/acks.ts';
 import { API } from '../../../api/operations.ts';
-import { didYouMean } from '../../../config/nearest.ts';
 import { proposeInTurn } from '../../../lib/proposals.ts';
+import { listText } from '../../../lib/text/message-words.ts';
 import { isFiring } from '../../../../projections/views.ts';
 import { isFiringOrInDip } from '../../../queries/on-call/acks.ts';
 import { ackRefusal } from '../../../queries/shards/shard-writes.ts';
@@ -18,6 +18,9 @@ import type { HttpModules } from '../../modules.ts';
 import type { Serve } from '../../serve.ts';
 import { readAlertRequest } from '../acks.ts';
 import { readText } from '../posted-override.ts';
+
+/** The most policies that the refusal of an unknown name lists. */
+const NAMED_MAX = 20;
 
 export function noteRoutes(serve: Serve): void {
   serve(API.acks.note, postNote);
@@ -46,7 +49,10 @@ async function postReassign(c: Context<HttpEnv>, modules: HttpModules): Promise<
   const { config } = target.state;
   const names = config === null ? [] : [...directoryOf(config.command.config).policies.keys()];
   if (!names.includes(body.to)) {
-    const hint = didYouMean(body.to, names) || 'name a policy from the section escalations';
+    const hint =
+      names.length === 0
+        ? 'add a policy first'
+        : `use one of ${listText(names.slice(0, NAMED_MAX), names.length)}`;
     return problem(c, 400, `to: there is no policy ${JSON.stringify(body.to)}: ${hint}`);
   }
   const planned = await c.get('work').steps(reassign(principal, target, body.to, terms.comment));
