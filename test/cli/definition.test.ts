@@ -228,6 +228,7 @@ it('rm refuses what is in use or in the file, and the gauge follows', async () =
     '{kind="escalations"} 0',
     '{kind="subscriptions"} 0',
     '{kind="intakes"} 0',
+    '{kind="teams"} 0',
   ]);
 });
 

@@ -164,7 +164,10 @@ function inOrder(items: readonly FileItem[]): readonly FileItem[] {
   const receivers = new Map(
     items.filter(({ kind }) => kind === 'receivers').map((item) => [item.name, item]),
   );
-  const ordered = new Set<FileItem>();
+  // A time interval without a team refers to nothing. It goes first, as in the output of earlier releases.
+  const ordered = new Set<FileItem>(
+    items.filter(({ definition, kind }) => kind === 'time_intervals' && !('team' in definition)),
+  );
   for (const item of KINDS_IN_ORDER.flatMap((each) => items.filter(({ kind }) => kind === each))) {
     const chain = new Set<FileItem>();
     let next: FileItem | undefined = item;
