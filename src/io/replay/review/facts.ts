@@ -40,7 +40,9 @@ export async function readFacts(
     tables: owners.hasTeams ? ['config', 'definitions'] : ['config'],
     alertFilter: null,
     onStart: ({ state }, { at, index }) => owners.take(state, { at, index: index - 1 }),
-    onEntry: (entry) => void (entry.after && owners.take(entry.after.state, entry)),
+    onEntry(entry) {
+      if (entry.after !== null) owners.take(entry.after.state, entry);
+    },
     onEvent(event, from) {
       if (event.at >= current.from && (event.what === 'firing' || event.what === 'resolved'))
         noise.take(event, from);
