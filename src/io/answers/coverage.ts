@@ -130,7 +130,11 @@ export function* coverageOf(state: State, now: number, link: AckLink): Steps<Cov
   }
   const alerts = new Set([...own, ...successors.firing, ...announced]);
   const reassigned = yield* reassignedAmong(state, [...alerts, ...resolved], link, groups);
-  for (const key of reassigned) yield void (alerts.delete(key) || resolved.delete(key));
+  for (const key of reassigned) {
+    alerts.delete(key);
+    resolved.delete(key);
+    yield;
+  }
   const inDip: string[] = [];
   const paused = new Set(
     groups.flatMap(({ escalation }) =>

@@ -25,7 +25,7 @@ async function startPushServer(): Promise<{ origin: string; pushed: string[] }> 
       response.end(JSON.stringify({ id: 'a', status: 1, ok: true, result }));
     });
   });
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   return { origin: `http://127.0.0.1:${await listenOnNewPort(server)}`, pushed };
 }
 

@@ -262,7 +262,9 @@ const ROWS: Readonly<Record<string, Row>> = {
 it('has a row for each route that a client with a credential can change something by', () => {
   // Senders of alerts and answers by a link have no team, and `auth.test.ts` tests their scopes.
   const routes = Object.entries(ROUTES)
-    .filter(([route, { scope }]) => !/^GET /.test(route) && !['public', 'push'].includes(scope))
+    .filter(
+      ([route, { scope }]) => !route.startsWith('GET ') && !['public', 'push'].includes(scope),
+    )
     .map(([route]) => route);
   expect(Object.keys(ROWS).sort()).toEqual(routes.sort());
 });

@@ -12,7 +12,10 @@ function rowNumber(n: number): Row {
     labels: { alertname: `Alert${n % 4}`, ...(n % 5 > 0 && { host: `host-${n % 3}` }) },
     annotations: {},
     receivers: ['chat', 'mail'].filter((_, i) => n & (1 << i)).map((name) => ({ name })),
-    ...{ startsAt: at, updatedAt: at, endsAt: at, generatorURL: '' },
+    startsAt: at,
+    updatedAt: at,
+    endsAt: at,
+    generatorURL: '',
     status: { state: 'active', silencedBy: [], inhibitedBy: [], mutedBy: [] },
   });
 }

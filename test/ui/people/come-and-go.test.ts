@@ -34,7 +34,9 @@ oidc:
   const flags = ['--web-config', 'FOLDER/web.yml', '--external-url', EXTERNAL_URL];
   const root = path.resolve(import.meta.dirname, '../../..');
   const [browser, node] = await Promise.all([openBrowser(), startNode(root, files, flags)]);
-  onTestFinished(async () => void (await Promise.all([browser.close(), node.close()])));
+  onTestFinished(async () => {
+    await Promise.all([browser.close(), node.close()]);
+  });
   const put = async (item: string, definition: object): Promise<void> => {
     const init = { method: 'PUT', headers: ADMIN, body: JSON.stringify(definition) };
     const answer = await fetch(`${node.url}/tocsin/v1/definitions/${item}`, init);

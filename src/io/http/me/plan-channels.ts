@@ -46,7 +46,7 @@ const KEYS_OF_DESTINATION = { device: undefined, message_thread_id: undefined };
 export function readChannels(body: unknown): Parsed<readonly OwnChannel[]> {
   const parsed = ownChannelsSchema.safeParse(body);
   if (parsed.success) return good(parsed.data.channels);
-  const [{ message = '', path = [] } = {}] = parsed.error.issues;
+  const { message, path } = parsed.error.issues[0] ?? { message: '', path: [] };
   const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`));
   return bad(
     `${steps.join('').slice(1) || 'the body'}: ${message.slice(0, 200)}`,

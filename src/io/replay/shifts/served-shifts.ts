@@ -146,7 +146,9 @@ async function readVersions(
     isQuick,
     onProgress,
     onStart: ({ state }, { index }) => add(state, index - 1, null),
-    onEntry: ({ after, at, index }) => void (after && add(after.state, index, at)),
+    onEntry({ after, at, index }) {
+      if (after) add(after.state, index, at);
+    },
   });
   await reader.read((event) => {
     if (event.what === 'config' || event.what === 'definition')

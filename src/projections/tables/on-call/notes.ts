@@ -27,7 +27,10 @@ export const NOTES = {
   ]),
 } as const;
 
-function* allNotes(state: { readonly notes: Table<AlertNotes> }): Iterable<[string, Note]> {
-  for (const [fingerprint, { notes }] of entries(state.notes))
-    for (const note of notes) yield [fingerprint, note];
+function allNotes(state: {
+  readonly notes: Table<AlertNotes>;
+}): readonly (readonly [string, Note])[] {
+  return [...entries(state.notes)].flatMap(([fingerprint, { notes }]) =>
+    notes.map((note) => [fingerprint, note] as const),
+  );
 }

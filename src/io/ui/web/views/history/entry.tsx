@@ -45,8 +45,23 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
 
 /** The kinds of events whose text is a whole sentence. The text of any other event continues its name. */
 const SENTENCES = new Set([
-  ...['ack', 'unack', 'escalate', 'noted', 'reassigned', 'rerouted', 'page', 'close', 'step'],
-  ...['silence', 'expired', 'forget', 'admin', 'link', 'revoke', 'override', 'cancel'],
+  'ack',
+  'unack',
+  'escalate',
+  'noted',
+  'reassigned',
+  'rerouted',
+  'page',
+  'close',
+  'step',
+  'silence',
+  'expired',
+  'forget',
+  'admin',
+  'link',
+  'revoke',
+  'override',
+  'cancel',
 ]);
 
 const REPEATS_STEP = 50;
