@@ -8,16 +8,18 @@
  */
 
 import { Cluster, type Member } from './cluster/members.ts';
-import { inScratch, mainThreadMs, percentile } from './cluster/process.ts';
+import { inScratch, mainThreadMs, pause } from './cluster/process.ts';
 import { Pushes } from './cluster/pushes.ts';
 
 const TEAMS = 200;
 const PEOPLE_PER_TEAM = 10;
 const RATIO_MIN = 0.9;
-/** Each round measures both nodes, and the median of the rounds' ratios counts. */
-const ROUNDS = 31;
+/** In each round, both nodes do the same work. The time of all rounds together counts. */
+const ROUNDS = 40;
 /** These rounds come first and do not count, because V8 still compiles. */
 const WARM_ROUNDS = 3;
+/** The wait for the work that a node does after its answer. */
+const AFTER_MS = 500;
 const ALERTS_PER_ROUND = 1_024;
 
 /** The first team has the label of the pushed alerts, so a catch-all yields each of them. */
@@ -126,20 +128,18 @@ function withSide<T>(hasTeams: boolean, use: (side: Side) => Promise<T>): Promis
 async function compare(sides: readonly Side[]): Promise<void> {
   console.log('MICROSECONDS FOR           WITHOUT  WITH     SPEED');
   for (const [name, work, count] of WORKS) {
-    const costs = new Map(sides.map((side) => [side, [] as number[]]));
-    for (let round = 0; round < WARM_ROUNDS + ROUNDS; round++) {
-      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-        const before = mainThreadMs(side.node.child);
-        await work(side, round);
-        const ms = mainThreadMs(side.node.child) - before;
-        if (round >= WARM_ROUNDS) costs.get(side)?.push((1_000 * ms) / count);
-      }
-    }
-    const [plain = [], teamed = []] = costs.values();
-    const ratios = plain.map((cost, i) => cost / (teamed[i] ?? NaN));
-    const [without = 0, withTeams = 0, ratio = 0] = [plain, teamed, ratios].map((each) =>
-      percentile(each, 0.5),
+    const spentAfter = async (from: number, to: number): Promise<readonly number[]> => {
+      for (let round = from; round < to; round++)
+        for (const side of round % 2 === 0 ? sides : sides.toReversed()) await work(side, round);
+      await pause(AFTER_MS);
+      return sides.map(({ node }) => mainThreadMs(node.child));
+    };
+    const before = await spentAfter(0, WARM_ROUNDS);
+    const after = await spentAfter(WARM_ROUNDS, WARM_ROUNDS + ROUNDS);
+    const [without = 0, withTeams = 0] = after.map(
+      (ms, i) => (1_000 * (ms - (before[i] ?? 0))) / (ROUNDS * count),
     );
+    const ratio = without / withTeams;
     const cells = [without, withTeams].map((each) => each.toFixed(0).padEnd(9)).join('');
     console.log(`${name.padEnd(27)}${cells}${ratio.toFixed(2)}`);
     console.log(JSON.stringify({ bench: 'teams', name, without, with: withTeams, ratio }));
