@@ -77,6 +77,15 @@ const SCOPE_NAMES: Readonly<Record<string, string>> = {
   page: code('read'),
 };
 
+const LISTED = OPERATIONS.flatMap(withKindsMerged).toSorted(
+  (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
+);
+
+export function apiParametersPage(): string {
+  const parameters = table(['route', 'parameter', 'meaning'], parameterRows(LISTED));
+  return filledPage('reference/api-parameters.md', { parameters });
+}
+
 export function apiPage(): string {
   const routes = Object.entries(ROUTES)
     .filter(([route]) => !route.includes(TOCSIN_API) && !PAGE_FILES.test(route))
@@ -84,14 +93,10 @@ export function apiPage(): string {
     .filter(([route]) => !route.includes(' /v2/'))
     .map(([route, { scope }]) => routeRow(route.replaceAll(/:(\w+)/g, '{$1}'), scope));
   const isV2 = ([route = '']: readonly string[]) => route.includes('/api/v2/');
-  const operations = OPERATIONS.flatMap(withKindsMerged).toSorted(
-    (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
-  );
   const head = ['route', 'scope', 'meaning'];
   return filledPage('reference/api.md', {
     alertmanager: table(head, routes.filter(isV2)),
-    operations: table(head, operations.map(operationRow)),
-    parameters: table(['route', 'parameter', 'meaning'], parameterRows(operations)),
+    operations: table(head, LISTED.map(operationRow)),
     'other routes': table(
       head,
       routes.filter((row) => !isV2(row)),

@@ -1,7 +1,7 @@
 /** The generated files of docs are current. `npm run docs` runs this file with `--update`. */
 
 import { expect, test } from 'vitest';
-import { apiPage } from './api-page.ts';
+import { apiPage, apiParametersPage } from './api-page.ts';
 import {
   alertmanagerFlagsPage,
   cliPage,
@@ -17,6 +17,7 @@ test.each([
   ['reference/cli-on-call.md', onCallCommandsPage],
   ['reference/cli-alertmanager.md', alertmanagerFlagsPage],
   ['reference/api.md', apiPage],
+  ['reference/api-parameters.md', apiParametersPage],
   ['reference/metrics.md', metricsPage],
   ['schema/configuration.json', () => `${schemaText(CONFIGURATION.schema)}\n`],
   ['schema/web-configuration.json', () => `${schemaText(WEB_CONFIGURATION.schema)}\n`],
