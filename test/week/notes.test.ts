@@ -42,7 +42,6 @@ test('Ana reassigns one of two alerts: Dia reads the note, and the answer of Ana
     03:04:00 #ops edit 1  [FIRING:2] HostDown on node-1, node-2 | Acknowledged by dia, ana
     03:30:00 > HostDown node-1 heals, and 1 more
     03:30:00 #ops edit 1  [RESOLVED] HostDown on node-1, node-2 | Resolved
-    03:30:30 dia ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
     03:30:30 ana ntfy 2   [RESOLVED] HostDown on node-1, node-2 | HostDown on node-1, node-2 is resolved. | The problem was: No answer to ping
     03:32:00 dia ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
     "

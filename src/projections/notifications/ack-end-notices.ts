@@ -14,6 +14,7 @@ import { configOf, routingOf } from '../match/routing.ts';
 import { announcedTo } from '../on-call/announced.ts';
 import {
   directoryOf,
+  escalatesIn,
   escalatingRoutesOf,
   policyOfGroup,
   receiverOfKey,
@@ -34,11 +35,7 @@ export function* announceAckEnds(tx: Transaction, group: Group, command: Flush):
   const { config } = configOf(tx).command;
   if (!hasRule(tx, 'ackEndNotices') || !directoryOf(config).isInUse) return;
   const policy = policyOfGroup(tx, group);
-  for (const [author, { firing, resolved }] of yield* takeEnded(
-    tx,
-    command,
-    policy !== undefined,
-  )) {
+  for (const [author, { firing, resolved }] of yield* takeEnded(tx, group, command)) {
     const person = routingOf(config).receivers.get(author);
     if (person?.isPerson !== true) continue;
     const isPaged = command.verdicts.some(
@@ -75,9 +72,10 @@ export function* announceAckEnds(tx: Transaction, group: Group, command: Flush):
 /** Removes the mark `ackEndOwedTo` from the alerts of a decision, and returns the marked alerts by author. */
 function* takeEnded(
   tx: Transaction,
+  group: Group,
   { firing, muted, resolved }: Flush,
-  hasPolicy: boolean,
 ): Steps<ReadonlyMap<string, Ended>> {
+  const hasPolicy = policyOfGroup(tx, group) !== undefined;
   const byAuthor = new Map<string, Ended>();
   const all = firing.concat(
     resolved,
@@ -91,8 +89,9 @@ function* takeEnded(
     const { ackEndOwedTo: author, ...alert } = row;
     // An expiry means nothing while the alert is muted. An alert that has resolved since the decision waits a tick.
     if (i < firing.length ? alert.resolved : !isOver(alert)) continue;
-    // Leave the alert to its group that has a policy, because that group may page the author.
-    if (!hasPolicy && escalatingRoutesOf(tx, alert).length > 0) continue;
+    // Leave the alert to the group that escalates it, because that group may page the author.
+    const isEscalatedHere = hasPolicy && escalatesIn(alert, group);
+    if (!isEscalatedHere && escalatingRoutesOf(tx, alert).length > 0) continue;
     tx.put('alerts', key, alert);
     const ended = byAuthor.get(author) ?? { firing: [], resolved: [] };
     byAuthor.set(author, ended);

@@ -65,6 +65,14 @@ describe('a reassigned alert', () => {
     `);
   });
 
+  it('tells whoever has acknowledged it of its resolution only once', () => {
+    const desk = end(ack(reassigned().at('3:00'), A, 'gita').at('14:30'), A).at('30:00');
+    expect(toPeople(desk).filter((line) => line.includes(' gita '))).toEqual([
+      '2:00 gita | escalation step | firing A',
+      '17:00 gita | all alerts resolved | resolved A',
+    ]);
+  });
+
   it('is told to the receiver of its route as if it were not reassigned', () => {
     const run = (act: (desk: Desk) => Desk) =>
       toTeam(
