@@ -79,3 +79,14 @@ test('Ana escalates with a long comment: it is cut before the alert, the link or
     ]
   `);
 });
+
+test('an SMS gives up no host for a note that does not fit anyway', async () => {
+  const author = 'anastasia.konstantinova@engineering.example.com';
+  const request = { filter: 'alertname=HostDown', author, comment: 'Перезапустила дважды' };
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(host(1), host(2), host(3)),
+    '03:02': (week) => week.posts('/tocsin/v1/escalations/next', request),
+    '03:03': null,
+  });
+  expect(ledger).toContain('ben SMS      FIRING (3) HostDown on node-1, node-2, node-3: No answer');
+});

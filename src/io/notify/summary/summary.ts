@@ -153,7 +153,9 @@ function smsText(story: Story, word: string, delivery: Summarized): string {
   const shortNote = story.note(NOTE_MIN);
   const hasSpace = (text: string): boolean => fits(inSentences([text, ...shortNote]));
   const shortened = firstFitting(extents, textOf, hasSpace);
-  const text = withLongestNote(story.note, (note) => inSentences([shortened, ...note]), fits);
+  const withNote = withLongestNote(story.note, (note) => inSentences([shortened, ...note]), fits);
+  // If the note does not fit at any length, the hosts and the problem get their space back.
+  const text = withNote === shortened ? firstFitting(extents, textOf, fits) : withNote;
   // Neither the description nor the advice may crowd out the problem or a host.
   return [...descriptionLines(story), ...flappingAdvice(story, delivery)].reduce((kept, line) => {
     const longer = inSentences([kept, line]);
