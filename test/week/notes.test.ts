@@ -90,3 +90,17 @@ test('an SMS gives up no host for a note that does not fit anyway', async () => 
   });
   expect(ledger).toContain('ben SMS      FIRING (3) HostDown on node-1, node-2, node-3: No answer');
 });
+
+test('Close with a comment does not say "Closed" if the alert was reassigned meanwhile', async () => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.fires(host(1)),
+      '03:02': (week) => week.posts('/tocsin/v1/alerts/reassign', { ...NODE_1, to: 'payments' }),
+      '03:03': (week) => week.closesByLink('ana', 'It is a false alarm.'),
+      '03:04': null,
+    },
+    TWO_TEAMS,
+  );
+  expect(ledger).toContain('ana presses Close, gets the status 410, and reads: Reassigned');
+  expect(ledger).toMatch(/ana wrote just now.*It is a false alarm/s);
+});

@@ -217,9 +217,10 @@ export class Week {
   }
 
   /** Presses Close on the page behind the link of the person's newest SMS. */
-  async closesByLink(person: string): Promise<void> {
+  async closesByLink(person: string, comment = ''): Promise<void> {
     const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-    const form = { method: 'POST', headers, body: 'action=close&shown=1' };
+    const body = new URLSearchParams({ action: 'close', shown: '1', comment }).toString();
+    const form = { method: 'POST', headers, body };
     const { status, text } = await this.#desk.request(this.#linkOf(person), form);
     this.#note(
       `${person} presses Close, gets the status ${status}, and reads:${wordsOfPage(text)}`,

@@ -136,7 +136,9 @@ export async function takeAnswer(
     if (!proposed.ok) return refused(proposed);
   }
   const text = await runInSlices(plan.reply(node.view().state, node.time().at));
-  return { result: plan.commands.length === 0 ? 'unchanged' : 'done', text };
+  // An action that has only saved its comment as a note has not taken effect.
+  const isDone = plan.commands.some(({ kind }) => kind !== 'note' || action === 'note');
+  return { result: isDone ? 'done' : 'unchanged', text };
 }
 
 /**
