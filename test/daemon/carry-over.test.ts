@@ -11,6 +11,7 @@ import { readableCommands } from '../../src/projections/readable-commands.ts';
 import { entries } from '../../src/projections/store/table.ts';
 import { silenceStatus } from '../../src/projections/suppressors/silences.ts';
 import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { A, ack, B, deskOf, fingerprintOf } from '../projections/on-call/desk.ts';
 import { closing, intake, trigger } from '../support/intake-commands.ts';
 import { InstantNode } from '../support/instant-node.ts';
 import { check, config, heartbeat, receiver, route } from '../support/scenario-config.ts';
@@ -299,6 +300,17 @@ describe('acknowledgements', () => {
       expect(acks(present)).toEqual([]);
     }
   });
+
+  test.for(['escalate', 'reassign'] as const)(
+    'one is left out after a later request to %s several alerts',
+    async (kind) => {
+      const history = () => deskOf().push(A).push(B).at('1:00');
+      const [old, present] = [ack(history(), B), history().at('2:00')];
+      const request = { alerts: [A, B].map(fingerprintOf), author: 'ana', before: 2 ** 40 };
+      present.append(kind === 'escalate' ? { kind, ...request } : { kind, ...request, to: 'ops' });
+      expect(await merge(old, present)).toMatchObject({ acknowledgements: { stale: 1 } });
+    },
+  );
 });
 
 test('overrides come in their order, unless they were cancelled or replaced here', async () => {

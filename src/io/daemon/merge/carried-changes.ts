@@ -144,10 +144,11 @@ export function carriedAck(
 }
 
 /**
- * The subject used for any request that unacknowledged several alerts. The audit names only one of them, so it may
- * concern any alert.
+ * The subject used for any request that may have ended the acknowledgements of several alerts. The audit names only one
+ * of these alerts, so the request may concern any alert.
  */
 const SEVERAL_ALERTS = 'several alerts';
+const ACK_ENDING_ACTIONS: ReadonlySet<string> = new Set(['unacknowledge', 'escalate', 'reassign']);
 
 const lastEventsByAudit = new WeakMap<State['audit'], ReadonlyMap<string, number>>();
 
@@ -175,7 +176,7 @@ function lastEventsOf(state: State): ReadonlyMap<string, number> {
   const events = auditEvents(state, { before: Infinity, limit: LIMITS.auditEvents }).toReversed();
   const last = new Map(
     events.map(({ action, at, subject }) => {
-      const isSeveral = action === 'unacknowledge' && /^\d+ alerts/.test(subject);
+      const isSeveral = ACK_ENDING_ACTIONS.has(action) && /^\d+ alerts/.test(subject);
       return [isSeveral ? SEVERAL_ALERTS : subject, at];
     }),
   );
