@@ -189,7 +189,8 @@ function actionCommands(
 }
 
 /**
- * Returns the commands for a person's action on the matching alerts that fire in `state`. An `unack` also covers the alerts whose acknowledgement is suspended. The list is empty if no alert matches.
+ * Returns the commands for a person's action on the matching alerts that fire in `state`. An `unack` also covers the
+ * alerts whose acknowledgement is suspended. The list is empty if no alert matches.
  */
 export function ackCommands(
   action: UserAction,
