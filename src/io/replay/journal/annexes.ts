@@ -4,9 +4,7 @@
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { isNotice } from '../../../commands/notifications/decisions.ts';
 import { policyOfGroup } from '../../../projections/on-call/directory.ts';
-import { isQuiet } from '../../../projections/on-call/urgency.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import type { PairedIntegration } from '../../../projections/reload/pairing.ts';
 import { pairingSince } from '../../../projections/reload/renames.ts';
@@ -21,6 +19,7 @@ import type { Story } from '../../api/stories.ts';
 import { evaluationOfAlert } from '../../queries/checks/evaluations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { zoneOfPerson } from '../messages/nights.ts';
+import { isPageOf } from '../messages/pages.ts';
 import { SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 
@@ -29,7 +28,7 @@ export interface Annex {
   readonly whenFired?: Story['whenFired'];
   /** For a firing: the policies on the routes of the alert. */
   readonly policies?: readonly { readonly name: string; readonly urgency?: 'low' | undefined }[];
-  /** For a firing: present if the alert returns from a dip, and so continues its incident. */
+  /** For a firing: present if the alert returns from a dip to a paused escalation or a suspended acknowledgement. */
   readonly isAfterDip?: true;
   /** For an acknowledgement or a resolution: when the alert had started. */
   readonly startsAt?: number;
@@ -162,9 +161,8 @@ function pageOf(
 ): Page | undefined {
   const row = get(state.notifications, event.notification);
   const { escalation: policy, person, schedule } = row?.onCall ?? {};
-  if (row === undefined || person === undefined || event.firing.length === 0) return undefined;
-  if (isQuiet(row) || isNotice(row.reason) || ('result' in event && event.result === 'retry'))
-    return undefined;
+  if (row === undefined || person === undefined || !isPageOf(row, event.firing)) return undefined;
+  if ('result' in event && event.result === 'retry') return undefined;
   const alerts = event.firing.slice(0, PAGED_ALERTS_MAX).flatMap((fingerprint) => {
     const alert = get(state.alerts, fingerprint) ?? get(before.alerts, fingerprint);
     if (alert === undefined) return [];

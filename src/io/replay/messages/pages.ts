@@ -1,6 +1,19 @@
-/** Defines what counts as one page, for `noise` and for incidents. `pageOf` in `journal/annexes.ts` decides what pages. */
+/** Defines what counts as a page, for the journal, `noise`, what-if, incidents and the review. */
 
+import { isSilent } from '../../../projections/on-call/urgency.ts';
+import type { Notification } from '../../../projections/state.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
+
+/**
+ * Whether a notification is meant to interrupt a person because of its `firing` alerts. A notice, a quiet message and a
+ * resolution are no pages, even if they list alerts that still fire.
+ */
+export function isPageOf(
+  notification: Pick<Notification, 'onCall' | 'reason'>,
+  firing: readonly unknown[],
+): boolean {
+  return notification.onCall?.person !== undefined && firing.length > 0 && !isSilent(notification);
+}
 
 /**
  * Returns a key that is equal for all notifications of one decision to one person. A decision is one page, however many

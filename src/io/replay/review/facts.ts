@@ -1,7 +1,6 @@
 /** Reads the incidents, pages and flaps of both periods of a review in one pass, and gives them their latest names and teams. */
 
 import { labelValue } from '../../../commands/labels.ts';
-import { isResolution } from '../../../projections/on-call/urgency.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { answerOf, durationMsOf, type Incident } from '../incidents/incident.ts';
@@ -47,10 +46,7 @@ export async function readFacts(
       if (event.at >= current.from && (event.what === 'firing' || event.what === 'resolved'))
         noise.take(event, from);
     },
-    onPage(page) {
-      // A resolution makes no sound, even if it also lists alerts that still fire.
-      if (!isResolution(page.reason)) sent.push(page);
-    },
+    onPage: (page) => sent.push(page),
     onIncident(incident) {
       const counted = countedOf(incident, owners);
       for (const page of incident.pages) addToList(alertnames, page, counted.alertname);

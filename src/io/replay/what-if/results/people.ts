@@ -1,26 +1,21 @@
 /** Counts how often each person was notified on each side of a what-if, and how often at night. */
 
 import type { Config } from '../../../../commands/config/config.ts';
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
-import { isQuiet } from '../../../../projections/on-call/urgency.ts';
 import { compareStrings } from '../../../../projections/store/compare-strings.ts';
 import type { WhatIfDocument } from '../../../api/what-if.ts';
 import { isNight, zoneOfPerson } from '../../messages/nights.ts';
+import { isPageOf } from '../../messages/pages.ts';
 import type { WhatIfMessage } from './messages.ts';
 
 type PersonCounts = NonNullable<WhatIfDocument['people']>[number];
 
 export type Sides<Value> = Readonly<Record<'a' | 'b', Value>>;
 
-/** Whether the message paged a person for a firing alert. A notice or a quiet message is no page. */
+/** Whether the message is a delivered page. */
 export function isPage(message: WhatIfMessage | null): message is WhatIfMessage {
-  return (
-    message?.result === 'delivered' &&
-    message.onCall?.person !== undefined &&
-    !isQuiet(message) &&
-    !isNotice(message.reason) &&
-    message.firing.length > 0
-  );
+  if (message?.result !== 'delivered' || message.onCall === undefined) return false;
+  const { firing, onCall, reason } = message;
+  return isPageOf({ onCall, reason }, firing);
 }
 
 /**
