@@ -8,11 +8,12 @@ import type { SentPage } from '../../../src/io/replay/incidents/sent-pages.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../src/io/replay/recording/recording.ts';
+import { entries } from '../../../src/projections/store/table.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { end, fingerprintOf, START, take } from '../../projections/on-call/desk.ts';
 import type { Desk } from '../../support/scenario.ts';
 import { configOf, deskWith } from '../incident.ts';
-import { ALL, noiseIn, recordingOf, writeJournal } from '../journal/journals.ts';
+import { ALL, noiseIn, pagesOf, recordingOf, writeJournal } from '../journal/journals.ts';
 import { acknowledge, company, COMPANY, down } from './company.ts';
 
 const minute = (at: number): number => Math.round((at - START) / 60_000);
@@ -85,6 +86,49 @@ it('continues an incident through a dip, and begins another after a long recover
     [1, START + 5 * 60_000, true],
     [0, undefined, true],
   ]);
+});
+
+it('continues an acknowledged incident if its alert returns within 30 minutes', async () => {
+  const desk = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana', 'Restarted');
+  end(desk.at('5:00'), down('h1')).at('15:00').push(down('h1')).at('16:00');
+  end(acknowledge(desk, down('h1'), 'ben').at('20:00'), down('h1'));
+  desk.at('51:00').push(down('h1')).at('52:00');
+
+  const { incidents, lines } = await read(desk);
+
+  expect(lines).toEqual([
+    'Down on h1, 0-20, urgent, acknowledged, ana@0 ana@15',
+    'Down on h1, 51-, urgent, unanswered, ana@51',
+  ]);
+  expect(incidents[0]).toMatchObject({ dips: 1, lastOwner: 'ben', notes: [{ text: 'Restarted' }] });
+  // The review asks for no carried incidents. The return is no new incident there either.
+  const counted: number[] = [];
+  await readIncidents(recordingOf(desk.log), {
+    range: between(3, 52),
+    alertFilter: null,
+    onProgress: () => undefined,
+    onIncident: ({ startedAt }) => counted.push(minute(startedAt)),
+  });
+  expect(counted).toEqual([51]);
+});
+
+it('counts no page for a resolution that also lists an alert that still fires', async () => {
+  const desk = company().push(down('h1')).push(down('h2')).at('4:00');
+  end(desk, down('h2')).at('9:00');
+  const recording = recordingOf(desk.log);
+
+  const { pages } = await read(desk);
+  const reasons = pages.map(({ reason }) => reason);
+
+  expect([...entries(desk.state.notifications)].map(([, row]) => row)).toContainEqual(
+    expect.objectContaining({
+      reason: 'some alerts resolved',
+      onCall: expect.objectContaining({ person: 'ana' }),
+    }),
+  );
+  expect(reasons).not.toContain('some alerts resolved');
+  expect(await noiseIn(recording)).toMatchObject([{ pages: pages.length }]);
+  expect(new Set((await pagesOf(recording)).map(({ reason }) => reason))).toEqual(new Set(reasons));
 });
 
 it('counts neither a warning nor a firing that was silenced throughout', async () => {

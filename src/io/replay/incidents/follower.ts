@@ -4,7 +4,7 @@
  */
 
 import { escalatingRoutesOf } from '../../../projections/on-call/directory.ts';
-import { dipEndOf } from '../../../projections/on-call/dips.ts';
+import { DIP_MS_MAX, dipEndOf } from '../../../projections/on-call/dips.ts';
 import type { Alert, AlertingState } from '../../../projections/state.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import { hasTemplates } from '../../../projections/tables/alerts.ts';
@@ -72,8 +72,9 @@ export class IncidentFollower {
     if (this.#hasBegun && this.#lostAt === null) return;
     this.#endLost(state);
     this.#hasBegun = true;
-    const { alertFilter, wantsCarried } = this.#listeners;
-    if (wantsCarried !== true || this.#rangeEndedAt < Infinity) return;
+    if (this.#rangeEndedAt < Infinity) return;
+    // Carried incidents are followed even if they are not wanted, so that a return from a dip begins no incident.
+    const { alertFilter } = this.#listeners;
     for (const [key, alert] of entries(state.alerts)) {
       if (this.#latest.get(key)?.incident.end === null || alert.replacedBy !== undefined) continue;
       if (alert.resolved && dipEndOf(alert) <= at) continue;
@@ -136,7 +137,7 @@ export class IncidentFollower {
       ({ incident: { end } }) => end === null || end.cause === 'replaced',
     );
     if (followed !== undefined) this.#latest.delete(followed.incident.fingerprint);
-    else if (isAfterDip) {
+    else if (isAfterDip || isBackAfterAck(this.#latest.get(fingerprint)?.incident, at)) {
       followed = this.#latest.get(fingerprint);
       if (followed !== undefined) followed.incident.dips++;
     }
@@ -258,6 +259,16 @@ export class IncidentFollower {
     incident.pages = incident.pages.filter(({ result }) => result !== 'rejected');
     if (isInRange) this.#listeners.onIncident(incident);
   }
+}
+
+/**
+ * Whether an alert that fires at the time `at` returns from a dip of an acknowledged incident. The state records no such
+ * dip if the acknowledgement had no duration, and the alert escalates again. For people it is still the same problem.
+ */
+function isBackAfterAck(incident: Incident | undefined, at: number): boolean {
+  if (incident === undefined || incident.end === null || incident.lastOwner === null) return false;
+  const { at: endedAt, cause } = incident.end;
+  return ['recovered', 'pushed', 'expired'].includes(cause) && at < endedAt + DIP_MS_MAX;
 }
 
 function addNote({ notes }: Incident, note: Incident['notes'][number]): void {

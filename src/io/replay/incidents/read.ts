@@ -36,7 +36,7 @@ export async function readIncidents(
   const reader = new HistoryReader(recording, {
     ...question,
     tables: question.tables ?? [],
-    startTables: question.wantsCarried === true ? ['config', 'alerts', 'acks'] : ['alerts'],
+    startTables: ['config', 'alerts', 'acks'],
     sections: new Set([...SECTIONS, ...(question.sections ?? [])]),
     onStart(before, entry) {
       follower.begin(before.state, entry.at);
