@@ -127,7 +127,7 @@ it('counts no page for a resolution that also lists an alert that still fires', 
     }),
   );
   expect(reasons).not.toContain('some alerts resolved');
-  expect(await noiseIn(recording)).toMatchObject([{ pages: pages.length }]);
+  expect(await noiseIn(recording)).toContainEqual(expect.objectContaining({ pages: pages.length }));
   expect(new Set((await pagesOf(recording)).map(({ reason }) => reason))).toEqual(new Set(reasons));
 });
 

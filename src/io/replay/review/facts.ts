@@ -2,7 +2,6 @@
 
 import { labelValue } from '../../../commands/labels.ts';
 import type { AlertingState } from '../../../projections/state.ts';
-import { addToList } from '../../../projections/store/collections.ts';
 import { answerOf, durationMsOf, type Incident } from '../incidents/incident.ts';
 import { readIncidents } from '../incidents/read.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
@@ -28,7 +27,7 @@ export async function readFacts(
   const incidents: CountedIncident[] = [];
   const sent: SentPage[] = [];
   /** A page itself names only its first alerts, so its incidents supply the other names. */
-  const alertnames = new Map<SentPage, string[]>();
+  const alertnames = new Map<SentPage, Set<string>>();
   const reader = await readIncidents(recording, {
     ...reading,
     // The first pages of a period may belong to an interruption that began just before it.
@@ -49,7 +48,8 @@ export async function readFacts(
     onPage: (page) => sent.push(page),
     onIncident(incident) {
       const counted = countedOf(incident, owners);
-      for (const page of incident.pages) addToList(alertnames, page, counted.alertname);
+      for (const page of incident.pages)
+        alertnames.set(page, (alertnames.get(page) ?? new Set<string>()).add(counted.alertname));
       if (incident.isUrgent) incidents.push(counted);
     },
   });

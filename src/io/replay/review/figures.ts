@@ -181,7 +181,7 @@ function incidentFiguresOf(incidents: readonly CountedIncident[]): IncidentFigur
   };
 }
 
-/** As in `noise`, a percentile is always a measured time: the median of an even number of times is the upper one. */
+/** As in `noise`, a percentile is always a measured time: of two middle times, the median is the longer time. */
 function percentilesUntil(
   end: 'acknowledgedAt' | 'resolvedAt',
   incidents: readonly CountedIncident[],

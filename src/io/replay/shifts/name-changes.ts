@@ -61,7 +61,7 @@ export class NameChanges {
       if (change.index <= index) continue;
       const renamed = change[kind]?.find(([former]) => former === latest);
       if (renamed !== undefined) latest = renamed[1];
-      // A rename has given the name of a deleted person or schedule to another one. The two must not be added up.
+      // The definition was deleted, and a rename has given its name to another definition. Their figures must stay apart.
       else if (change[kind]?.some(([, taken]) => taken === latest)) return `${latest} (deleted)`;
     }
     return latest;

@@ -157,7 +157,7 @@ async function readVersions(
     if (event.what === 'snapshot' && reader.cursor.replay === null && reader.state !== null)
       add(reader.state, event.index, null);
   });
-  // A period without an entry has one state. The index 0 makes all renames after the period apply to that state.
+  // A period without an entry has a single state. With the index 0, all renames after the period apply to that state.
   if (found.length === 0 && reader.state !== null) add(reader.state, 0, null);
   await names.takeAfter(to, journal.files, onProgress);
 

@@ -37,7 +37,7 @@ export function useShifts(schedule: ScheduleDetails, { from, present, to }: Peri
     ['config', 'overrides'],
   );
   const future = hasFuture && !planned.isOld ? (planned.value ?? []) : [];
-  // The past ends where the planned shifts begin. So it is loaded again whenever those are.
+  // The past ends where the planned shifts begin. So the past is loaded again whenever the planned shifts are.
   const end = hasFuture ? future[0]?.startsAt : iso(to);
   const hasPast = from < present && pastPoint === null && end !== undefined;
   const behind = { schedule: schedule.name, from: iso(from), to: end };

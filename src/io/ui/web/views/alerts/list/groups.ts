@@ -5,7 +5,10 @@
 
 import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
 
-/** Groups without rows are kept too, because the next key may bring them back. Beyond about this many, all are forgotten. */
+/**
+ * Empty groups are kept too, because the next typed key may fill them again. All groups are forgotten when there are
+ * about this many.
+ */
 const GROUPS_MAX = 20_000;
 
 /** Returns the values of the groups that a row belongs to. Only `@receiver` can give several. */

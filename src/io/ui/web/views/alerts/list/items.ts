@@ -39,8 +39,8 @@ export function flatItems(rows: readonly Row[]): Items {
 }
 
 /**
- * Sorts the groups of sorted rows. Where the order depends on time, a group is as old as its oldest alert, so it keeps its place when
- * a further alert joins it.
+ * Sorts the groups of sorted rows. Where the order depends on time, a group is as old as its oldest alert, so it keeps
+ * its place when a further alert joins it.
  */
 export function sortedGroups(
   groups: readonly Group[],

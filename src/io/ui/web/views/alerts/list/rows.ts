@@ -299,7 +299,7 @@ export interface Group {
   readonly since: number;
 }
 
-/** A group, with how far the pass over the next list has come in it. */
+/** A group that is kept from one list to the next. `count` and `changed` record the current pass over the next list. */
 export interface KeptGroup {
   /** Identifies the grouping that this group is a part of. */
   readonly owner: object;
