@@ -29,7 +29,10 @@ const LINKED_TERMS: Readonly<Record<string, (value: string) => string>> = {
   policy: (name) => `Policy ${name}`,
   ended: (value) => (value === 'true' ? 'Ended' : 'Still firing'),
   weekday: (days) => `Paged on ${days.replace(/[1-7]/g, (day) => WEEKDAYS[+day - 1] ?? day)}`,
-  hour: (hours) => `Paged ${hours.replace(/(\d+)(?:-(\d+))?/g, hoursText)}`,
+  hour: (hours) =>
+    hours === '0-23'
+      ? 'Paged at any hour'
+      : `Paged ${hours.replace(/(\d+)(?:-(\d+))?/g, hoursText)}`,
 };
 const TERMS = ['text', 'person', 'urgency', 'answer', 'tz', ...Object.keys(LINKED_TERMS)];
 

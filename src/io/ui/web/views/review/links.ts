@@ -17,7 +17,9 @@ export function incidentsLink(
   // A period ends just before `to`, whereas a range of History includes its end.
   const range = { from, to: new Date(Date.parse(to) - 1).toISOString() };
   const policy = teams?.find((row) => row.team === team)?.policies;
-  const query = { show: 'incidents', ...range, urgency: 'high', policy, ...selection };
+  // A page may belong to an incident that the period does not count, such as an incident that began on the day before.
+  const urgency = 'hour' in selection ? undefined : 'high';
+  const query = { show: 'incidents', ...range, urgency, policy, ...selection };
   return withQuery(linkTo(['history']), query);
 }
 

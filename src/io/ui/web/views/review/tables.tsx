@@ -26,6 +26,8 @@ const count = <Key extends string>(
   selection: Selection = {},
 ): Measure<Record<Key, number>> => ({ of: (figures) => figures[key], selection });
 
+/** Selecting all hours leaves out the incidents that paged nobody. */
+const INTERRUPTIONS = count('interruptions', { hour: '0-23' });
 const SLEEP = count('sleep', { hour: '22-7' });
 const UNCONFIRMED: Measure<LoadFigures> = { of: ({ unconfirmed }) => unconfirmed };
 const ON_CALL: Measure<{ onCallMs: number }> = { of: ({ onCallMs }) => onCallMs, unit: 'hours' };
@@ -49,7 +51,7 @@ const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
     'Not resolved': count('unresolved', { ended: 'false' }),
   },
   {
-    Interruptions: count('interruptions'),
+    Interruptions: INTERRUPTIONS,
     'During sleep': SLEEP,
     Unconfirmed: UNCONFIRMED,
     'On call': ON_CALL,
@@ -110,7 +112,7 @@ export function Teams({ review }: ReviewProps) {
     Unanswered: count('unanswered', { answer: 'unanswered' }),
     'To acknowledge': timeTo('toAcknowledge', 'medianMs'),
     'To resolve': timeTo('toResolve', 'medianMs'),
-    Interruptions: count('interruptions'),
+    Interruptions: INTERRUPTIONS,
     Sleep: SLEEP,
   });
   return (
@@ -163,7 +165,7 @@ export function People({ review }: ReviewProps) {
     review,
     ({ formerNames, person }) => ({ person: [person, ...formerNames] }),
     {
-      Interruptions: count('interruptions'),
+      Interruptions: INTERRUPTIONS,
       Sleep: SLEEP,
       Other: { of: ({ other }) => other },
       Working: count('working', { hour: '8-17', weekday: '1-5' }),
@@ -207,7 +209,7 @@ export function Alerts({ review }: ReviewProps) {
     ({ alertname }) => ({ filter: `alertname=${JSON.stringify(alertname)}` }),
     {
       Sleep: SLEEP,
-      Interruptions: count('interruptions'),
+      Interruptions: INTERRUPTIONS,
       Incidents: count('incidents'),
       Healed: {
         of: ({ healed, incidents }) => (incidents === 0 ? undefined : healed / incidents),
