@@ -40,7 +40,7 @@ import { policyOf, scheduleOf } from './on-call.ts';
 import { each, emptyList, keep, redact, type Redactors } from './redactors.ts';
 import type { Context } from './context.ts';
 
-function isExported({ kind }: Pick<DefinitionChange, 'kind'>): boolean {
+export function isExported({ kind }: Pick<DefinitionChange, 'kind'>): boolean {
   return kind !== 'monitors' && kind !== 'teams';
 }
 

@@ -25,6 +25,7 @@ import { allChecks, isPlain, levelsOf } from '../../../../projections/conditions
 import { NotExported } from '../not-exported.ts';
 import { redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
+import { isExported } from './definitions.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { withoutForeignNames } from './shards.ts';
@@ -215,13 +216,13 @@ function hasFreedByReload(commands: Batch['commands'], before: State, after: Sta
 }
 
 /**
- * Returns the sorted kinds of an entry's transitions as one string. Transitions about monitors and their polls are
- * ignored, because the export leaves these out.
+ * Returns the sorted kinds of an entry's transitions as one string. Transitions about monitors, their polls and teams
+ * are ignored, because the export leaves these out.
  */
 function transitionKinds(folded: Folded | null): string {
   const kinds = (folded?.transitions ?? [])
-    .filter(
-      (each) => each.kind !== 'poll' && (each.kind !== 'definition' || each.of !== 'monitors'),
+    .filter((each) =>
+      each.kind === 'definition' ? isExported({ kind: each.of }) : each.kind !== 'poll',
     )
     .map(({ kind }) => kind);
   return kinds.sort().join(' ') || 'nothing';
