@@ -1,4 +1,4 @@
-/** The parts that the steps of the setup share. */
+/** The parts that the steps of the setup share. The page Me uses some of them too. */
 
 import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
@@ -88,18 +88,27 @@ export function TextField({ help, isOptional, label, onInput, ...input }: TextFi
   );
 }
 
-interface SelectFieldProps {
+interface SelectFieldProps<Value> {
   readonly label: string;
-  readonly value: string;
-  readonly options: readonly (readonly [value: string, title: string])[];
-  readonly onInput: (value: string) => void;
+  readonly value: Value;
+  readonly options: readonly (readonly [value: Value, title: string])[];
+  readonly onInput: (value: Value) => void;
 }
 
-export function SelectField({ label, onInput, options, value }: SelectFieldProps) {
+export function SelectField<Value extends string>({
+  label,
+  onInput,
+  options,
+  value,
+}: SelectFieldProps<Value>) {
   return (
     <label class="field">
       <span>{label}</span>
-      <select class="input" value={value} onChange={(event) => onInput(event.currentTarget.value)}>
+      <select
+        class="input"
+        value={value}
+        onChange={(event) => onInput(event.currentTarget.value as Value)}
+      >
         {options.map(([each, title]) => (
           <option key={each} value={each}>
             {title}

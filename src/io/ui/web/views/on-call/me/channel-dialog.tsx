@@ -9,7 +9,8 @@ import { Problem } from '../../../components/notices.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { request } from '../../definitions/editor/requests.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
-import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS, useRequest } from './own-channels.ts';
+import { SelectField, useAction } from '../../setup/parts.tsx';
+import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 
 /** The server waits up to 30 seconds for the provider that sends the code. */
 const TIMEOUT_MS = 40_000;
@@ -49,7 +50,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
   const others = integrations.flatMap(({ channel }) => (channel === stored ? [] : (channel ?? [])));
   const [draft, setDraft] = useState(() => stored ?? proposalOf(types[0] ?? 'sms', overview));
   const [isRemoving, setRemoving] = useState(false);
-  const { isBusy, problem, run } = useRequest();
+  const { isBusy, problem, run } = useAction();
   const change = (part: Partial<OwnChannel>): void => setDraft({ ...draft, ...part });
   const save = (channels: readonly OwnChannel[]): void =>
     run(async () => {
@@ -68,11 +69,11 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
     <Dialog title={stored ? `Change ${title}` : 'Add a channel'} onClose={onClose}>
       <form class="travel" onSubmit={submitWith(() => save([...moved, draft]))}>
         {stored === undefined && (
-          <Select
+          <SelectField
             label="Channel"
             value={draft.type}
             options={types.map((type) => [type, TYPES[type].title])}
-            onChange={(type) => setDraft(proposalOf(type, overview))}
+            onInput={(type) => setDraft(proposalOf(type, overview))}
           />
         )}
         {isMask(draft.to) ? (
@@ -103,16 +104,16 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
             </p>
           </div>
         )}
-        <Select
+        <SelectField
           label="When a page reaches me"
           value={draft.after ?? ''}
           options={[...new Set(['', ...DELAYS, stored?.after ?? ''])].map((delay) => [
             delay,
             delay === '' ? 'At once' : `After ${delay}, if nobody has answered`,
           ])}
-          onChange={(after) => change({ after: after || null })}
+          onInput={(after) => change({ after: after || null })}
         />
-        <Select
+        <SelectField
           label="Use it for"
           value={draft.urgency ?? ''}
           options={[
@@ -120,9 +121,10 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
             ['high', URGENCY_TEXTS.high],
             ['low', URGENCY_TEXTS.low],
           ]}
-          onChange={(urgency) => change({ urgency: urgency || null })}
+          onInput={(urgency) => change({ urgency: urgency || null })}
         />
-        <Problem message={problem} />
+        {/* The place of an error is an index in the request, which means nothing to the user. */}
+        <Problem message={problem?.replace(/^channels\[\d+\]\.to:/i, 'This') ?? null} />
         <div class="actions">
           {stored && (
             <Button kind="danger" disabled={isBusy} onClick={() => setRemoving(true)}>
@@ -145,31 +147,5 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
         </Confirm>
       )}
     </Dialog>
-  );
-}
-
-interface SelectProps<Value> {
-  readonly label: string;
-  readonly value: Value;
-  readonly options: readonly (readonly [value: Value, title: string])[];
-  readonly onChange: (value: Value) => void;
-}
-
-function Select<Value extends string>({ label, onChange, options, value }: SelectProps<Value>) {
-  return (
-    <label class="field">
-      <span>{label}</span>
-      <select
-        class="input"
-        value={value}
-        onChange={(event) => onChange(event.currentTarget.value as Value)}
-      >
-        {options.map(([each, title]) => (
-          <option key={each} value={each}>
-            {title}
-          </option>
-        ))}
-      </select>
-    </label>
   );
 }

@@ -16,8 +16,9 @@ import { momentText } from '../../../core/days.ts';
 import { now } from '../../../core/time.ts';
 import { request } from '../../definitions/editor/requests.ts';
 import { editLink } from '../../definitions/kinds.ts';
+import { useAction } from '../../setup/parts.tsx';
 import { ChannelDialog } from './channel-dialog.tsx';
-import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS, useRequest } from './own-channels.ts';
+import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 
 type Row = OwnOverview['integrations'][number];
 
@@ -76,7 +77,7 @@ export function MyChannels() {
 
 function ChannelRow({ onEdit, row }: { readonly row: Row; readonly onEdit: () => void }) {
   const { after, channel, integration, title, urgency } = row;
-  const { isBusy, problem, run } = useRequest();
+  const { isBusy, problem, run } = useAction();
   const [tested, setTested] = useState<(ReceiverTestAnswer & { at: number }) | null>(null);
   const test = async (): Promise<void> => {
     setTested(null);
@@ -119,7 +120,7 @@ interface CodeFormProps {
 /** Asks for the code. The server remembers that a code waits, so the form is still there after a visit to the SMS app. */
 function CodeForm({ onSaved, pending: { endsAt, to, type } }: CodeFormProps) {
   const [code, setCode] = useState('');
-  const { isBusy, problem, run } = useRequest();
+  const { isBusy, problem, run } = useAction();
   const verify = async (): Promise<void> =>
     onSaved(await request<ChangedChannels>('POST', `${CHANNELS_PATH}/verify`, { body: { code } }));
   return (

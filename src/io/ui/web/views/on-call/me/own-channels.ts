@@ -1,8 +1,6 @@
-/** What the card "My channels" and its dialog share: the words for each type of channel, and the state of a request. */
+/** What the card "My channels" and its dialog share: the path of the API, and the words for each type of channel. */
 
-import { useState } from 'preact/hooks';
 import type { OwnChannel } from '../../../../../api/people/me.ts';
-import { messageOf } from '../../../core/data.ts';
 
 export const CHANNELS_PATH = 'tocsin/v1/me/channels';
 
@@ -45,29 +43,4 @@ export const URGENCY_TEXTS = { high: 'Urgent pages only', low: 'Quiet messages o
 /** Whether the server shows a mask in place of this destination. */
 export function isMask(to: OwnChannel['to']): boolean {
   return String(to).startsWith('<secret');
-}
-
-interface RequestState {
-  readonly isBusy: boolean;
-  /** Why the last request has failed, or null. */
-  readonly problem: string | null;
-  /** Starts `work`, unless the previous work is still running. */
-  readonly run: (work: () => Promise<void>) => void;
-}
-
-export function useRequest(): RequestState {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
-  const run = (work: () => Promise<void>): void => {
-    if (isBusy) return;
-    setBusy(true);
-    setProblem(null);
-    // The place of an error is an index in the request, which means nothing to the user.
-    const show = (error: unknown): void =>
-      setProblem(messageOf(error).replace(/^channels\[\d+\]\.to:/i, 'This'));
-    void work()
-      .catch(show)
-      .then(() => setBusy(false));
-  };
-  return { isBusy, problem, run };
 }
