@@ -58,6 +58,17 @@ describe('an absence', () => {
     ]);
   });
 
+  it('warns if the cover is away too, but not of an absence at another time', async () => {
+    const company = await Company.open();
+    await company.ok('POST', 'people/cem/away', { ...HOLIDAY, startsAt: day(8), endsAt: day(10) });
+    const warningsUntil = async (days: number) =>
+      (await away(company, { cover: 'cem', endsAt: day(days), dryRun: true })).warnings;
+    expect(await warningsUntil(7)).toEqual([]);
+    expect(await warningsUntil(12)).toEqual([
+      expect.stringMatching(/^"cem" may be away too: .*"secondary".* 2024-03-13T12:00/),
+    ]);
+  });
+
   it('leaves the past as it was', async () => {
     const company = await Company.open();
     company.desk.clock.advance(2 * 86_400_000);

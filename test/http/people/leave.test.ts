@@ -9,7 +9,7 @@ import { runToCompletion } from '../../../src/projections/store/steps.ts';
 import { entries } from '../../../src/projections/store/table.ts';
 import { faultsOfDefinitions } from '../../invariants/definitions.ts';
 import { NOON } from '../harness.ts';
-import { Company, person, shiftsText, weekly } from './company.ts';
+import { Company, day, person, shiftsText, weekly } from './company.ts';
 
 const leave = (company: Company, more: object = {}) =>
   company.ok<LeaveAnswer>('POST', 'people/ben/leave', { successor: 'dan', ...more });
@@ -129,10 +129,17 @@ describe('a person who leaves', () => {
     expect(await leave(company, { successor: 'ana' })).toEqual(preview);
   });
 
-  it('causes a warning for each grant and password that still lets them in', async () => {
+  it('causes a warning if the successor is away, also if the leaver was their cover', async () => {
     const company = await Company.open();
-    await company.put('people/ben', person('ben', { login: 'bob' }));
-    signIn(company, 'laptop', 'ben@example.com');
+    const holiday = { startsAt: day(21), endsAt: day(28), cover: 'ben', author: 'ana' };
+    await company.ok('POST', 'people/ana/away', holiday);
+    expect((await leave(company, { successor: 'ana' })).warnings).toContainEqual(
+      expect.stringMatching(/^"ana" may be away too: .*"primary".* 2024-03-26T12:00/),
+    );
+  });
+
+  /** Lets ben leave a cluster with single sign-on, in which the user `login` has a password. */
+  async function warningsWithSignIn(company: Company, login: string): Promise<readonly string[]> {
     const scopes = ['read'] as const;
     const client = { clientId: 'a', clientSecret: 'b', groupsClaim: 'groups', trustEmail: false };
     company.desk.use({
@@ -140,7 +147,7 @@ describe('a person who leaves', () => {
       tokens: new Map([
         [createHash('sha256').update('secret').digest('hex'), { name: 'root', scopes: ['admin'] }],
       ]),
-      users: new Map([['bob', { hash: '', scopes }]]),
+      users: new Map([[login, { hash: '', scopes }]]),
       oidc: {
         issuer: 'http://127.0.0.1:1',
         ...client,
@@ -158,7 +165,24 @@ describe('a person who leaves', () => {
       headers: { authorization: 'Bearer secret' },
       body: '{"successor": "dan"}',
     });
-    expect((answer.json() as LeaveAnswer).warnings).toEqual([
+    return (answer.json() as LeaveAnswer).warnings;
+  }
+
+  it('causes warnings about sessions and a password, even without an address and a login', async () => {
+    const company = await Company.open();
+    await company.put('people/ben', person('ben', { email: undefined }));
+    signIn(company, 'laptop', 'ben@example.com');
+    expect(await warningsWithSignIn(company, 'ben')).toEqual([
+      expect.stringContaining('the password of the user "ben" still lets "ben" in'),
+      expect.stringMatching(/^"ben" has no email, so .* their sessions.*tocsin session end/),
+    ]);
+  });
+
+  it('causes a warning for each grant and password that still lets them in', async () => {
+    const company = await Company.open();
+    await company.put('people/ben', person('ben', { login: 'bob' }));
+    signIn(company, 'laptop', 'ben@example.com');
+    expect(await warningsWithSignIn(company, 'bob')).toEqual([
       expect.stringContaining('the password of the user "bob" still lets "ben" in'),
       expect.stringContaining('the grant for the domain "example.com" in oidc.grants'),
       expect.stringContaining('the grant for the group "sre" in oidc.grants'),

@@ -26,6 +26,14 @@ export function waysInWarnings(settings: WebSettings, somebody: Somebody): reado
             '(hint: remove that user from basic_auth_users, in the file of --web-config on every member)',
         ]
       : [];
+  const hasSingleSignOn = (settings.oidc ?? settings.proxyAuth) !== null;
+  if (hasSingleSignOn && somebody.email === null && somebody.groups === null) {
+    return [
+      ...password,
+      `${JSON.stringify(name)} has no email, so Tocsin cannot end their sessions, or tell which grants let them in ` +
+        '(hint: disable their account at the provider; then find their user with `tocsin session list`, and run `tocsin session end`)',
+    ];
+  }
   return [
     ...password,
     ...grantWarnings('oidc', settings.oidc?.grants ?? [], somebody),

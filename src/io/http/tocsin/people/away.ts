@@ -24,6 +24,7 @@ import {
   type OwnBackup,
   type RosterOf,
 } from '../../../queries/on-call/own-backups.ts';
+import { awayTooWarnings } from '../../../queries/on-call/relieved-people.ts';
 import type { Period } from '../../../queries/on-call/replacement.ts';
 import { resultingCalendars } from '../../../queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../queries/on-call/schedules.ts';
@@ -79,7 +80,12 @@ export async function postAway(c: Context<HttpEnv>, modules: HttpModules): Promi
   const rosterOf = withPlanned(rosters, planned, ids);
   const changed = [...new Set(planned.map(({ schedule }) => schedule))];
   const schedules = await work.steps(resultingCalendars(rosterOf, changed, startsAt, endsAt));
-  const warnings = await work.steps(warningsOf(state, rosterOf, planned, absence));
+  const warnings = [
+    ...(planned.length === 0
+      ? []
+      : await work.steps(awayTooWarnings(rosters, cover, startsAt, endsAt))),
+    ...(await work.steps(warningsOf(state, rosterOf, planned, absence))),
+  ];
   const overrides = planned.map((each, i) => ({
     ...each,
     id: ids[i] ?? null,

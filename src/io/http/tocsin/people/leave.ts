@@ -34,6 +34,7 @@ import {
   type OwnBackup,
   type RosterOf,
 } from '../../../queries/on-call/own-backups.ts';
+import { awayTooWarnings } from '../../../queries/on-call/relieved-people.ts';
 import { resultingCalendars } from '../../../queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../queries/on-call/schedules.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
@@ -168,14 +169,15 @@ function* answerOf(
   const waysIn = waysInWarnings(settings, {
     name: leaver,
     email: person?.email ?? null,
-    login: person?.login,
+    // A person without `login` may still have a password, most likely under their own name.
+    login: person?.login ?? leaver,
     groups,
   });
   const calendars = yield* calendarsOf(change, [...schedules].sort(), modules);
   return { changed, handedOver, ended, ...calendars, warnings: [...calendars.warnings, ...waysIn] };
 }
 
-/** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor as their own backup. */
+/** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor. */
 function* calendarsOf(
   { after: config, before, leaver, successor, wanted }: Change,
   schedules: readonly string[],
@@ -201,8 +203,20 @@ function* calendarsOf(
     const all = yield* ownBackupsIn(rosterOf, name, shifts ?? []);
     found.push(...all.filter(({ person }) => person === successor));
   }
+  const former = configOf(before).command.config;
+  const rostersBefore = (schedules.length === 0 ? [] : (former.schedules ?? [])).map(
+    (schedule) => ({
+      config: former,
+      schedule,
+      overrides: overridesOf(before, schedule.name),
+      localTimeIn,
+    }),
+  );
   return {
     schedules: yield* resultingCalendars(rosterOf, schedules, from, from + CALENDAR_MS),
-    warnings: ownBackupTexts(found, 'choose another successor, or change the rotations afterwards'),
+    warnings: [
+      ...(yield* awayTooWarnings(rostersBefore, successor, from, from + LOOK_AHEAD_MS)),
+      ...ownBackupTexts(found, 'choose another successor, or change the rotations afterwards'),
+    ],
   };
 }
