@@ -304,6 +304,19 @@ escalations:
     });
   });
 
+  test.each([
+    ['always', []],
+    ['by-day', [expect.stringMatching(/"payments" will take .* nobody is on call .*"by-day"/)]],
+  ])(
+    'a new catch-all that yields to the policy %s warns of any gap',
+    async (escalation, warned) => {
+      const { put } = await open(REDUCERS_MAX, TEAMS);
+      await put(OWN, { ...PAYMENTS, escalation });
+      const answer = await put(PATH, { ...CRITICAL, otherwise: true });
+      expect((answer.json() as { warnings?: string[] }).warnings ?? []).toEqual(warned);
+    },
+  );
+
   test('the routing and the previews show the yield', async () => {
     const { get, post, put } = await openWithCatchAll();
     const preview = async (subscription: object) =>

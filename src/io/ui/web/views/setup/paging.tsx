@@ -6,7 +6,6 @@ import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
-import { capitalized } from '../../core/plain-text.ts';
 import {
   CHOICES,
   matcherLists,
@@ -21,7 +20,7 @@ import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
 import { matchersOf } from './own.ts';
 import { useSelector } from './selector-fields.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
-import { formLink, useAction } from './parts.tsx';
+import { formLink, ServerWarnings, useAction } from './parts.tsx';
 
 /** The most firing alerts that the setup examines when it lists the alerts that would page at once. */
 const FIRING_MAX = 30;
@@ -149,11 +148,7 @@ export function Paging({
         !cluster.progress.isDemo && <AlreadyNotified routing={routing} />}
       {!isSaved && drops !== null && selector.isComplete && <FiringNow matchers={lists[0] ?? []} />}
       <Problem message={problem ?? dropsProblem} />
-      {warnings.map((text) => (
-        <Note key={text} tone="warn">
-          {capitalized(text.replace(/^\w+: /, ''))}
-        </Note>
-      ))}
+      <ServerWarnings warnings={warnings} />
       {isSaved ? (
         <Sign state="done">
           {pagingText(cluster)}{' '}

@@ -4,7 +4,9 @@ import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import type { DefinitionKind } from '../../../../api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
+import { Note } from '../../components/signs.tsx';
 import { messageOf } from '../../core/data.ts';
+import { capitalized } from '../../core/plain-text.ts';
 import { editLink, setupLink, setupTarget } from '../definitions/kinds.ts';
 
 export type StepName = 'phone' | 'test' | 'name' | 'team' | 'alerts' | 'catch-all' | 'done';
@@ -144,4 +146,17 @@ export function useAction(): Action {
       .finally(() => setBusy(false));
   };
   return { isBusy, problem, run };
+}
+
+/** Shows the warnings about a saved definition, without the key that each warning begins with. */
+export function ServerWarnings({ warnings }: { readonly warnings: readonly string[] }) {
+  return (
+    <>
+      {warnings.map((text) => (
+        <Note key={text} tone="warn">
+          {capitalized(text.replace(/^\w+: /, ''))}
+        </Note>
+      ))}
+    </>
+  );
 }

@@ -17,7 +17,15 @@ import { namesText } from '../../definitions/sentences.ts';
 import type { Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
 import { isForSomeAlerts } from '../own.ts';
-import { formLink, InputError, Onward, stepLink, TextField, useAction } from '../parts.tsx';
+import {
+  formLink,
+  InputError,
+  Onward,
+  ServerWarnings,
+  stepLink,
+  TextField,
+  useAction,
+} from '../parts.tsx';
 import { firstTeamOf, makeCatchAllsYield, nameFirstTeam } from './first-team.ts';
 
 interface Props {
@@ -31,6 +39,9 @@ export function isCatchAllDone(cluster: Cluster): boolean {
 export function CatchAllStep({ cluster }: Props) {
   const { isBusy, problem, run } = useAction();
   const { policies, unyielding } = firstTeamOf(cluster);
+  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  const save = async (): Promise<void> =>
+    setWarnings(await makeCatchAllsYield(cluster).finally(cluster.refresh));
   const namesOf = (owner: string): string =>
     unyielding.flatMap((each) => (each.owner === owner ? each.name : [])).join(', ');
   if (cluster.subscription === undefined) {
@@ -71,13 +82,10 @@ export function CatchAllStep({ cluster }: Props) {
         </p>
       )}
       <Problem message={problem} />
+      <ServerWarnings warnings={warnings} />
       <Onward to="done" isDone={unyielding.length === 0}>
         {namesOf('api') !== '' && (
-          <Button
-            kind="primary"
-            disabled={isBusy}
-            onClick={() => run(() => makeCatchAllsYield(cluster).finally(cluster.refresh))}
-          >
+          <Button kind="primary" disabled={isBusy} onClick={() => run(save)}>
             Make the first team the catch-all
           </Button>
         )}

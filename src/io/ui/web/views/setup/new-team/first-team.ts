@@ -33,13 +33,17 @@ async function addKeys(
   kind: DefinitionKind,
   items: readonly DefinitionItem[],
   keys: object,
-): Promise<void> {
-  for (const item of items.filter(({ owner }) => owner === 'api'))
-    await cluster.write(kind, item.name, { ...item.definition, ...keys }, item);
+): Promise<readonly string[]> {
+  const warnings: string[] = [];
+  for (const item of items.filter(({ owner }) => owner === 'api')) {
+    const saved = await cluster.write(kind, item.name, { ...item.definition, ...keys }, item);
+    warnings.push(...(saved.warnings ?? []));
+  }
+  return warnings;
 }
 
-/** Gives `otherwise` to the first team's subscriptions, as far as the API owns them. */
-export function makeCatchAllsYield(cluster: Cluster): Promise<void> {
+/** Gives `otherwise` to the first team's subscriptions, as far as the API owns them. Returns the server's warnings. */
+export function makeCatchAllsYield(cluster: Cluster): Promise<readonly string[]> {
   return addKeys(cluster, 'subscriptions', firstTeamOf(cluster).unyielding, { otherwise: true });
 }
 
