@@ -165,4 +165,28 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
       (await turnsOf('primary')).slice(1, 4),
     );
   });
+
+  it("leads from a schedule's form to both rotations, also after a colleague has left", async () => {
+    const { api, open, put } = await start();
+    await put('schedules/primary', rotation('ana', 'ben', 'hugo', 'gita'));
+    await put('schedules/secondary', rotation('ben', 'hugo', 'gita', 'ana'));
+    await api('tocsin/v1/people/hugo/leave', 'POST', { successor: 'ana' });
+    const { button, field, link, page, step } = await open(
+      'ana',
+      '#/on-call?edit=schedules&name=primary',
+    );
+    await button('Add person').click();
+    await field('Person 5').selectOption('ines');
+    await link('Edit primary and secondary together').click();
+    await button('Discard changes').click();
+    await textOf(step).toContain('Somebody has several turns at present');
+    await button('Add ines').click();
+    await button('Save the rotation').click();
+    await page.getByRole('list', { name: 'Schedules' }).waitFor();
+    for (const name of ['primary', 'secondary']) {
+      const shifts = (await api(`tocsin/v1/schedules/${name}/shifts`)) as { person: string }[];
+      const people = shifts.slice(0, 4).map(({ person }) => person);
+      expect(people.toSorted()).toEqual(['ana', 'ben', 'gita', 'ines']);
+    }
+  });
 });

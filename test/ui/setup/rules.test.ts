@@ -36,6 +36,11 @@ test('a stored rotation is rewritten from its running shift, also after the cloc
   });
 });
 
+test('a rotation that has ended does not keep the setup from editing the schedule', () => {
+  const rotations = [{ ...ROTATION, people: ['dan'], end: '2026-03-09T09:00' }, ROTATION];
+  expect(turnsOf({ rotations }, wall('2026-03-10T00:00'))?.people).toEqual(['ben', 'cy', 'ana']);
+});
+
 test.each([
   ['two rotations', [ROTATION, ROTATION]],
   ['a shared shift', [{ ...ROTATION, people: [['ana', 'ben']] }]],

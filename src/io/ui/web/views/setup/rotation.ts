@@ -55,19 +55,28 @@ function rotated<T>(items: readonly T[], by: number): readonly T[] {
   return [...items.slice(at), ...items.slice(0, at)];
 }
 
-/** Returns the turns of a schedule at the instant `at`, or null if the setup's fields cannot express the schedule. */
+/**
+ * Returns the turns of a schedule at the instant `at`, or null if the setup's fields cannot express the schedule.
+ * Rotations that have ended are ignored: the schedule's own form leaves one behind when it changes the people.
+ */
 export function turnsOf(schedule: Definition, at: number): Turns | null {
   const { location = 'UTC', rotations } = schedule as {
     location?: string;
     rotations?: Definition[];
   };
-  const [{ people, shift, start, ...others } = {}, ...more] = rotations ?? [];
-  if (more.length > 0 || Object.keys(others).length > 0 || location === 'Local') return null;
+  if (location === 'Local') return null;
+  const now = wallTime(at, location);
+  const hasEnded = ({ end }: Definition): boolean =>
+    typeof end === 'string' && Date.parse(`${end}Z`) <= now;
+  const [{ people, shift, start, ...others } = {}, ...more] = (rotations ?? []).filter(
+    (each) => !hasEnded(each),
+  );
+  if (more.length > 0 || Object.keys(others).length > 0) return null;
   if (!Array.isArray(people) || people.some((each) => typeof each !== 'string')) return null;
   if (typeof shift !== 'string' || typeof start !== 'string' || shiftMs(shift) === 0) return null;
   const first = Date.parse(`${start}Z`);
-  const passed = Math.floor((wallTime(at, location) - first) / shiftMs(shift));
-  if (!(passed >= 0) || new Set(people).size < people.length) return null;
+  const passed = Math.floor((now - first) / shiftMs(shift));
+  if (!(passed >= 0)) return null;
   return {
     people: rotated(people as string[], passed),
     shift,

@@ -171,6 +171,12 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           <bdi>{names[1]}</bdi> the turns that the calendar below shows.
         </Note>
       )}
+      {stored?.hasRepeatedTurns && (
+        <Note tone="warn">
+          Somebody has several turns at present, as after a colleague has left. Saving gives each
+          person one turn, as the calendar below shows.
+        </Note>
+      )}
       <TurnList
         team={team}
         onCall={running?.[0]?.people ?? []}

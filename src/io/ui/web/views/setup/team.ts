@@ -30,6 +30,8 @@ export interface StoredTeam extends Team {
    * schedules. Saving repairs that.
    */
   readonly isOutOfStep?: true;
+  /** Present if a person has several turns, as after a colleague has left. Saving gives each person one turn. */
+  readonly hasRepeatedTurns?: true;
 }
 
 /**
@@ -45,13 +47,20 @@ export function storedTeam({ policy, schedules }: Cluster, at: number): StoredTe
     return schedule?.owner === 'api' ? turnsOf(schedule.definition, at) : null;
   });
   if (!turns || second === null || steps[0]?.notify?.[0] === steps[1]?.notify?.[0]) return null;
-  if (second === undefined)
-    return { turns, wait, ...(turns.people.length > 1 && { isOutOfStep: true }) };
-  if (JSON.stringify(second) === JSON.stringify(secondaryTurns(turns))) return { turns, wait };
+  const [primary, secondary] = [new Set(turns.people), new Set(second?.people ?? turns.people)];
+  const people = [...new Set([...primary, ...secondary])];
   // A second schedule with other people, such as the managers, is no backup rotation, and must stay as it is.
-  const people = [...new Set([...turns.people, ...second.people])];
-  const isBackup = people.length - Math.min(turns.people.length, second.people.length) <= 1;
-  return isBackup ? { turns: { ...turns, people }, wait, isOutOfStep: true } : null;
+  if (people.length - Math.min(primary.size, secondary.size) > 1) return null;
+  const isInStep =
+    second === undefined
+      ? people.length === 1
+      : JSON.stringify(second) === JSON.stringify(secondaryTurns(turns));
+  return {
+    turns: { ...turns, people },
+    wait,
+    ...(!isInStep && { isOutOfStep: true }),
+    ...(primary.size < turns.people.length && { hasRepeatedTurns: true }),
+  };
 }
 
 /** Returns the rotation that the setup proposes at the instant `at`. In the first run, the user has the first shift. */
