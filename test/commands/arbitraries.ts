@@ -518,12 +518,16 @@ const FIELDS: {
     request: id,
     readWith: fc.option(counter),
     changes: list(
-      fc.record({
-        kind: fc.constantFrom(...DEFINITION_KINDS),
-        name: text,
-        expected: fc.option(counter),
-        definition: fc.option(definition),
-      }),
+      fc.record(
+        {
+          kind: fc.constantFrom(...DEFINITION_KINDS),
+          name: text,
+          expected: fc.option(counter),
+          definition: fc.option(definition),
+          successor: text,
+        },
+        { requiredKeys: ['kind', 'name', 'expected', 'definition'] },
+      ),
     ),
     actor,
   }),

@@ -17,7 +17,7 @@ import { readDefinition } from '../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../src/io/config/read.ts';
 import { configurations } from '../../src/io/http/tocsin/configurations.ts';
 import { configOf } from '../../src/projections/match/routing.ts';
-import { get } from '../../src/projections/store/table.ts';
+import { entries, get } from '../../src/projections/store/table.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { define, put, remove } from '../support/scenario-definitions.ts';
 import type { Desk } from '../support/scenario.ts';
@@ -255,6 +255,28 @@ test('people, schedules and policies are in the history, a what-if and a redacte
     expect(text).toContain('person-1');
     expect(text).not.toMatch(/private|hunter2/);
   }
+});
+
+test('the acknowledgement of a leaver ends in a what-if and in a redacted export too', async () => {
+  for (const name of ['private-bea', 'private-cem']) save('people', name, PAGER);
+  save('escalations', 'private-policy', { steps: [{ notify: ['spare'], wait: '1h' }] });
+  save('checks', 'Load', { ...LOAD, routes: [{ escalation: 'private-policy' }] });
+  desk.at('10:00').reading('shop.a.load', 95).at('11:00');
+  const alerts = [...entries(desk.state.alerts)].map(([fingerprint]) => fingerprint);
+  const terms = { author: 'private-bea', comment: '', durationMs: 3_600_000 };
+  desk.append({ kind: 'ack', alerts, ...terms, before: desk.log.length + 1 }).at('12:00');
+  append({ ...remove('people', 'private-bea'), successor: 'private-cem' });
+  desk.at('13:00').reading('other', 1);
+  const own = await recorded(desk, [desk.log.length]);
+
+  const same = await ask(replayCommand, own, '--set', 'checks.Load.for=10s');
+  const out = path.join(await temporaryFolder(), 'out');
+  const exported = await ask(exportCommand, own, '--out', out, '--redact');
+  expect([same.code, exported.code]).toEqual([0, 0]);
+  const { text } = await ask(replayCommand, out);
+  expect(text).toMatch(/00:12:00.*the acknowledgement of person-\d was withdrawn/);
+  const state = await ask(snapshotCommand, 'show', out, String(desk.log.length), '-o', 'json');
+  expect(text + state.text).not.toContain('private');
 });
 
 test('a recorded test has the definitions in its configuration', async () => {

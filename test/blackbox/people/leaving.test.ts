@@ -111,3 +111,41 @@ oidc:
   expect((await run('session', 'end', 'ana@example.com')).code).toBe(0);
   expect(await Promise.all(all.map((each) => acknowledge(anasTab, each)))).toEqual([401, 401, 401]);
 }, 240_000);
+
+it('a reload warns of an own backup, --replace keeps the colleague, and a dry run changes nothing', async () => {
+  const folder = await scratch();
+  const people = ['ana', 'ben', 'cem'].map((name) => ({
+    name,
+    webhook_configs: [{ url: `http://127.0.0.1:1/${name}` }],
+  }));
+  const weekly = (name: string, turn: unknown) => ({
+    name,
+    rotations: [{ people: [turn], start: '2020-01-06T09:00', shift: '1w' }],
+  });
+  const write = (backup: string): Promise<string> => {
+    const steps = [{ notify: ['primary'], wait: '5m' }, { notify: ['secondary'] }];
+    const schedules = [weekly('primary', ['ana', 'ben']), weekly('secondary', backup)];
+    const more = JSON.stringify({ people, schedules, escalations: [{ name: 'ops', steps }] });
+    return configFile(
+      folder,
+      more.replace('{', '{route: {receiver: team}, receivers: [{name: team}], '),
+    );
+  };
+  const daemon = await start({ config: await write('cem'), dataDir: `${folder}/data` });
+  await daemon.getWhenReady('/tocsin/v1/schedules');
+  await write('ana');
+  expect(await (await daemon.post('/-/reload', '')).text()).toContain('"ana" is their own backup');
+
+  const run = (...args: readonly string[]) => tocsin('oncall', ...args, '--url', daemon.url(''));
+  await daemon.define('definitions/people/dan', { webhook_configs: people[0]?.webhook_configs });
+  for (const args of [
+    ['away', 'ben', '--cover', 'dan', '-d', '1d'],
+    ['leave', 'dan', '--successor', 'cem'],
+  ])
+    expect((await run(...args, '--dry-run')).stdout).toContain('This was a dry run');
+  const replaced = await run('override', 'primary', 'dan', '--replace', 'ana', '-d', '1d');
+  expect(replaced).toMatchObject({ code: 0, stderr: '' });
+  expect(await daemon.getWhenReady('/tocsin/v1/on-call?schedule=primary')).toMatchObject({
+    schedules: [{ overrides: [{ id: replaced.stdout.trim(), people: ['dan', 'ben'] }] }],
+  });
+}, 240_000);
