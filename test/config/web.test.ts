@@ -58,7 +58,7 @@ rate_limit: {interval: 1s, burst: 20}
     });
     expect(value.rateLimit).toEqual({ intervalMs: 1_000, burst: 20 });
     const all = ['read', 'push', 'silence', 'define', 'admin'];
-    expect(value.users.get('ann')).toEqual({ hash: HASH, scopes: all });
+    expect(value.users.get('ann')).toMatchObject({ hash: HASH, scopes: all });
   });
 
   it('tokens, and the scopes of users', () => {

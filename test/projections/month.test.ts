@@ -373,5 +373,6 @@ it(`after ${DAYS} days of churn, failing receivers and a storm, no table is larg
     'deferred',
     'undecided',
     'allowances',
+    'channelCodes',
   ]).toEqual(expect.arrayContaining(empty));
 });

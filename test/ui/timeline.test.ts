@@ -51,7 +51,9 @@ receivers: [{name: default}]`,
   await button('Add note').click();
   await page.getByLabel('Comment').fill('I need help');
   await button('Escalate to ben').click();
-  await textOf(page.locator('main > form > .note')).toMatch(/ana wrote just now\s+I need help/i);
+  await textOf(page.locator('main > form > .note').last()).toMatch(
+    /ana wrote just now\s+I need help/i,
+  );
   await expect.poll(() => channel.ledger).toHaveLength(2);
   await expectUsableOnScreens(page);
 

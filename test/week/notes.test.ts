@@ -65,6 +65,17 @@ test('an answer to the first page says where the alert has gone', async () => {
   );
 });
 
+test('a page says that its note is not the only one', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(host(1)),
+    '03:01': (week) =>
+      week.posts('/tocsin/v1/alerts/notes', { ...NODE_1, text: 'Do not restart it' }),
+    '03:02': (week) => week.posts('/tocsin/v1/escalations/next', { ...NODE_1, comment: 'Yours' }),
+    '03:03': null,
+  });
+  expect(ledger).toMatch(/ben SMS .* Note from ana \(the last of 2\): Yours/);
+});
+
 test('Ana escalates with a long comment: it is cut before the alert, the link or the code', async () => {
   const comment = `I have restarted it twice.\n${'No luck so far. '.repeat(100)}`;
   const { ledger } = await play({

@@ -47,6 +47,7 @@ const pageListSchema = z.object({
       z.object({
         name: z.string(),
         kind: z.enum(['escalation', 'schedule', 'person']),
+        urgency: z.literal('low').optional().describe('Present for a policy of low urgency.'),
         team: owningTeam.describe(
           'The team of the policy or the schedule, or the first team of the person.',
         ),

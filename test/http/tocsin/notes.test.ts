@@ -70,6 +70,20 @@ it.for([
   expect(desk.node.view().index).toBe(index);
 });
 
+it('takes a note on an alert that has just resolved, although nothing waits for its return', async () => {
+  const { desk } = await firing();
+  await desk.post('/tocsin/v1/acks', ABOUT);
+  await desk.post('/api/v2/alerts', [
+    { labels: { alertname: 'A' }, endsAt: new Date(NOON).toISOString() },
+  ]);
+  const answer = await desk.post(NOTES, {
+    filter: 'alertname=A',
+    author: 'ana',
+    text: 'a restart',
+  });
+  expect(answer.json()).toEqual({ noted: ABOUT.alerts });
+});
+
 it('does not reassign a silenced alert', async () => {
   const { desk } = await firing();
   const matchers = [{ name: 'alertname', value: 'A', isRegex: false }];

@@ -25,6 +25,9 @@ import {
 import { html, type Markup } from '../../template/markup.ts';
 import { readerTimeText, type ReaderClock } from './ack-form.ts';
 
+/** Older notes are folded away. A comment such as "Yours" must not hide the warning that came before it. */
+const UNFOLDED_NOTES_MAX = 3;
+
 /** An alert's summary, and its list of labels, are each truncated to this many characters. */
 const TEXT_MAX = 400;
 /** The descriptions of all alerts on a page share this many characters, but each gets at least {@link TEXT_MAX}. */
@@ -143,7 +146,7 @@ export function notesList(
         <p class="text" dir="auto">${note.text}</p>
       </div>`;
     });
-  const newest = items.pop() ?? '';
+  const newest = html`${items.splice(-UNFOLDED_NOTES_MAX)}`;
   if (items.length === 0) return newest;
   return html`<details>
       <summary>${counted(items.length, 'earlier note')}</summary>

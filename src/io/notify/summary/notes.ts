@@ -39,10 +39,14 @@ export function* noteLinesOf(
     alerts.push(alert);
   }
   if (newest === undefined) return () => [];
-  const { author, text } = newest;
+  const { at, author, text } = newest;
+  const earlier = notesOf(state(), alerts[0]?.fingerprint ?? '').findLastIndex(
+    (each) => each.at === at && each.text === text,
+  );
+  const position = earlier > 0 ? ` (the last of ${earlier + 1})` : '';
   const isOnAll = alerts.length === examined.length;
   const place = isOnAll ? '' : ` on ${phrases.places(yield* listingOf(alerts), 1)}`;
-  return (max) => [`Note from ${oneLine(author)}${place}: ${oneLine(text, max)}`];
+  return (max) => [`Note from ${oneLine(author)}${place}${position}: ${oneLine(text, max)}`];
 }
 
 /** Returns the text with the longest note that fits, or else the text without the note. */

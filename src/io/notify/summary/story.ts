@@ -213,7 +213,11 @@ function requesterOf({ notification: { group, onCall, reason }, state }: Summari
 function reassignerOf({ notification: { firing, group, reason }, state }: Summarized): string {
   if (reason !== 'escalation step' || !state || !get(state().groups, group)?.isReassignment)
     return '';
-  return oneLine(get(state().alerts, firing[0] ?? '')?.reassigned?.author ?? '');
+  const { firedIndex = 0, reassigned } = get(state().alerts, firing[0] ?? '') ?? {};
+  // After a recovery, the news is that the alert has returned.
+  return reassigned !== undefined && firedIndex <= reassigned.index
+    ? oneLine(reassigned.author)
+    : '';
 }
 
 type Authors = ReadonlyMap<string, string>;

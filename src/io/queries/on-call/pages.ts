@@ -56,8 +56,11 @@ function pageTargets(state: State): PageList['targets'] {
   const { config } = state.config.command;
   const { policies, schedules } = directoryOf(config);
   return Array.from(routingOf(config).pages.names, (name) => {
-    if (policies.has(name))
-      return { name, kind: 'escalation', team: teamOf(state, 'escalations', name) };
+    const policy = policies.get(name);
+    if (policy !== undefined) {
+      const urgency = policy.urgency === 'low' && { urgency: policy.urgency };
+      return { name, kind: 'escalation', team: teamOf(state, 'escalations', name), ...urgency };
+    }
     return schedules.has(name)
       ? { name, kind: 'schedule', team: teamOf(state, 'schedules', name) }
       : { name, kind: 'person', team: teamsOfPerson(state, name)[0] };

@@ -5,6 +5,7 @@
  * For each new kind of blocker, the compiler requires a row in {@link STAGES} and a text.
  */
 
+import { REASSIGNED_RECEIVER } from '../../../projections/match/page-routes.ts';
 import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
 import { causeFrom } from '../../../commands/notifications/causes.ts';
 import type { Reason } from '../../../commands/notifications/decisions.ts';
@@ -242,6 +243,7 @@ function notifiedText(
 }
 
 function receiverText(name: string): string {
+  if (name === REASSIGNED_RECEIVER) return 'a reassignment';
   const subscription = subscriptionOfReceiver(name);
   return subscription === undefined ? name : `the subscription ${subscription}`;
 }

@@ -10,7 +10,6 @@ import { API } from '../../../api/operations.ts';
 import { proposeInTurn } from '../../../lib/proposals.ts';
 import { listText } from '../../../lib/text/message-words.ts';
 import { isFiring } from '../../../../projections/views.ts';
-import { isFiringOrInDip } from '../../../queries/on-call/acks.ts';
 import { ackRefusal } from '../../../queries/shards/shard-writes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../../body/answers.ts';
 import type { HttpEnv } from '../../env.ts';
@@ -28,7 +27,8 @@ export function noteRoutes(serve: Serve): void {
 }
 
 async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const request = await readAlertRequest(c, modules, noteRequestSchema, isFiringOrInDip);
+  // The state keeps a resolved alert for at least a quarter of an hour, so a person can still write down the cause.
+  const request = await readAlertRequest(c, modules, noteRequestSchema, () => true);
   if (request instanceof Response) return request;
   const { body, principal, target } = request;
   if (body.text.trim() === '') return problem(c, 400, 'text is empty: write the note there');

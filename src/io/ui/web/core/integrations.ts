@@ -26,5 +26,6 @@ export function channelName(key: string): string {
 
 /** Names a receiver. A subscription without a receiver has the placeholder `(subscription NAME)`. */
 export function receiverText(name: string): string {
+  if (name === '(reassigned)') return 'a reassignment';
   return name.replace(/^\((subscription .*)\)$/s, 'the $1');
 }

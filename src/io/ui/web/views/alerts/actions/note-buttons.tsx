@@ -9,6 +9,7 @@ import { Dialog } from '../../../components/dialog.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { submitWith } from '../../../components/submit.ts';
+import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { signedInName } from '../../../core/access.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf, useData } from '../../../core/data.ts';
@@ -20,31 +21,49 @@ import type { Row } from '../list/rows.ts';
 /** The longest note that the server accepts. */
 const NOTE_MAX = 1_024;
 
-export function NoteButtons({ rows }: { readonly rows: readonly Row[] }) {
-  const [asked, setAsked] = useState<'note' | 'reassign' | null>(null);
+type Policy = PageList['targets'][number];
+
+interface NoteButtonsProps {
+  readonly rows: readonly Row[];
+  /** The present policies of the open alert. The dialog offers neither these policies nor a policy of lower urgency. */
+  readonly present?: readonly string[] | undefined;
+}
+
+export function NoteButtons({ present = [], rows }: NoteButtonsProps) {
+  const [isAsking, setAsking] = useState(false);
   const pages = useData<PageList>('tocsin/v1/pages', ['config']);
   const alerts = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
   if (pastPoint !== null || alerts.length === 0) return null;
-  const policies = (pages.value?.targets ?? []).flatMap(({ kind, name }) =>
-    kind === 'escalation' ? name : [],
+  const all = (pages.value?.targets ?? []).filter(({ kind }) => kind === 'escalation');
+  const isUrgent = all.some(({ name, urgency }) => present.includes(name) && urgency !== 'low');
+  const policies = all.filter(
+    ({ name, urgency }) =>
+      !(present.length === 1 && present[0] === name) && !(isUrgent && urgency === 'low'),
   );
   return (
     <>
-      <Button icon="edit" needs="silence" onClick={() => setAsked('note')}>
-        Add note
-      </Button>
+      <NoteButton alerts={alerts} />
       {policies.length > 0 && (
-        <Button icon="routing" needs="silence" onClick={() => setAsked('reassign')}>
+        <Button icon="routing" needs="silence" onClick={() => setAsking(true)}>
           Reassign
         </Button>
       )}
-      {asked !== null && (
-        <NoteForm
-          alerts={alerts}
-          policies={asked === 'reassign' ? policies : null}
-          onClose={() => setAsked(null)}
-        />
+      {isAsking && (
+        <NoteForm alerts={alerts} policies={policies} onClose={() => setAsking(false)} />
       )}
+    </>
+  );
+}
+
+export function NoteButton(props: Pick<NoteFormProps, 'alerts' | 'onSaved'>) {
+  const [isAsking, setAsking] = useState(false);
+  if (pastPoint !== null) return null;
+  return (
+    <>
+      <Button icon="edit" needs="silence" onClick={() => setAsking(true)}>
+        Add note
+      </Button>
+      {isAsking && <NoteForm {...props} policies={null} onClose={() => setAsking(false)} />}
     </>
   );
 }
@@ -52,7 +71,8 @@ export function NoteButtons({ rows }: { readonly rows: readonly Row[] }) {
 interface NoteFormProps {
   readonly alerts: readonly string[];
   /** The policies to choose from, or null if the form only writes a note. */
-  readonly policies: readonly string[] | null;
+  readonly policies: readonly Policy[] | null;
+  readonly onSaved?: () => void;
   readonly onClose: () => void;
 }
 
@@ -76,6 +96,7 @@ function NoteForm(props: NoteFormProps) {
         showMessage(`Reassigned to ${to}. Its first step notifies ${answer?.notifies.join(', ')}.`);
       }
       if (given.author !== knownAuthor()) author.value = given.author;
+      props.onSaved?.();
       props.onClose();
     } catch (error) {
       setProblem(messageOf(error));
@@ -95,9 +116,7 @@ function NoteForm(props: NoteFormProps) {
               onChange={(event) => setTo(event.currentTarget.value)}
             >
               <option value="">Choose…</option>
-              {policies.map((each) => (
-                <option key={each}>{each}</option>
-              ))}
+              <TeamOptions title="Policies" items={policies} />
             </select>
           </label>
         )}

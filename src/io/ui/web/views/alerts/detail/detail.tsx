@@ -90,7 +90,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
               Close page
             </Button>
           )}
-          <NoteButtons rows={[row]} />
+          <NoteButtons rows={[row]} present={details?.policies} />
           <SilenceButton rows={[row]} />
           <CloseButton rows={[row]} />
           {canChange && noDataSince && <ForgetButton alert={row.alert} />}

@@ -12,6 +12,7 @@ import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';
 import { useData } from '../../../core/data.ts';
 import { linkTo } from '../../../core/router.ts';
+import { NoteButton } from '../actions/note-buttons.tsx';
 import { Annotations } from './annotations.tsx';
 import './detail.css';
 import { Waiting } from './origin.tsx';
@@ -65,6 +66,11 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
             </>
           )}
         </p>
+      )}
+      {ended !== undefined && successor === undefined && (
+        <div class="bar">
+          <NoteButton alerts={[fingerprint]} onSaved={history.refresh} />
+        </div>
       )}
       {labels !== undefined && (
         <dl class="facts">
