@@ -1,6 +1,7 @@
 /** Lets the user choose which alerts page, and saves the choice as a subscription. */
 
 import { useState } from 'preact/hooks';
+import type { AckAnswer } from '../../../../api/acks.ts';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
@@ -173,13 +174,17 @@ export function Paging({
   );
 }
 
-/** Names the alerts that fire already, because a new subscription takes them at once. */
+/** Names the firing alerts for which a new subscription would page at once. Muted and acknowledged alerts do not page. */
 function FiringNow({ matchers }: { readonly matchers: readonly string[] }) {
-  const { isOld, value } = useData<readonly { readonly labels: Record<string, string> }[]>(
-    withQuery('tocsin/v1/alerts', { first: FIRING_MAX, filter: matchers }),
+  const query = { first: FIRING_MAX, filter: matchers, silenced: 'false', inhibited: 'false' };
+  const { isOld, value } = useData<readonly Pick<AckAnswer, 'fingerprint' | 'labels'>[]>(
+    withQuery('tocsin/v1/alerts', query),
     ['alerts'],
   );
-  const names = [...new Set(value?.map(({ labels }) => labels['alertname'] ?? 'no name'))];
+  const acks = useData<readonly AckAnswer[]>('tocsin/v1/acks', ['acks']).value;
+  const acknowledged = new Set(acks?.map(({ fingerprint }) => fingerprint));
+  const paging = value?.filter(({ fingerprint }) => !acknowledged.has(fingerprint));
+  const names = [...new Set(paging?.map(({ labels }) => labels['alertname'] ?? 'no name'))];
   const routed = names.filter((name) => name !== 'TocsinPage');
   if (isOld || routed.length === 0) return null;
   return (
