@@ -78,13 +78,16 @@ function ShiftsIn({
       {problem !== null && <span class="soft">{problem}</span>}
       {own?.length === 0 && <span class="soft">no shift in the next {WEEKS} weeks</span>}
       {own?.map(({ endsAt, startsAt }, i) => {
-        const until = Date.parse(endsAt) < to ? ` until ${momentText(endsAt)}` : '';
+        const until = Date.parse(endsAt) < to ? `until ${momentText(endsAt)}` : '';
         return Date.parse(startsAt) <= from ? (
-          <Mark key={startsAt} tone="info" icon="person">{`on call now${until}`}</Mark>
+          <Mark key={startsAt} tone="info" icon="person">
+            {`on call now ${until}`.trim()}
+          </Mark>
         ) : (
-          <span
-            key={startsAt}
-          >{`${i > 0 ? 'then ' : ''}from ${momentText(startsAt)}${until}`}</span>
+          <span key={startsAt}>
+            {`${i > 0 ? 'then ' : ''}from ${momentText(startsAt)}`}{' '}
+            <span class="until">{until}</span>
+          </span>
         );
       })}
     </li>

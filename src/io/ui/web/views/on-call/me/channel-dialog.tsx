@@ -67,7 +67,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
   const isKnown = [stored, ...others].some((each) => each?.to === draft.to);
   return (
     <Dialog title={stored ? `Change ${title}` : 'Add a channel'} onClose={onClose}>
-      <form class="travel" onSubmit={submitWith(() => save([...moved, draft]))}>
+      <form class="travel my-channel" onSubmit={submitWith(() => save([...moved, draft]))}>
         {stored === undefined && (
           <SelectField
             label="Channel"

@@ -111,7 +111,7 @@ function effectsOf(
       ...counted(handedOver.overrides, 'override'),
       ...counted(handedOver.pages, 'open page by hand', 'open pages by hand'),
     ]),
-    ...sentence(`${person} leaves`, titles(true), `. ${successor} is not added to any team`),
+    ...sentence(`${person} leaves`, titles(true), `. The teams of ${successor} stay as they are`),
     ...counted(ended.acknowledgements, 'acknowledged alert pages', 'acknowledged alerts page').map(
       (text) => `${text} again.`,
     ),

@@ -83,6 +83,7 @@ export function CatchAllStep({ cluster }: Props) {
       )}
       <Problem message={problem} />
       <ServerWarnings warnings={warnings} />
+      {unyielding.length === 0 && <FirstTeamName cluster={cluster} />}
       <Onward to="done" isDone={unyielding.length === 0}>
         {namesOf('api') !== '' && (
           <Button kind="primary" disabled={isBusy} onClick={() => run(save)}>
@@ -90,7 +91,6 @@ export function CatchAllStep({ cluster }: Props) {
           </Button>
         )}
       </Onward>
-      {unyielding.length === 0 && <FirstTeamName cluster={cluster} />}
     </>
   );
 }
