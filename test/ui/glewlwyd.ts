@@ -4,10 +4,12 @@ import { execFileSync, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import type { Page } from 'playwright-core';
 import { onTestFailed, onTestFinished } from 'vitest';
 import { scratch, until } from '../blackbox/program.ts';
 import { freePort } from '../support/ports.ts';
 import { CLIENT_ID, CLIENT_SECRET, CookieClient } from '../support/provider.ts';
+import { signInLink } from './sign-in.ts';
 
 /** Where `npm run test:long` unpacks the packages. */
 export const GLEWLWYD_FILES = path.join(
@@ -15,7 +17,7 @@ export const GLEWLWYD_FILES = path.join(
   '../../node_modules/.cache/debian-tools/glewlwyd',
 );
 /** The password of each user. */
-export const PASSWORD = 'password-of-a-user';
+const PASSWORD = 'password-of-a-user';
 
 const inPackages = (file: string): string => path.join(GLEWLWYD_FILES, file);
 
@@ -77,6 +79,17 @@ export async function startGlewlwyd(
     });
   }
   return url;
+}
+
+/** Takes a page from Tocsin's sign-in page through a user's first sign-in. The page must have the locale `en`. */
+export async function signInWithGlewlwyd(page: Page, name: string): Promise<void> {
+  await signInLink(page).click();
+  await page.locator('#username').fill(name);
+  await page.locator('#password').fill(PASSWORD);
+  await page.locator('#password').press('Enter');
+  await page.getByRole('checkbox').check();
+  await page.getByRole('button', { name: 'Grant access' }).click();
+  await page.getByRole('button', { name: 'Continue' }).click();
 }
 
 function pluginParameters(url: string): object {

@@ -13,8 +13,7 @@ import { recipeBlocks } from '../support/sign-in-recipes.ts';
 import { hasTool } from '../support/tools.ts';
 import { CHROMIUM, openBrowser, openPage } from './browser.ts';
 import { expectUsableOnScreens } from './expectations.ts';
-import { GLEWLWYD_FILES, PASSWORD, startGlewlwyd } from './glewlwyd.ts';
-import { signInLink } from './sign-in.ts';
+import { GLEWLWYD_FILES, signInWithGlewlwyd, startGlewlwyd } from './glewlwyd.ts';
 
 const PING_KEY = 'key-of-the-heartbeat-0123456789';
 const INTAKE_KEY = '0123456789abcdef0123456789abcdef';
@@ -64,13 +63,7 @@ it.skipIf(CHROMIUM === '' || !existsSync(GLEWLWYD_FILES))(
       onTestFailed(async () =>
         console.error(page.url(), await page.innerText('body').catch(() => '')),
       );
-      await signInLink(page).click();
-      await page.locator('#username').fill(name);
-      await page.locator('#password').fill(PASSWORD);
-      await page.locator('#password').press('Enter');
-      await page.getByRole('checkbox').check();
-      await page.getByRole('button', { name: 'Grant access' }).click();
-      await page.getByRole('button', { name: 'Continue' }).click();
+      await signInWithGlewlwyd(page, name);
       return page;
     };
 
