@@ -5,7 +5,7 @@
 
 import { useState } from 'preact/hooks';
 import type { SubscriptionPreview } from '../../../../../api/routing.ts';
-import { Button } from '../../../components/button.tsx';
+import { Button, ButtonLink } from '../../../components/button.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note, Sign } from '../../../components/signs.tsx';
@@ -83,14 +83,17 @@ export function CatchAllStep({ cluster }: Props) {
       )}
       <Problem message={problem} />
       <ServerWarnings warnings={warnings} />
-      {unyielding.length === 0 && <FirstTeamName cluster={cluster} />}
-      <Onward to="done" isDone={unyielding.length === 0}>
-        {namesOf('api') !== '' && (
-          <Button kind="primary" disabled={isBusy} onClick={() => run(save)}>
-            Make the first team the catch-all
-          </Button>
-        )}
-      </Onward>
+      {unyielding.length === 0 ? (
+        <FirstTeamName cluster={cluster} />
+      ) : (
+        <Onward to="done" isDone={false}>
+          {namesOf('api') !== '' && (
+            <Button kind="primary" disabled={isBusy} onClick={() => run(save)}>
+              Make the first team the catch-all
+            </Button>
+          )}
+        </Onward>
+      )}
     </>
   );
 }
@@ -167,12 +170,16 @@ function StillNotified({ cluster }: Props) {
   );
 }
 
-/** Offers to make the first team a team too. Until then, anybody with the scope `define` can change its schedules. */
+/**
+ * Ends the step, and first offers to make the first team a team too. Until then, anybody with the scope `define` can
+ * change its schedules.
+ */
 function FirstTeamName({ cluster }: Props) {
   const [typed, setName] = useState('');
   const { isBusy, problem, run } = useAction();
   const [policy] = firstTeamOf(cluster).policies;
-  if (policy?.owner !== 'api' || policy.team !== undefined || !cluster.isAdmin) return null;
+  if (policy?.owner !== 'api' || policy.team !== undefined || !cluster.isAdmin)
+    return <Onward to="done" isDone />;
   const save = async (): Promise<void> => {
     const name = typed.trim();
     if (name === cluster.team?.name)
@@ -197,10 +204,13 @@ function FirstTeamName({ cluster }: Props) {
         />
       </div>
       <Problem message={problem} />
-      <div>
-        <Button type="submit" disabled={isBusy}>
+      <div class="onward">
+        <Button kind="primary" type="submit" disabled={isBusy}>
           Name the first team
         </Button>
+        <ButtonLink kind="quiet" href={stepLink('done')}>
+          Finish without a name
+        </ButtonLink>
       </div>
     </form>
   );
