@@ -110,8 +110,8 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await expect.poll(() => company.pagedFor('RefundsStuck')).toEqual(['hugo']);
   await fire(n3, 'LedgerBehind', 'paymnts');
   await expect.poll(() => company.pagedFor('LedgerBehind')).toEqual(['ana']);
-  expect(await policiesOf(company, 'RefundsStuck')).toEqual(['payments']);
-  expect(await policiesOf(company, 'LedgerBehind')).toEqual(['on-call']);
+  await expect.poll(() => policiesOf(company, 'RefundsStuck')).toEqual(['payments']);
+  await expect.poll(() => policiesOf(company, 'LedgerBehind')).toEqual(['on-call']);
   await pressAcknowledge(company.pagesOf('ana').at(-1));
 }
 
@@ -216,9 +216,9 @@ async function expectLockedOut(company: Company, hugo: User): Promise<void> {
   await page.getByText('Your session has ended.').waitFor();
   await look('company-signed-out');
   await page.keyboard.press('Escape');
-  const answer = page.waitForResponse((each) => each.request().method() === 'DELETE');
   await hugo.button('Unacknowledge').click();
-  expect((await answer).status()).toBe(401);
+  await expectMessage(page, 'The server asks who you are.');
+  // A signed-out page sends no request, so the test sends the changes itself, with the tab's cookie.
   expect(await page.evaluate(TRY_CHANGES)).toEqual([401, 401, 401]);
   for (const member of company.members.slice(0, 2)) {
     await open(member, 'alerts');
@@ -236,7 +236,7 @@ async function expectLockedOut(company: Company, hugo: User): Promise<void> {
       .at(-1)
       ?.actions?.find(({ label }) => label === 'Acknowledge') ?? {};
   expect((await fetch(url, { method: 'POST' })).status).toBe(410);
-  expect(await policiesOf(company, 'RefundsStuck')).toEqual(['payments']);
+  await expect.poll(() => policiesOf(company, 'RefundsStuck')).toEqual(['payments']);
   await pressAcknowledge(
     company.pagesOf('ines').find(({ title }) => title?.includes('RefundsStuck')),
   );
