@@ -76,9 +76,8 @@ export async function startCompany(names: readonly string[]) {
     new TwilioMock().start(),
     openBrowser(),
   ]);
-  onTestFinished(async () => {
-    await Promise.all([browser.close(), twilio.stop()]);
-  });
+  onTestFinished(() => twilio.stop());
+  onTestFinished(() => browser.close());
   const global = `${twilioProvider(twilio)}, ntfy_api_url: '${ntfy}'`;
   const members = await startMembers(address, provider, global);
   const pages = new Map<string, Push[]>();
