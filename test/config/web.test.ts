@@ -125,8 +125,9 @@ describe('an invalid file is refused with the place', () => {
     [`basic_auth_users: {'a:b': ${HASH}}`, 'a user name has no colon'],
     [
       `basic_auth_users: {ann: ${HASH}}\nbasic_auth_scopes: {an: [read]}`,
-      'there is no user "an" (hint: did you mean "ann"?)',
+      'there is no user "an" (hint: did you mean "ann"? Correct or remove this entry)',
     ],
+    ['basic_auth_scopes: {ann: [read]}', 'there is no user "ann" (hint: add the user to'],
     ['tls_server_config: {key_file: x}', 'has no certificate'],
     ['tls_server_config: {cert_file: x}', 'has no key'],
     ['tls_server_config: {cert_file: x, key_file: y, cert: z}', 'at most one of cert & cert_file'],

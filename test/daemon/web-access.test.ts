@@ -99,3 +99,30 @@ it('oidc needs its secret, and removing it from a running node does not open the
   });
   expect(access.settings.oidc?.clientSecret).toBe('word');
 });
+
+it('a leftover entry in basic_auth_scopes causes a warning, and neither keeps a password nor stops a start', async () => {
+  const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const file = path.join(folder, 'web.yml');
+  const hash = '$2y$10$X0h1gDsPszWURQaxFh.zoubFi6DXncSjhoQNJgRrnGs7EsimhC7zG';
+  const write = (...users: readonly string[]) =>
+    writeFile(
+      file,
+      `basic_auth_users: {${users.map((user) => `${user}: ${hash}`).join(', ')}}
+basic_auth_scopes: {noa: [read], noah: [read]}`,
+    );
+  const warnings: unknown[] = [];
+  const logger = { ...SILENT, warn: (_: string, fields?: object) => void warnings.push(fields) };
+  const open = () => WebAccess.open(file, { clock: new HandClock(0), logger });
+  await write('root', 'noa', 'noah');
+  const running = await open();
+
+  await write('root', 'noah');
+  expect(await running.reload()).toEqual({ ok: true });
+  const restarted = await open();
+
+  for (const { settings } of [running, restarted])
+    expect([...settings.users.keys()]).toEqual(['root', 'noah']);
+  const warning = expect.stringMatching(/there is no user "noa".*have all scopes: root\)/);
+  expect(warnings).toEqual([{ warning }, { warning }]);
+});

@@ -30,7 +30,7 @@ import {
   type ProxyAuthSettings,
   type Scope,
 } from '../ports/sign-in.ts';
-import { missingName } from './nearest.ts';
+import { didYouMean } from './nearest.ts';
 import { bad, good } from '../lib/parsed.ts';
 import { pathText, type Problem } from './problems.ts';
 import type { Path } from '../schema/tree.ts';
@@ -255,7 +255,7 @@ export interface WebFile {
 }
 
 export type ReadWebFile =
-  | { readonly ok: true; readonly value: WebFile }
+  | { readonly ok: true; readonly value: WebFile; readonly warnings: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 const EMPTY_HINT = 'add tls_server_config, basic_auth_users or tokens, or leave the flag out';
@@ -277,10 +277,18 @@ export function readWebFile(source: string, file: string): ReadWebFile {
   for (const user of users.keys()) {
     if (user.includes(':')) reader.problem(['basic_auth_users', user], 'a user name has no colon');
   }
+  const warnings: Problem[] = [];
+  const unlisted = [...users.keys()].filter((user) => !scopesOf.has(user));
+  const isOpen = users.size === 0 && !read.tokens?.length && !read.oidc && !read.proxy_auth;
   for (const user of scopesOf.keys()) {
     if (users.has(user)) continue;
-    const { message, hint } = missingName('user', user, [...users.keys()]);
-    reader.problem(['basic_auth_scopes', user], message, hint);
+    const [path, message] = [['basic_auth_scopes', user], `there is no user "${user}"`];
+    // A leftover entry is only a warning, because a refusal would keep the removed password working. The file is
+    // refused if the entry may be a misspelling that leaves a user with all scopes, or if nobody has to authenticate.
+    const near = didYouMean(user, unlisted);
+    if (near !== '') reader.problem(path, message, `${near} Correct or remove this entry`);
+    else if (isOpen) reader.problem(path, message, 'add the user to basic_auth_users');
+    else warnings.push({ ...at(path), message, hint: leftoverHint(unlisted) });
   }
   for (const key of ['oidc', 'proxy_auth'] as const) {
     // A key whose lines are not indented has no value. Ignoring it would leave the port open.
@@ -318,6 +326,7 @@ export function readWebFile(source: string, file: string): ReadWebFile {
   const { interval = 0, burst = 0 } = read.rate_limit ?? {};
   return {
     ok: true,
+    warnings,
     value: {
       tls: tls !== undefined && asksForTls(tls) ? tlsOf(tls, file, at) : null,
       http2: read.http_server_config?.http2 ?? true,
@@ -338,6 +347,12 @@ export function readWebFile(source: string, file: string): ReadWebFile {
       rateLimit: interval === 0 ? null : { intervalMs: interval, burst },
     },
   };
+}
+
+/** `unlisted` has the users without an entry in `basic_auth_scopes`. The leftover entry may have been meant for one. */
+function leftoverHint(unlisted: readonly string[]): string {
+  if (unlisted.length === 0) return 'remove this entry';
+  return `correct or remove this entry; users without an entry have all scopes: ${unlisted.slice(0, 10).join(', ')}`;
 }
 
 function oidcOf(

@@ -48,6 +48,7 @@ type Read =
       readonly stamp: string;
       /** The files that only their owner should be able to read. */
       readonly secretFiles: readonly string[];
+      readonly warnings: readonly string[];
     }
   | { readonly ok: false; readonly message: string };
 
@@ -89,7 +90,7 @@ export class WebAccess {
     const read = await readWebSettings(file);
     if (!read.ok) throw new StartupError(read.message);
     const access = new WebAccess(file, read, modules);
-    await access.#warn();
+    await access.#warn(read.warnings);
     return access;
   }
 
@@ -143,12 +144,14 @@ export class WebAccess {
     this.#tried = read.stamp;
     this.#secretFiles = read.secretFiles;
     if (!this.#isClosed) this.#use(read.settings);
-    await this.#warn();
+    await this.#warn(read.warnings);
     this.#modules.logger.info('web configuration applied', { file: this.#file });
     return { ok: true };
   }
 
-  #warn(): Promise<void> {
+  #warn(warningsOfFile: readonly string[]): Promise<void> {
+    for (const warning of warningsOfFile)
+      this.#modules.logger.warn('web configuration', { warning });
     const { proxyAuth } = this.#settings;
     for (const warning of proxyAuth === null ? [] : proxyGrantWarnings(proxyAuth))
       this.#modules.logger.warn('a grant matches nobody', { file: this.#file, warning });
@@ -205,7 +208,8 @@ async function readWebSettings(file: string): Promise<Read> {
   };
   if (files.problems.length > 0) return { ok: false, message: files.problems.join('\n') };
   const stamp = [ownStamp, ...files.stamps].join(',');
-  return { ok: true, settings, files: [file, ...files.names], stamp, secretFiles: files.secrets };
+  const [names, warnings] = [[file, ...files.names], read.warnings.map(problemText)];
+  return { ok: true, settings, files: names, stamp, secretFiles: files.secrets, warnings };
 }
 
 /** Reads the files that the web configuration names, and collects their problems. */

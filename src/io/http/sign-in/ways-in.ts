@@ -23,7 +23,7 @@ export function waysInWarnings(settings: WebSettings, somebody: Somebody): reado
     login !== undefined && settings.users.has(login)
       ? [
           `the password of the user ${JSON.stringify(login)} still lets ${JSON.stringify(name)} in ` +
-            '(hint: remove that user from basic_auth_users, in the file of --web-config on every member)',
+            '(hint: remove that user from basic_auth_users and basic_auth_scopes, in the file of --web-config on every member)',
         ]
       : [];
   const hasSingleSignOn = (settings.oidc ?? settings.proxyAuth) !== null;
