@@ -1,12 +1,13 @@
 /** The commands that find the running node by themselves: the history tools, `reload` and `check ls`. */
 
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { HASH } from '../http/me/rig.ts';
 import { inProcess } from './in-process.ts';
-import { configFile, isReady, scratch, start, until } from './program.ts';
+import { configFile, isReady, Receiver, scratch, start, until } from './program.ts';
 
 const CONFIG = `route: {receiver: nobody}
 receivers: [{name: nobody}]
@@ -159,6 +160,36 @@ it('alert ack warns of an author who is none of the configured people', async ()
       'warning: the author "chp" is none of the configured people (hint: did you mean "cho"?)\n',
   });
   expect((await take('root')).stderr).toContain('--author');
+}, 60_000);
+
+it('alert ack and alert escalate take the person of a password for the author', async () => {
+  const phone = await Receiver.listen();
+  const folder = await scratch();
+  const source = `route: {receiver: nobody, group_wait: 0s}
+receivers: [{name: nobody}]
+people: [{name: cara, login: c.lee, webhook_configs: [{url: '${phone.url}'}]}]
+escalations: [{name: ops, steps: [{notify: [cara], wait: 1h}, {notify: [cara]}]}]
+subscriptions: [{name: ops, matchers: ['alertname="Down"'], escalation: ops}]`;
+  await writeFile(`${folder}/web.yml`, `basic_auth_users: {c.lee: '${HASH}'}`);
+  await writeFile(`${folder}/client.yml`, 'basic_auth: {username: c.lee, password: secret}');
+  const config = await configFile(folder, source);
+  const flags = ['--web-config', `${folder}/web.yml`];
+  const daemon = await start({ config, dataDir: `${folder}/data`, flags });
+  await until(() => isReady(daemon));
+  const client = ['--url', daemon.url(''), '--web-client-config', `${folder}/client.yml`];
+  const alert = (...args: readonly string[]) =>
+    inProcess('alert', ...args, '-a', 'root', ...client);
+  await fetch(daemon.url('/api/v2/alerts'), {
+    method: 'POST',
+    headers: { authorization: `Basic ${btoa('c.lee:secret')}` },
+    body: JSON.stringify([{ labels: { alertname: 'Down' } }]),
+  });
+  await until(() => phone.notifications.length > 0);
+
+  const escalated = await alert('escalate', 'Down');
+  expect([escalated.code, escalated.stderr.includes('root')]).toEqual([0, false]);
+  expect(await alert('ack', 'Down')).toMatchObject({ code: 0, stderr: '' });
+  expect(await alert('ack', 'Down', '--take')).toMatchObject({ code: 0, stderr: '' });
 }, 60_000);
 
 it('alert unack withdraws the acknowledgement of an alert that has just resolved', async () => {

@@ -18,6 +18,7 @@ import {
   type EscalateRequest,
   type EscalationAnswer,
 } from '../../api/acks.ts';
+import { accessSchema } from '../../api/administration.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { onCallSchema } from '../../api/schedules.ts';
 import { didYouMean } from '../../config/nearest.ts';
@@ -93,9 +94,11 @@ async function acknowledge(
   };
   const asked = await askNode({ method: 'POST', path: PATH, body }, z.array(ackSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
+  const signedIn = await askSignedInName(flags);
   const earlier = new Map<string, number>();
   for (const ack of asked.value) {
-    if (ack.author !== author) earlier.set(ack.author, (earlier.get(ack.author) ?? 0) + 1);
+    if (ack.author !== (signedIn ?? author))
+      earlier.set(ack.author, (earlier.get(ack.author) ?? 0) + 1);
   }
   await new Output(io.stderr).lines(
     Array.from(earlier, ([name, count]) => {
@@ -107,8 +110,19 @@ async function acknowledge(
     return printFailure({ exit: EXIT.refused, message }, io);
   }
   await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));
-  await warnOfUnknownAuthor(flags, io);
+  if (signedIn === null) await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;
+}
+
+/**
+ * Returns the name that the node records in place of `--author`, because the client is signed in, for example with the
+ * password of a person's `login`. Returns null if the node keeps `--author`, or if the request fails.
+ */
+async function askSignedInName(flags: NodeFlags): Promise<string | null> {
+  const request = { method: 'GET', path: `${TOCSIN_API}/access` } as const;
+  const asked = await askNode(request, accessSchema.pick({ actor: true, signedIn: true }), flags);
+  if (!asked.ok || asked.value.signedIn === undefined) return null;
+  return asked.value.signedIn.person ?? asked.value.actor.name;
 }
 
 /** Warns if people are configured and the author is none of them. The change is committed, so a failure is ignored. */
@@ -175,7 +189,7 @@ async function takeNextStep(
   if (!asked.ok) return printFailure(asked, io);
   if (asked.value.length === 0) await new Output(io.stderr).lines([NO_STEP_YET]);
   await new Output(io.stdout).lines(tableLines(ESCALATION_COLUMNS, asked.value));
-  await warnOfUnknownAuthor(flags, io);
+  if ((await askSignedInName(flags)) === null) await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;
 }
 
