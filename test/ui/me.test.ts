@@ -3,10 +3,11 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { TwilioMock } from '../answers/phone/twilio-mock.ts';
-import { configFile, isReady, scratch, start, until } from '../blackbox/program.ts';
+import { configFile, isReady, Receiver, scratch, start, until } from '../blackbox/program.ts';
 import { codeIn, HASH, NEW, OLD, otherThan, twilioProvider } from '../http/me/rig.ts';
-import { CHROMIUM, openBrowser, openPage, PHONE, show } from './browser.ts';
+import { CHROMIUM, openBrowser, openPage, PHONE, show, visit } from './browser.ts';
 import { expectMessage, expectUsable, textOf } from './expectations.ts';
+import { userOf } from './setup/user.ts';
 
 const USERS = ['root', 'ana', 'ben', 'shared'];
 const WEB = `basic_auth_users: {${USERS.map((user) => `${user}: '${HASH}'`).join(', ')}}
@@ -111,3 +112,38 @@ people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
   const withoutPerson = await openAs('shared');
   await withoutPerson.getByText('Ask an administrator to enter shared in your person').waitFor();
 });
+
+it.skipIf(CHROMIUM === '')(
+  'the setup gives the user of a password a person with that login',
+  async () => {
+    const [folder, ntfy] = [await scratch(), await Receiver.listen()];
+    await writeFile(`${folder}/web.yml`, WEB);
+    const daemon = await start({
+      config: await configFile(folder, 'route: {receiver: team}\nreceivers: [{name: team}]'),
+      dataDir: `${folder}/data`,
+      flags: ['--web-config', `${folder}/web.yml`],
+    });
+    await until(() => isReady(daemon));
+    const browser = await openBrowser();
+    onTestFinished(() => browser.close());
+    const httpCredentials = { username: 'root', password: 'secret' };
+    const { page } = await openPage(browser, daemon.url('/#/setup/phone'), { httpCredentials });
+    const { button, field, link, look } = userOf(page, '');
+    const login = page.getByLabel('User name of a password');
+
+    await link('Choose another channel').click();
+    await button('Save').waitFor();
+    expect([await login.isVisible(), await login.inputValue()]).toEqual([true, 'root']);
+    await visit(page, daemon.url('/#/setup/phone'));
+    await field('Your name').fill('rita');
+    await field('ntfy server').fill(new URL(ntfy.url).origin);
+    expect(await login.inputValue()).toBe('root');
+    await look('phone-with-login');
+    await button('Connect my phone').click();
+    await page.getByRole('img', { name: /^QR code/ }).waitFor();
+
+    await visit(page, daemon.url('/#/on-call'));
+    await link('Me').click();
+    await textOf(page.locator('.my-channels')).toContain('ntfy');
+  },
+);

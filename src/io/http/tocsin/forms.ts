@@ -12,6 +12,7 @@ import { shiftJson, shiftsBetween } from '../../queries/on-call/schedules.ts';
 import { setupSigns } from '../../queries/setup-signs.ts';
 import { setupOf } from '../../queries/setup.ts';
 import type { policyKeys } from '../../replay/file-keys.ts';
+import type { WebSettings } from '../auth/web-settings.ts';
 import { badRequest, jsonList, problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -56,12 +57,25 @@ function omittedKeys(state: State): string[] {
   return [...new Set([...refused, ...(hasTimeout ? ['ack_timeout'] : [])])];
 }
 
-export function formRoutes(serve: Serve, modules: HttpModules): void {
+/** Moves the field `login` out of the folded fields. */
+function withOpenLogin(form: FormField): FormField {
+  const fields = form.fields?.map((each) =>
+    each.key === 'login' ? { ...each, isMain: true } : each,
+  );
+  return { ...form, ...(fields && { fields }) };
+}
+
+export function formRoutes(
+  serve: Serve,
+  modules: HttpModules,
+  webSettings: () => WebSettings,
+): void {
   serve(API.forms.fields, async (c) => {
     const kind = FORM_KINDS.find((each) => each === c.req.param('kind'));
     if (kind === undefined)
       return problem(c, 404, `there are forms only for ${FORM_KINDS.join(', ')}`);
-    const form = modules.formOf(kind, await modules.definitions.providers());
+    const usual = modules.formOf(kind, await modules.definitions.providers());
+    const form = kind === 'people' && webSettings().users.size > 0 ? withOpenLogin(usual) : usual;
     const { state } = modules.node.view();
     return c.json({ ...withAcceptedKeys(form, kind, state), canRename: true } as object);
   });

@@ -119,7 +119,7 @@ export function tocsinRoutes(
   intakePreviewRoutes(serve, options, modules, lastBodies);
   definitionRoutes(serve, modules, definitionsOf);
   definitionChangeRoutes(serve, modules);
-  formRoutes(serve, modules);
+  formRoutes(serve, modules, webSettings);
   watchedRoutes(serve, modules, definitionsOf, unknownKeys);
   serve(API.administration.configurations, (c) =>
     c.json(configurations(modules.node.view().state)),

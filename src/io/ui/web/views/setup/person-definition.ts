@@ -77,13 +77,21 @@ export function withNumber(person: Definition, to: string, around: Surroundings)
 
 interface NewPerson {
   readonly phone: Phone;
-  /** The address and the number may be empty. */
+  /** The address, the login and the number may be empty. */
   readonly email: string;
+  readonly login?: string;
   readonly number: string;
 }
 
-export function newPerson({ email, number, phone }: NewPerson, around: Surroundings): Definition {
-  const keys = withPhone(email === '' ? {} : { email }, phone, around.providers);
+export function newPerson(
+  { email, login, number, phone }: NewPerson,
+  around: Surroundings,
+): Definition {
+  const keys = withPhone(
+    { ...(email && { email }), ...(login && { login }) },
+    phone,
+    around.providers,
+  );
   const person = withSafeDefaults('people', keys, around);
   return number === '' ? person : withNumber(person, number, around);
 }

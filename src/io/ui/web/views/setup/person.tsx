@@ -3,12 +3,14 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import type { SignInMethods } from '../../../../api/administration.ts';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
+import { useData } from '../../core/data.ts';
 import { isLocalUrl } from '../definitions/node-url.ts';
 import type { Cluster } from './cluster.ts';
 import { named } from './names.ts';
@@ -53,7 +55,11 @@ interface PersonFormProps {
   /** The label of the field for the name, and the text of the button that saves. */
   readonly words: { readonly name: string; readonly save: string };
   /** What is already known of the person. */
-  readonly known?: { readonly name: string; readonly email?: string };
+  readonly known?: {
+    readonly name: string;
+    readonly email?: string;
+    readonly login?: string | undefined;
+  };
   readonly onAdded: (name: string) => void;
   /** Further buttons. */
   readonly children?: ComponentChildren;
@@ -62,8 +68,10 @@ interface PersonFormProps {
 export function PersonForm({ children, cluster, known, onAdded, step, words }: PersonFormProps) {
   const [typedName, setName] = useState(known?.name ?? '');
   const [email, setEmail] = useState(known?.email ?? '');
+  const [login = known?.login ?? '', setLogin] = useState<string>();
   const [typedNumber, setNumber] = useState('');
-  const { providers } = cluster.progress;
+  const { omittedKeys, providers } = cluster.progress;
+  const hasPasswords = useData<SignInMethods>('login/methods').value?.password === true;
   const provided = providedServer(providers);
   const [typedServer, setServer] = useState(
     provided ?? ntfyServerOf(cluster.me?.definition, providers) ?? PUBLIC_SERVER,
@@ -78,7 +86,12 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
       topic: randomTopic(),
       token: asksForToken ? token.value.trim() : '',
     };
-    const fields = { email: email.trim(), number: checkedNumber(typedNumber), phone };
+    const fields = {
+      email: email.trim(),
+      login: login.trim(),
+      number: checkedNumber(typedNumber),
+      phone,
+    };
     await savePerson(name, newPerson(fields, cluster.progress), phone.topic, null);
     cluster.refresh();
     onAdded(name);
@@ -93,8 +106,17 @@ export function PersonForm({ children, cluster, known, onAdded, step, words }: P
           label="E-mail address"
           value={email}
           onInput={setEmail}
-          help="Whoever signs in with this address is this person. Nothing is sent to it."
+          help="Whoever uses single sign-on with this address is this person. Nothing is sent to it."
         />
+        {hasPasswords && !omittedKeys.includes('login') && (
+          <TextField
+            isOptional
+            label="User name of a password"
+            value={login}
+            onInput={setLogin}
+            help="Whoever gives this user's password is this person. Leave it empty if the password is shared."
+          />
+        )}
         {offersNumber(providers) && (
           <NumberField isOptional providers={providers} value={typedNumber} onInput={setNumber} />
         )}

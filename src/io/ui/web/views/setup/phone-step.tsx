@@ -6,6 +6,7 @@ import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading } from '../../components/notices.tsx';
 import { access } from '../../core/access.ts';
 import { author } from '../../core/settings.ts';
+import { ownLogin } from '../definitions/forms/own-login.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { channelKindsOf, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
@@ -44,7 +45,7 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
           cluster={cluster}
           step="phone"
           words={{ name: 'Your name', save: 'Connect my phone' }}
-          known={knownOfUser(cluster)}
+          known={{ ...knownOfUser(cluster), login: ownLogin(cluster.progress) }}
           onAdded={(name) => {
             author.value = name;
             choose(name);

@@ -32,6 +32,7 @@ import { DraftContext, type Draft } from './draft-context.ts';
 import { faultOf } from './faults.ts';
 import { GroupFields } from './fields.tsx';
 import './forms.css';
+import { ownLogin } from './own-login.ts';
 import { RunningShiftNotice, useRunningShift, useWithoutEndedRotations } from './running-shift.tsx';
 import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
 import { ShiftsPreview } from './shifts-preview.tsx';
@@ -72,10 +73,14 @@ interface LoadedProps extends FormEditorProps {
 function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
   const around = setup.value;
   const proposed = proposalOf(given) as Definition;
+  // The step Phone of the guided setup leads here if the user wants another channel for themself.
+  const isOwnPerson = kind === 'people' && route.peek().query.get('step') === 'phone';
+  const login = isOwnPerson && around !== null ? ownLogin(around) : undefined;
   const first = trimmed ??
     item?.definition ??
     copy ?? {
       ...(around === null ? proposed : withSafeDefaults(kind, proposed, around)),
+      ...(login !== undefined && { login }),
       ...(kind === 'heartbeats' && proposedRoutes()),
       ...(kind === 'subscriptions' && newSubscription(route.peek().query)),
     };
