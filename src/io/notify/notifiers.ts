@@ -229,7 +229,7 @@ async function textsOf(
     const notification = withShiftPostscript(delivery.notification, postscript);
     return preparedTexts({ ...delivery, notification }, context);
   }
-  if (!usesSummary(type, delivery.notification, delivery.state?.()))
+  if (!usesSummary(type, delivery.notification, delivery.state?.(), delivery.test))
     return preparedTexts(delivery, context);
   const summary = await runInSlices(summaryOf(delivery));
   // A template file may redefine the default texts for one group. It could not name what the code of a bundle answers.

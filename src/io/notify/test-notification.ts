@@ -102,7 +102,9 @@ async function testIntegration(
         ? { result: 'rejected', status: 0, detail: 'this build cannot send it' }
         : await within(clock, (signal) => {
             const delivery = deliveryOf(alert, { key, since, integration }, options, modules);
-            return sendAndFollow(notifier, delivery, { clock, pollsMax }, signal);
+            const test = { isForPerson: receiver.isPerson === true };
+            const message = options.onlySends === true ? delivery : { ...delivery, test };
+            return sendAndFollow(notifier, message, { clock, pollsMax }, signal);
           });
     const tookMs = Math.round(clock.monotonicMs() - from);
     // Without a status no request was made, as in a shadow cluster.

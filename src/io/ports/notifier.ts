@@ -39,6 +39,8 @@ export interface Delivery {
   /** The integration's settings, as JSON. */
   readonly settings: string;
   readonly externalUrl: string;
+  /** Present only for the message that tests a channel. */
+  readonly test?: { readonly isForPerson: boolean };
   /** The sender name under which this cluster forwards alerts. Set only for receiver tests and previews. */
   readonly sender?: string | undefined;
   /**

@@ -226,6 +226,28 @@ it('a person of the file tests one of their own channels, ten times an hour', as
   expect((await test('ben/ntfy[0]')).status).toBe(200);
 });
 
+it('the test of a channel says that it is a test, and never that an alert is firing', async () => {
+  const { pushed, send, twilio } = await openRig({
+    twilio_configs: [{ to: OLD }, { to: OLD, type: 'call' }],
+    ntfy_configs: [{ topic: 't' }],
+    pushover_configs: [{ user_key: 'u' }],
+    telegram_configs: [{ chat_id: 1 }],
+  });
+  const texts: string[] = [];
+  twilio.intercept = (_, form) => {
+    texts.push(form.get('Body') ?? form.get('Twiml') ?? '');
+    return [201, { status: 'queued' }];
+  };
+
+  await send('ana', 'POST', '/me/channels/test', {});
+
+  const all = [...texts, ...pushed];
+  expect(all.filter((text) => text.includes('This is a test of the channels of ana'))).toHaveLength(
+    5,
+  );
+  expect(all.join()).not.toMatch(/firing|\(none\)/i);
+});
+
 it('each operation answers as its schema says', async () => {
   const { codeTo, put, send, verify } = await openRig({ ntfy_configs: [{ topic: 't' }] });
 

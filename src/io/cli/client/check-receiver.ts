@@ -104,10 +104,13 @@ function hasPassed({ result, wayBack }: Sent): boolean {
   );
 }
 
-function wayBackLines({ integration, wayBack }: Sent): readonly string[] {
+function wayBackLines(sent: Sent): readonly string[] {
+  const { integration, wayBack } = sent;
   if (wayBack === undefined) return [];
   const { problem, warning } = wayBack;
   if (warning !== undefined) return [`${integration}: warning about answers: ${warning}`];
+  // After a failed test, "answers can arrive" would read like a success.
+  if (problem === null && !hasPassed(sent)) return [];
   return [
     `${integration}: answers ${problem === null ? 'can arrive' : `cannot arrive: ${problem}`}`,
   ];

@@ -30,7 +30,7 @@ import {
 
 export type Summarized = Pick<
   Delivery,
-  'ackUrl' | 'config' | 'id' | 'interaction' | 'notification' | 'state'
+  'ackUrl' | 'config' | 'id' | 'interaction' | 'notification' | 'state' | 'test'
 >;
 
 /** An alert whose severity has fallen. `alert` is the resolved alert if the lower severity fires in another group. */

@@ -18,7 +18,7 @@ import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
 import { PROBLEM_MAX } from '../../lib/text/problem-text.ts';
 import type { Summarized } from './sections.ts';
 import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
-import { sentence } from '../../lib/text/message-words.ts';
+import { oneLine, sentence } from '../../lib/text/message-words.ts';
 
 const TITLE: Extent = { alerts: 3, characters: 0 };
 const SUBJECT: Extent = { alerts: 3, characters: 120 };
@@ -58,7 +58,12 @@ const OWNED_TAGS: Readonly<Partial<Record<Notification['reason'], string>>> = {
  * alert is always made of the summary. So is a message with the alert of `delivery_failures`, whose cause
  * Alertmanager's text for Slack would leave out.
  */
-export function usesSummary(type: string, notification: Notification, state?: State): boolean {
+export function usesSummary(
+  type: string,
+  notification: Notification,
+  state?: State,
+  test?: Summarized['test'],
+): boolean {
   const { alerts, onCall = {} } = notification;
   if (alerts.length === 0 || type === 'webhook') return false;
   if (alerts.some(({ labels }) => isOfIntake(labels))) return true;
@@ -66,12 +71,13 @@ export function usesSummary(type: string, notification: Notification, state?: St
   if (alerts.some(({ labels }) => labelValue(labels, 'alertname') === FAILURES_ALERT_NAME))
     return true;
   const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
-  if (isOnCall || channelTraits(type)?.isTocsinOnly) return true;
+  if (isOnCall || test?.isForPerson || channelTraits(type)?.isTocsinOnly) return true;
   return state !== undefined && hasAlertWithPolicy(state, notification);
 }
 
 /** Each text is worded only when a template reads it. */
 export function* summaryOf(delivery: Summarized): Steps<Summary> {
+  if (delivery.test !== undefined) return testSummaryOf(delivery.notification);
   const bundle = delivery.notification.onCall?.bundle;
   if (bundle !== undefined) return yield* bundleSummaryOf(delivery, bundle);
   const story = yield* storyOf(delivery);
@@ -90,6 +96,24 @@ export function* summaryOf(delivery: Summarized): Steps<Summary> {
     alerts: ['resolved', 'expired', 'ended', 'closed'].includes(topic)
       ? notification.alerts
       : firing,
+  };
+}
+
+/** Words the message that tests a channel, so that nobody takes it for a real page. */
+function testSummaryOf({ alerts, firing, receiver }: Notification): Summary {
+  const subject = `test of the channels of ${oneLine(receiver)}`;
+  const news = firing.length > 0 ? `This is a ${subject}` : `The ${subject} is over`;
+  const title = (): string => `[TEST] ${news}`;
+  const text = (): string => `${news}. Nothing is wrong.`;
+  return {
+    tag: '[TEST]',
+    title,
+    subject: title,
+    lines: () => [text()],
+    details: () => [],
+    sms: () => `Tocsin: ${text()}`,
+    speech: text,
+    alerts,
   };
 }
 

@@ -15,6 +15,7 @@ import { now } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Mark } from '../mark.tsx';
 import { Problem } from '../notices.tsx';
+import { failureText } from './failure-text.ts';
 import './test-panel.css';
 import { Time } from '../time/time.tsx';
 
@@ -115,11 +116,13 @@ export function TestResult({
               <bdi>{nameIn(draft, integration)}</bdi>
               {alert === 'resolved' && ', the resolution'}
               {result !== 'delivered' && (
-                <span class="soft small"> {detail || (status > 0 && `status ${status}`)}</span>
+                <span class="soft small"> {failureText(detail, status)}</span>
               )}
-              {wayBack?.problem === null && wayBack.warning === undefined && (
-                <span class="soft small"> Answers can arrive.</span>
-              )}
+              {(result === 'delivered' || result === 'unconfirmed') &&
+                wayBack?.problem === null &&
+                wayBack.warning === undefined && (
+                  <span class="soft small"> Answers can arrive.</span>
+                )}
             </span>
           </li>
         ))}
