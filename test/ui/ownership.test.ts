@@ -67,7 +67,15 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   await expectMessage(lead, 'The check Errors is saved.');
   expect(await api('GET', 'checks/Errors')).toMatchObject({ team: 'payments' });
 
+  await visit(lead, daemon.url('/#/on-call?show=teams'));
+  await lead.getByText('You are a member.').waitFor();
+  expect(await lead.getByRole('main').textContent()).not.toMatch(/editable here|Edit/);
+  expect(await admin.getByRole('link', { name: 'Edit', exact: true }).count()).toBe(2);
+  await visit(lead, daemon.url('/#/setup/team?team=payments'));
+  await lead.getByText('Only an admin can add a new colleague').waitFor();
+
   await visit(lead, daemon.url('/#/on-call?show=escalations'));
+  await lead.getByRole('heading', { name: /^find/ }).waitFor();
   await lead.getByRole('link', { name: 'View', exact: true }).click();
   await lead.getByText('This policy belongs to the team search.').waitFor();
   expect(await lead.getByLabel('Name', { exact: true }).isDisabled()).toBe(true);

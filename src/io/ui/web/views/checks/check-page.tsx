@@ -18,7 +18,7 @@ import { Instance } from './instance.tsx';
 import { editLink } from '../definitions/kinds.ts';
 import { NoneFound, offsetOf, Pager, Search, type TabProps } from '../definitions/list/listing.tsx';
 import { conditionText, patternsOf } from '../definitions/words.ts';
-import { isOtherTeam } from '../definitions/ownership.ts';
+import { maySave } from '../definitions/ownership.ts';
 
 interface CheckPageProps extends TabProps {
   readonly name: string;
@@ -81,8 +81,8 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
             </ButtonLink>
           )}
           {answer !== null && (
-            <ButtonLink icon={isOtherTeam(item?.team) ? 'info' : 'edit'} href={editing}>
-              {isOtherTeam(item?.team) ? 'View' : 'Edit'}
+            <ButtonLink icon={maySave('checks', item?.team) ? 'edit' : 'info'} href={editing}>
+              {maySave('checks', item?.team) ? 'Edit' : 'View'}
             </ButtonLink>
           )}
         </span>

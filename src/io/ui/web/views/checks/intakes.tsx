@@ -109,7 +109,7 @@ function Line(intake: Intake) {
       <span class="subject">
         <span>
           <bdi class="title">{name}</bdi> notifies <bdi>{notifiedText(definition)}</bdi>{' '}
-          <Owner {...intake} />
+          <Owner kind="intakes" {...intake} />
         </span>
         {isFull(intake) ? (
           <span class="bad">

@@ -1,7 +1,7 @@
 /** Says in advance what a team's ownership lets the user change. The server decides. */
 
-import { isOwnable, type DefinitionKind } from '../../../../../commands/config/kinds.ts';
-import { access } from '../../core/access.ts';
+import { isOwnable, KINDS, type DefinitionKind } from '../../../../../commands/config/kinds.ts';
+import { access, missingScopeMessage } from '../../core/access.ts';
 import { labelsOfTeam } from './team-labels.ts';
 import type { Definition } from './words.ts';
 
@@ -10,6 +10,11 @@ export function isOtherTeam(team: string | undefined): boolean {
   const { scopes = [], teams } = access.value ?? {};
   if (team === undefined || teams === undefined) return false;
   return !scopes.includes('admin') && !teams.includes(team);
+}
+
+/** Whether the user's scopes and teams let them save a definition of this kind that belongs to `team`. */
+export function maySave(kind: DefinitionKind, team: string | undefined): boolean {
+  return missingScopeMessage(KINDS[kind].scope) === null && !isOtherTeam(team);
 }
 
 /**

@@ -34,7 +34,7 @@ export function People({ query }: TabProps) {
             <a class="opener" href={watchedLink('people', item.name)}>
               <span class="subject">
                 <span>
-                  <bdi class="title">{item.name}</bdi> <Owner {...item} />
+                  <bdi class="title">{item.name}</bdi> <Owner kind="people" {...item} />
                 </span>
                 <span class="soft">{channelsText(item.definition)}</span>
               </span>

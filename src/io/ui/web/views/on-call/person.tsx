@@ -83,7 +83,7 @@ function Person({ item }: { readonly item: DefinitionItem }) {
         <h1>
           <bdi>{name}</bdi>
         </h1>
-        <Owner {...item} />
+        <Owner kind="people" {...item} />
         <OnCallMark person={name} onCall={onCall} />
         <LastTestMark name={name} version={version} />
         <span class="end buttons">

@@ -195,6 +195,12 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         </Button>
         <OtherPeople names={others.map(({ name }) => name)} onAdd={append} />
       </div>
+      {!cluster.isAdmin && (
+        <p class="soft">
+          Only an admin can add a new colleague to Tocsin. You can give turns to anybody whom an
+          admin has added.
+        </p>
+      )}
       <form class="flow" onSubmit={submitWith(() => run(save))}>
         <div class="abreast narrow">
           {people.length > 1 && (

@@ -62,7 +62,7 @@ export function Row({ children, isBad = false, item, kind, tools }: RowProps) {
       <div class="worded">
         <div>
           <h2>
-            <bdi>{item.name}</bdi> <Owner {...item} />
+            <bdi>{item.name}</bdi> <Owner kind={kind} {...item} />
           </h2>
           {children}
         </div>

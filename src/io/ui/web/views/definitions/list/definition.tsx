@@ -6,7 +6,7 @@ import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { editLink } from '../kinds.ts';
-import { isOtherTeam } from '../ownership.ts';
+import { isOtherTeam, maySave } from '../ownership.ts';
 import { yamlText } from '../words.ts';
 
 interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | 'owner' | 'team'> {
@@ -14,7 +14,8 @@ interface DefinitionProps extends Pick<DefinitionItem, 'definition' | 'name' | '
 }
 
 export function DefinitionText({ definition, kind, name, owner, team }: DefinitionProps) {
-  const editable = isOtherTeam(team) ? `owned by the team ${team}` : 'editable here';
+  const readOnly = isOtherTeam(team) ? `owned by the team ${team}` : 'read-only for you';
+  const editable = maySave(kind, team) ? 'editable here' : readOnly;
   return (
     <figure class="definition">
       <figcaption>
@@ -26,9 +27,9 @@ export function DefinitionText({ definition, kind, name, owner, team }: Definiti
   );
 }
 
-/** Opens the editor. For a definition of the file or of another team, the editor only shows the definition. */
+/** Opens the editor. The button says Edit only if the user can save the definition. */
 export function EditButton({ kind, name, owner, team }: Omit<DefinitionProps, 'definition'>) {
-  const title = owner === 'file' ? 'How to edit' : isOtherTeam(team) ? 'View' : 'Edit';
+  const title = owner === 'file' ? 'How to edit' : maySave(kind, team) ? 'Edit' : 'View';
   return (
     <ButtonLink icon={title === 'Edit' ? 'edit' : 'info'} href={editLink(kind, { name })}>
       {title}
@@ -36,7 +37,7 @@ export function EditButton({ kind, name, owner, team }: Omit<DefinitionProps, 'd
   );
 }
 
-export function Owner({ owner, team }: Pick<DefinitionItem, 'owner' | 'team'>) {
+export function Owner({ kind, owner, team }: Pick<DefinitionProps, 'kind' | 'owner' | 'team'>) {
   return (
     <>
       {team !== undefined && (
@@ -47,7 +48,7 @@ export function Owner({ owner, team }: Pick<DefinitionItem, 'owner' | 'team'>) {
         </>
       )}
       {owner === 'file' && <span class="owner">from the file</span>}
-      {owner === 'api' && !isOtherTeam(team) && <span class="owner editable">editable here</span>}
+      {owner === 'api' && maySave(kind, team) && <span class="owner editable">editable here</span>}
     </>
   );
 }
