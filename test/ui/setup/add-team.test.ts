@@ -137,6 +137,11 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await go('#/checks?edit=checks');
     const yaml = page.locator('textarea').last();
     await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
+    const original = { series: 'disk', above: 90, labels: { team: 'storage' } };
+    await api('tocsin/v1/definitions/checks/Disk', 'PUT', original);
+    await go('#/checks?edit=checks&copy=Disk');
+    await expect.poll(() => yaml.inputValue()).toContain('Disk-copy');
+    expect(await yaml.inputValue()).toMatch(/labels:\s+\{? ?team: storage/);
     await go('#/checks?edit=intakes&tool=zabbix');
     const lesser = page.getByLabel('The lesser severities go to');
     await expect.poll(() => lesser.inputValue()).toBe('payments-can-wait');

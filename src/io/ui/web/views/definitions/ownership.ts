@@ -19,14 +19,16 @@ export function maySave(kind: DefinitionKind, team: string | undefined): boolean
 
 /**
  * Returns the first draft of a new definition, with the user's team if the user has exactly one. A copy keeps its team,
- * unless the user could not save it with that team. A check or heartbeat also gets the label by which it pages that team.
+ * unless the user could not save it with that team. A check or heartbeat also gets the label by which it pages that team,
+ * but a copy keeps the labels of its original.
  */
-export function withOwnTeam(kind: DefinitionKind, draft: Definition): Definition {
+export function withOwnTeam(kind: DefinitionKind, draft: Definition, isCopy = false): Definition {
   const { team, ...keys } = draft;
   if (!isOwnable(kind) || (typeof team === 'string' && !isOtherTeam(team))) return draft;
   const [own, second] = access.peek()?.teams ?? [];
   if (own === undefined || second !== undefined) return keys;
-  const labels = kind === 'checks' || kind === 'heartbeats' ? labelsOfTeam(own) : undefined;
+  const getsLabels = !isCopy && (kind === 'checks' || kind === 'heartbeats');
+  const labels = getsLabels ? labelsOfTeam(own) : undefined;
   return {
     ...keys,
     team: own,

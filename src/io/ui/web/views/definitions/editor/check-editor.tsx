@@ -40,7 +40,7 @@ const MORE = [
 ] as const;
 const MORE_KEYS = ['labels', 'annotations', ...MORE.map(([key]) => key)];
 
-export function CheckEditor({ isCopy, ...subject }: Subject & { readonly isCopy: boolean }) {
+export function CheckEditor(subject: Subject) {
   const editing = useEditing(subject);
   const check = editing.definition;
   const isNew = editing.base === null;
@@ -53,7 +53,7 @@ export function CheckEditor({ isCopy, ...subject }: Subject & { readonly isCopy:
     JSON.stringify([check['series'], check['value'], hours]),
     matched.isBusy || preview.isBusy || recorded.readings.isBusy,
   );
-  const isSuggesting = isNew && !isCopy && hasUnitOfReadings(check);
+  const isSuggesting = isNew && !subject.isCopy && hasUnitOfReadings(check);
   useSuggestedThreshold(isSuggesting ? extent : null, subject.first, editing.change);
 
   const previewed = hasStatus(preview.error, 400) ? problemsOf(messageOf(preview.error)) : [];

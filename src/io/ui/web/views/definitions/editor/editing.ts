@@ -27,6 +27,8 @@ export interface Subject {
   readonly item: DefinitionItem | null;
   /** The initial draft. */
   readonly first: Definition;
+  /** Whether the initial draft is a copy of another definition. */
+  readonly isCopy?: boolean;
   /** Turns the draft into the definition to store. If it rejects, nothing is saved, and the editor shows the error. */
   readonly prepare?: (draft: Definition) => Promise<Definition>;
   /** Is called as soon as the server has stored a draft. `name` is the name under which the editor will leave it. */
@@ -67,9 +69,11 @@ function showWarnings(warnings: readonly string[], isLasting: boolean): void {
 const READING = 'The text is being read.';
 let parser: typeof readYaml | null = null;
 
-export function useEditing({ first, item, kind, onStored, prepare }: Subject) {
+export function useEditing({ first, isCopy, item, kind, onStored, prepare }: Subject) {
   const [base, setBase] = useState(item);
-  const [draft, setDraft] = useState(draftOf(item === null ? withOwnTeam(kind, first) : first));
+  const [draft, setDraft] = useState(
+    draftOf(item === null ? withOwnTeam(kind, first, isCopy) : first),
+  );
   const [conflict, setConflict] = useState<Conflict | null>(null);
   const [problems, setProblems] = useState<readonly KeyProblem[]>([]);
   const [isBusy, setBusy] = useState(false);

@@ -91,6 +91,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     kind,
     item,
     first,
+    isCopy: copy !== undefined,
     prepare: (edited) => shift.prepare(edited),
     onStored: (name, { key }) => {
       if (kind !== 'intakes' || key === undefined || isMask(key)) return;
