@@ -76,6 +76,24 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     );
   });
 
+  it('opens the timeline of a past incident, although its alert fires again', async () => {
+    const timeline = page.getByRole('region', { name: 'Timeline' });
+    const pastIncident =
+      /^What happened Details it fired .* ana acknowledged .* resolved(?!.*fired)/i;
+    await page.locator('.incidents h2 a').click();
+    await textOf(timeline).toMatch(pastIncident);
+    await expectUsable(page, true);
+    await expectUsableOnScreens(page);
+    const address = page.url();
+
+    await controlsOf(page).link('Show the alert as it is now').click();
+    await textOf(timeline).toMatch(/resolved.*fired/i);
+    await page.locator('.before p a').click();
+
+    await textOf(timeline).toMatch(pastIncident);
+    expect(page.url()).toBe(address);
+  });
+
   it('shows alike alerts if the labels are new, but none from another environment', async () => {
     await open(`alerts/${fingerprintOf(full('db-2'))}`);
     await textOf(page.locator('.before')).toContain(

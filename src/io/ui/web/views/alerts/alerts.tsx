@@ -39,6 +39,7 @@ import {
   LazyFirstSteps,
   LazyMyTeams,
   LazyNotFiring,
+  LazyPastIncident,
   LazyWarnings,
   QuickSilence,
 } from './lazy.tsx';
@@ -157,6 +158,7 @@ export function Alerts({ path, query }: Route) {
     change({ filter: filtersText(next) });
   };
 
+  if (query.has('to')) return <LazyPastIncident />;
   if (rows === null && refusal !== null) {
     return (
       <>

@@ -35,6 +35,9 @@ export const LazyDetail = lazy(async () => (await import('./detail/detail.tsx'))
 
 export const LazyFirstSteps = lazy(async () => (await import('./first-steps.tsx')).FirstSteps);
 
+export const LazyPastIncident = lazy(
+  async () => (await import('./detail/past-incident.tsx')).PastIncident,
+);
 export const LazyNotFiring = lazy(async () => (await import('./detail/not-firing.tsx')).NotFiring);
 
 const LazyDurations = lazy(async () => (await import('./actions/quick-silence.tsx')).Durations);

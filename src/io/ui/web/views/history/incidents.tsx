@@ -6,6 +6,7 @@ import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { incidentLink } from '../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
@@ -212,7 +213,7 @@ function Incident(incident: IncidentAnswer) {
       </a>
       <div>
         <h2>
-          <a href={linkTo(['alerts', fingerprint])}>
+          <a href={incidentLink(incident)}>
             <bdi>{title}</bdi>
           </a>
         </h2>

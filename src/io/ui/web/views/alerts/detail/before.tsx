@@ -6,6 +6,7 @@
 import type { FoundIncidents } from '../../../../../api/incidents/incidents.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { incidentLink } from '../../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';
@@ -48,6 +49,7 @@ export function Before({ alert }: Pick<Row, 'alert'>) {
       </p>
     );
   }
+  const [newest] = incidents;
   const owned = incidents.find(({ lastOwner }) => lastOwner !== null);
   const noted = incidents.find(({ notes }) => notes.length > 0);
   const list = { show: 'incidents', range: `${DAYS}d`, ...(alikeTerms ?? ownTerms) };
@@ -59,7 +61,12 @@ export function Before({ alert }: Pick<Row, 'alert'>) {
         {caveat && 'at least '}
         <strong>{count === 1 ? 'once' : counted(count, 'time')}</strong> in the last {DAYS} days
         {count === 1 ? ', ' : ', most recently '}
-        <Time at={incidents[0]?.startedAt ?? null} />.{' '}
+        {newest !== undefined && (
+          <a href={incidentLink(newest)} title="Show the timeline of this incident">
+            <Time at={newest.startedAt} />
+          </a>
+        )}
+        .{' '}
         {medianMs !== null && (
           <>
             That {count > 1 && 'usually '}lasted <strong>{spanText(medianMs)}</strong>.{' '}
