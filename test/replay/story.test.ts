@@ -274,7 +274,7 @@ describe('the story of an alert', () => {
     const { lines } = await explained(desk, 'HighCpu');
     expect(lines.slice(-3)).toEqual([
       expect.stringMatching(/ 99 is above 90$/),
-      expect.stringMatching(/ the cluster had no leader for 30s, until n2 led$/),
+      expect.stringMatching(/ Tocsin was not running, or had no leader, for 30s$/),
       expect.stringMatching(/ recovered before it fired$/),
     ]);
   });

@@ -88,6 +88,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
 
     await controlsOf(page).link('Show the alert as it is now').click();
     await textOf(timeline).toMatch(/resolved.*fired/i);
+    await textOf(timeline.locator('.begins-firing')).toMatch(/^it fired.* [\d -]*\d\d:\d\d:\d\d$/i);
     await page.locator('.before p a').click();
 
     await textOf(timeline).toMatch(pastIncident);

@@ -373,12 +373,12 @@ export class AlertStory {
   }
 
   onLeader(event: EventOf<'leader'>): void {
-    const { at, leaderlessMs, node } = event;
+    const { at, leaderlessMs } = event;
     if (leaderlessMs === 0 || this.#isIdle) return;
     this.#clock?.pause(leaderlessMs, at);
     for (const { clock } of this.#progress.values()) clock?.pause(leaderlessMs, at);
     if (leaderlessMs < LEADERLESS_SHOWN_MS) return;
-    const text = `the cluster had no leader for ${roundedSpan(leaderlessMs)}, until ${node} led`;
+    const text = `Tocsin was not running, or had no leader, for ${roundedSpan(leaderlessMs)}`;
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
   }
 

@@ -1,9 +1,12 @@
 /** One line of an alert's timeline. */
 
+import { computed } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
 import { Time } from '../../../components/time/time.tsx';
+import { dayOf } from '../../../core/days.ts';
+import { clockText, now } from '../../../core/time.ts';
 
 interface StepProps {
   readonly icon: IconName;
@@ -14,12 +17,14 @@ interface StepProps {
   readonly kind?: 'next' | 'minor' | undefined;
   /** What a person wrote. */
   readonly note?: string | undefined;
+  /** Whether the step begins another firing. A rule then separates it from the steps before. */
+  readonly beginsFiring?: boolean;
   readonly children: ComponentChildren;
 }
 
-export function Step({ icon, tone = 'calm', at, kind, note, children }: StepProps) {
+export function Step({ icon, tone = 'calm', at, kind, note, beginsFiring, children }: StepProps) {
   return (
-    <li class={kind}>
+    <li class={beginsFiring ? 'begins-firing' : kind}>
       <span class={`step-icon tone-${tone}`}>
         <Icon name={icon} />
       </span>
@@ -27,7 +32,16 @@ export function Step({ icon, tone = 'calm', at, kind, note, children }: StepProp
         <p class="sentence">{children}</p>
         {note !== undefined && <blockquote dir="auto">{note}</blockquote>}
       </div>
-      <p class="when">{at && <Time at={at} />}</p>
+      <p class="when">{at && (kind === 'next' ? <Time at={at} /> : <ClockTime at={at} />)}</p>
     </li>
   );
+}
+
+const today = computed(() => dayOf(now.value));
+
+/** Shows the time of day, and also the date unless that is today. */
+export function ClockTime({ at }: { readonly at: string }) {
+  const ms = Date.parse(at);
+  if (dayOf(ms) !== today.value) return <Time at={at} as="exact" />;
+  return <time dateTime={at}>{clockText(ms)}</time>;
 }

@@ -10,11 +10,10 @@ import { Button } from '../../../components/button.tsx';
 import type { IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';
 import { useData, type Data } from '../../../core/data.ts';
 import { inPageZone } from '../../../core/time.ts';
-import { Step } from './step.tsx';
+import { ClockTime, Step } from './step.tsx';
 
 /** This many of the newest lines are shown at first, and as many more with each request. Notes are always shown. */
 const LINES_STEP = 25;
@@ -89,6 +88,7 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
     ({ isDetail, what }) => hasDetails || !isDetail || (isUntold && what === 'held back'),
   );
   const shown = lines.filter(({ note }, i) => i >= lines.length - count || note !== undefined);
+  const beginnings = laterBeginningsIn(shown);
   const isCut = shown.length < lines.length;
   const showEarlier = (): void => {
     if (!isCut) loadEarlier();
@@ -117,7 +117,12 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
       {!isOld && all.length === 0 && <p class="soft">Nothing is recorded about it.</p>}
       <ol>
         {shown.map((line, position) => (
-          <PastStep key={position} line={line} hasDetails={hasDetails} />
+          <PastStep
+            key={position}
+            line={line}
+            hasDetails={hasDetails}
+            beginsFiring={beginnings.has(line)}
+          />
         ))}
         {children}
       </ol>
@@ -132,12 +137,28 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
   );
 }
 
+/** Returns the first line of each firing that follows an earlier firing. The breach belongs to its firing. */
+function laterBeginningsIn(lines: readonly StoryLine[]): ReadonlySet<StoryLine> {
+  const beginnings = new Set<StoryLine>();
+  let hasEnded = false;
+  for (const line of lines) {
+    if (['breach', 'firing', 'flapped'].includes(line.what)) {
+      if (hasEnded) beginnings.add(line);
+      hasEnded = false;
+    }
+    hasEnded ||= ['resolved', 'recovered', 'flapped'].includes(line.what);
+  }
+  return beginnings;
+}
+
 function PastStep({
+  beginsFiring,
   hasDetails,
   line,
 }: {
   readonly line: StoryLine;
   readonly hasDetails: boolean;
+  readonly beginsFiring: boolean;
 }) {
   const { at, isDetail, note, text, shortText = text, times, until, what } = line;
   const [icon, tone] = LOOKS[what] ?? ['dot', 'calm'];
@@ -150,6 +171,7 @@ function PastStep({
       at={at}
       kind={isDetail && hasDetails ? 'minor' : undefined}
       note={note}
+      beginsFiring={beginsFiring}
     >
       {inPageZone(shortText)}
       <span class="soft">
@@ -158,7 +180,7 @@ function PastStep({
           <>
             {' · '}
             {!new RegExp(`\\b${times} (times|tries)`).test(text) && `${times} times, `}
-            last <Time at={until} />
+            last at <ClockTime at={until} />
           </>
         )}
       </span>
