@@ -13,7 +13,12 @@ import { controlsOf, startChannel, type Channel } from '../team.ts';
 const configuration = (url: string): string => `
 people: [{name: ana, webhook_configs: [{url: '${url}/ana'}]}]
 escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]
-route: {receiver: chat, escalation: ops, group_by: ['...'], group_wait: 0s, group_interval: 1s}
+route:
+  receiver: chat
+  group_by: ['...']
+  group_wait: 0s
+  group_interval: 1s
+  routes: [{matchers: ['alertname="DiskFull"'], escalation: ops}]
 receivers: [{name: chat}]
 `;
 const full = (instance: string, env = 'production') => ({ alertname: 'DiskFull', instance, env });
@@ -56,18 +61,18 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     channel.close();
   });
 
-  it('says that an alert has happened before, with its note, and leads to the incident', async () => {
+  it('says that an alike alert has fired before, with its note, and leads to the incident', async () => {
     await push(full('db-1'));
     await expectPaged(1);
     await post('tocsin/v1/acks', { filter: '{instance="db-1"}', author: 'ana', comment: NOTE });
     await push(full('db-1'), { endsAt: new Date().toISOString() });
-    for (const labels of [full('db-1'), full('db-2'), full('db-3', 'staging')]) await push(labels);
-    await expectPaged(4);
+    for (const labels of [full('db-2'), full('db-3', 'staging')]) await push(labels);
+    await expectPaged(3);
 
-    await open(`alerts/${fingerprintOf(full('db-1'))}`);
+    await open(`alerts/${fingerprintOf(full('db-2'))}`);
 
     const before = page.locator('.before');
-    await textOf(before).toMatch(/^This has happened before It fired once .* ana had it last\./);
+    await textOf(before).toMatch(/^Alike alerts have fired before .* ana had it last\./);
     await textOf(before).toContain(NOTE);
     await expectUsableOnScreens(page);
     await controlsOf(page).link('Show 1 earlier incident').click();
@@ -77,21 +82,29 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
   });
 
   it('opens the timeline of a past incident, although its alert fires again', async () => {
+    const labels = { alertname: 'BackupLate' };
+    await push(labels);
+    await push(labels, { endsAt: new Date().toISOString() });
+    await open('history?show=incidents&text=BackupLate');
+    const title = page.locator('.incidents h2 a', { hasText: 'BackupLate' });
+    await textOf(page.locator('.incidents')).toContain('Paged nobody. Resolved');
+    await push(labels);
     const timeline = page.getByRole('region', { name: 'Timeline' });
-    const pastIncident =
-      /^What happened Details it fired .* ana acknowledged .* resolved(?!.*fired)/i;
-    await page.locator('.incidents h2 a').click();
-    await textOf(timeline).toMatch(pastIncident);
+    const firstFiringAlone = /it fired.*resolved(?!.*fired)/i;
+
+    await title.click();
+
+    await textOf(timeline).toMatch(firstFiringAlone);
     await expectUsable(page, true);
     await expectUsableOnScreens(page);
     const address = page.url();
 
     await controlsOf(page).link('Show the alert as it is now').click();
-    await textOf(timeline).toMatch(/resolved.*fired/i);
-    await textOf(timeline.locator('.begins-firing')).toMatch(/^it fired.* [\d -]*\d\d:\d\d:\d\d$/i);
+    await textOf(page.locator('.before')).toMatch(/^This has happened before It fired once/);
+    await textOf(timeline.locator('.begins-firing')).toMatch(/fired.*\d\d:\d\d:\d\d$/);
     await page.locator('.before p a').click();
 
-    await textOf(timeline).toMatch(pastIncident);
+    await textOf(timeline).toMatch(firstFiringAlone);
     expect(page.url()).toBe(address);
   });
 
@@ -108,7 +121,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
   it('searches by words, and takes its terms from the address', async () => {
     const { button, field } = controlsOf(page);
     await open('history?show=incidents&urgency=high&weekday=1-7&hour=0-23');
-    await textOf(page.locator('.incidents-found')).toBe('4 incidents');
+    await textOf(page.locator('.incidents-found')).toBe('3 incidents');
     await expectUsable(page, true);
     await expectUsableOnScreens(page);
 
