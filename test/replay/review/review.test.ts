@@ -11,7 +11,7 @@ import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { interruptionsOf } from '../../../src/io/replay/review/interruptions.ts';
 import { daysOf, periodBefore } from '../../../src/io/replay/review/periods.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
-import { end } from '../../projections/on-call/desk.ts';
+import { end, fingerprintOf } from '../../projections/on-call/desk.ts';
 import type { Desk } from '../../support/scenario.ts';
 import { acknowledge } from '../incidents/company.ts';
 import { ask, deskWith, recorded } from '../incident.ts';
@@ -185,6 +185,35 @@ it('leaves the past with the team that owned a policy then, and follows a rename
     { team: 'red', current: { incidents: 1, interruptions: 1, onCallMs: 4.5 * 3_600_000 } },
   ]);
   expect(lines).toContain('incidents | 1 (unknown)');
+});
+
+it.for([
+  { acknowledgedBy: 'ana gita', company: 34, platform: 34, payments: 25 },
+  { acknowledgedBy: 'gita', company: 85, platform: 60, payments: 25 },
+  { acknowledgedBy: 'ana', company: 34, platform: 34, payments: undefined },
+])('measures each team by its own answer to a reassigned incident: %j', async (row) => {
+  const { acknowledgedBy, company, payments, platform } = row;
+  const policy = '{name: pay, team: payments, steps: [{notify: [ana], wait: 4h}]}';
+  const source = file('platform', 'platform, payments').replace('escalations: [', `$&${policy}, `);
+  const labels = { alertname: 'Down' };
+  const desk = deskWith(source).push(labels).wait('34s');
+  if (acknowledgedBy.includes('ana')) acknowledge(desk, labels, 'ana');
+  const about = { alerts: [fingerprintOf(labels)], author: 'ana', before: 2 ** 40 };
+  desk
+    .wait('26s')
+    .append({ kind: 'reassign', to: 'pay', ...about })
+    .wait('25s');
+  if (acknowledgedBy.includes('gita')) acknowledge(desk, labels, 'gita');
+  const directory = await recorded(desk.wait('1h'));
+
+  const { summary, teams = [] } = await jsonOf(directory);
+  const ofPayments = (await jsonOf(directory, '--team', 'payments')).summary;
+
+  expect(
+    [summary, teams[1]!, teams[0]!, ofPayments].map(
+      ({ current }) => current?.toAcknowledge?.medianMs,
+    ),
+  ).toEqual([company, platform, payments, payments].map((seconds) => seconds && seconds * 1_000));
 });
 
 it.for([

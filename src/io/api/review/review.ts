@@ -31,7 +31,9 @@ const compared = <Figures extends z.ZodType>(figures: Figures) => ({
 const percentiles = z
   .object({ medianMs: z.number(), p90Ms: z.number() })
   .nullable()
-  .describe('Measured from the firing. Null if no incident has such a time.');
+  .describe(
+    'Measured from the firing, or for a team from the reassignment to that team. Null if no incident has such a time.',
+  );
 
 const incidentFigures = z.object({
   incidents: z.number().describe('Firings that began an escalation of high urgency.'),

@@ -21,8 +21,8 @@ import { SentPages, type SentPage } from './sent-pages.ts';
  * return from a dip, and a service may confirm a page. After a longer dip, the alert returns as a carried incident.
  */
 const SETTLE_MS = DAY_MS;
-/** The most pages and notes of one incident. It keeps its first pages, and its newest notes. */
-const LIMITS = { pages: 1_000, notes: 100 } as const;
+/** The most pages, reassignments and notes of one incident. It keeps its first pages and reassignments, and its newest notes. */
+const LIMITS = { pages: 1_000, reassignments: 100, notes: 100 } as const;
 
 export interface IncidentListeners {
   /** Selects the alerts whose incidents are wanted. Null selects all alerts. */
@@ -41,7 +41,6 @@ interface Followed {
   readonly urgentPolicies: string[];
   /** Whether the alert has fired at any time of the range. It has not if the range began in its dip. */
   isInRange: boolean;
-  isReassigned?: true;
 }
 
 export class IncidentFollower {
@@ -168,24 +167,29 @@ export class IncidentFollower {
       incident.isUrgent ||= urgentPolicies.length > 0 && !isSilenced;
     } else if (!isRestored) {
       incident.acknowledged ??= { at, by: author };
+      const reassignment = incident.reassignments.at(-1);
+      if (reassignment !== undefined) reassignment.acknowledgedAt ??= at;
       addComment(incident, { at, author, text: comment });
     }
   }
 
-  #onReassigned({ fingerprint, policy }: EventOf<'reassigned' | 'rerouted'>): void {
+  #onReassigned({ at, fingerprint, policy }: EventOf<'reassigned' | 'rerouted'>): void {
     const followed = this.#latest.get(fingerprint);
     if (followed === undefined) return;
-    followed.isReassigned = true;
-    const { policies } = followed.incident;
-    if (!policies.includes(policy)) policies.push(policy);
+    const { policies, reassignments } = followed.incident;
+    if (reassignments.length >= LIMITS.reassignments) return;
+    const isNewPolicy = !policies.includes(policy);
+    if (isNewPolicy) policies.push(policy);
+    reassignments.push({ at, policy, isNewPolicy, acknowledgedAt: null });
   }
 
   #onPage(event: EventOf<'accepted' | 'outcome'>, about: NonNullable<Annex['page']>): void {
     const page = this.#pages.take(event, about);
     if (page === undefined) return;
-    for (const { incident, isReassigned, urgentPolicies } of this.#followedAmong(event.firing)) {
+    for (const { incident, urgentPolicies } of this.#followedAmong(event.firing)) {
       // Only a policy of high urgency pages, and it may have been created or renamed since the firing. But a warning
       // that pages only because somebody has reassigned it begins no incident of high urgency.
+      const isReassigned = incident.reassignments.length > 0;
       const canBegin = isReassigned ? urgentPolicies.length > 0 : !incident.isCarried;
       incident.isUrgent ||= about.policy !== undefined && canBegin;
       const { pages } = incident;
@@ -201,7 +205,7 @@ export class IncidentFollower {
     start: Pick<Incident, 'fingerprint' | 'isCarried' | 'labels' | 'source' | 'startedAt'>,
   ): Followed {
     const answers = { isUrgent: false, isHeld: false, acknowledged: null, lastOwner: null };
-    const lists = { policies: [], pages: [], notes: [] };
+    const lists = { policies: [], pages: [], notes: [], reassignments: [] };
     const incident = { ...start, end: null, dips: 0, ...answers, ...lists };
     const followed = { incident, urgentPolicies: [], isInRange: false };
     this.#latest.set(start.fingerprint, followed);

@@ -42,6 +42,17 @@ export interface Incident {
   pages: SentPage[];
   /** The notes and the comments of answers, oldest first. */
   readonly notes: IncidentNote[];
+  /** The reassignments, oldest first. */
+  readonly reassignments: Reassignment[];
+}
+
+interface Reassignment {
+  readonly at: number;
+  readonly policy: string;
+  /** Whether this reassignment added the policy to the incident's `policies`. */
+  readonly isNewPolicy: boolean;
+  /** When a person first acknowledged after this reassignment and before the next; null if nobody did. */
+  acknowledgedAt: number | null;
 }
 
 interface IncidentNote {

@@ -76,7 +76,9 @@ export async function readFacts(
 }
 
 function countedOf(incident: Incident, owners: PastOwners): CountedIncident {
-  const { acknowledged, end, labels, policies, startedAt } = incident;
+  const { acknowledged, end, labels, policies, reassignments, startedAt } = incident;
+  const added = reassignments.filter(({ isNewPolicy }) => isNewPolicy).map(({ policy }) => policy);
+  const firstPolicies = policies.filter((name) => !added.includes(name));
   const [answer, durationMs] = [answerOf(incident), durationMsOf(incident)];
   return {
     alertname: labelValue(labels, 'alertname'),
@@ -90,5 +92,11 @@ function countedOf(incident: Incident, owners: PastOwners): CountedIncident {
       team: owners.teamsOfPolicies([name], startedAt)[0],
     })),
     teams: owners.teamsOfPolicies(policies, startedAt),
+    firstTeams: owners.teamsOfPolicies(firstPolicies, startedAt),
+    reassignments: reassignments.map(({ acknowledgedAt, at, policy }) => ({
+      at,
+      team: owners.teamsOfPolicies([policy], startedAt)[0],
+      acknowledgedAt,
+    })),
   };
 }

@@ -30,6 +30,16 @@ export interface CountedIncident {
   /** The policies, by the names that they had then, each with its team. */
   readonly policies: readonly { readonly name: string; readonly team: string | undefined }[];
   readonly teams: readonly string[];
+  /** The teams that had the incident without a reassignment. */
+  readonly firstTeams: readonly string[];
+  /** The reassignments, oldest first, each with the receiving team and the first acknowledgement that followed. */
+  readonly reassignments: readonly {
+    readonly at: number;
+    readonly team: string | undefined;
+    readonly acknowledgedAt: number | null;
+  }[];
+  /** Only in the figures of a team: when a reassignment gave the incident to that team. */
+  readonly receivedAt?: number;
 }
 
 export interface CountedShift extends Period {
@@ -95,9 +105,37 @@ function factsOfTeam(facts: Facts, team: string | null): Facts {
   const { incidents, pages, shifts } = facts;
   return {
     ...facts,
-    incidents: incidents.filter(isOwn),
+    incidents: incidents
+      .filter(isOwn)
+      .map((each) => (team === null ? each : incidentOfTeam(each, team))),
     pages: pages.filter(isOwn),
     shifts: shifts.filter(isOwn),
+  };
+}
+
+/**
+ * Returns the incident with the team's own answer. That is the first acknowledgement while the team had the incident, or
+ * else the reassignment with which the team passed the incident on.
+ */
+function incidentOfTeam(incident: CountedIncident, team: string): CountedIncident {
+  const { answer, firstTeams, reassignments } = incident;
+  const position = firstTeams.includes(team)
+    ? -1
+    : reassignments.findIndex((each) => each.team === team);
+  const received = reassignments[position];
+  if (reassignments.length === 0 || (received === undefined && answer === 'held')) return incident;
+  const passedOn = reassignments.slice(position + 1).find((each) => each.team !== team);
+  const acknowledged = (received === undefined ? [incident] : reassignments.slice(position)).find(
+    ({ acknowledgedAt }) => acknowledgedAt !== null,
+  );
+  const answeredAt = Math.min(acknowledged?.acknowledgedAt ?? Infinity, passedOn?.at ?? Infinity);
+  const isAnswered = answeredAt < Infinity;
+  return {
+    ...incident,
+    ...(received !== undefined && { receivedAt: received.at }),
+    answer: isAnswered ? 'acknowledged' : 'unanswered',
+    acknowledgedAt: isAnswered ? answeredAt : null,
+    hasHealed: incident.hasHealed && !isAnswered,
   };
 }
 
@@ -187,7 +225,7 @@ function percentilesUntil(
   incidents: readonly CountedIncident[],
 ): IncidentFigures['toResolve'] {
   const sorted = incidents
-    .flatMap((each) => (each[end] === null ? [] : [each[end] - each.firedAt]))
+    .flatMap((each) => (each[end] === null ? [] : [each[end] - (each.receivedAt ?? each.firedAt)]))
     .sort((a, b) => a - b);
   const [medianMs, p90Ms] = [50, 90].map(
     (rank) => sorted[Math.floor((sorted.length * rank) / 100)],

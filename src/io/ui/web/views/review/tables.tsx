@@ -119,7 +119,7 @@ export function Teams({ review }: ReviewProps) {
     <Section
       review={review}
       title="Teams"
-      about="An incident counts for the team of each of its policies. The times are medians."
+      about="An incident counts for the team of each of its policies. The times are medians, and begin at the reassignment if a team got the incident that way."
       tables={{ teams: 'CSV' }}
     >
       <Table
