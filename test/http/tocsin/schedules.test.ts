@@ -390,6 +390,13 @@ describe('tocsin oncall', () => {
       expect(await run(`override ${line}`)).toMatchObject({ exit: 0, stderr: '' });
   });
 
+  it('warns that an override in the past changes no shift', async () => {
+    const { url } = await open();
+    const flags = ['--start', hours(-3), '-d', '1h', '--url', url, '--timeout', '1m'];
+    const { stderr } = await oncall('override', 'primary', 'cy', ...flags);
+    expect(stderr).toMatch(/^warning: this override lies wholly in the past.* as it was served/);
+  });
+
   it('says whom an override replaces if it leaves fewer people on call', async () => {
     const { url } = await open();
     const warningOf = async (line: string) =>

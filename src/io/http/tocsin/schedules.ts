@@ -228,6 +228,9 @@ function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
   return textStream(c, 'text/calendar; charset=utf-8', text);
 }
 
+const PAST_OVERRIDE_WARNING =
+  'this override lies wholly in the past, so it changes no shift and no hours on call: the past stays as it was served (hint: check its start and its end)';
+
 async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node } = modules;
   const schedule = c.req.param('name') ?? '';
@@ -270,6 +273,7 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
     relieved.push(...(await work.steps(relievedPeopleWarnings(before, override, at + offsetMs))));
   }
   const warnings = [
+    ...(endsAt <= at + offsetMs ? [PAST_OVERRIDE_WARNING] : []),
     ...new Set(relieved),
     ...(await work.steps(unusedScheduleWarnings(configOf(state).command.config, schedule))),
     ...(await work.steps(ownBackupWarnings(rosterOf, schedule, taken))),
