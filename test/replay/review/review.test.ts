@@ -89,7 +89,10 @@ it('begins with the history by default, and shows the time before it as unknown'
 
   expect(code).toBe(0);
   expect(lines[0]).toMatch(/^Review of 2026-01-05 00:00 to 2026-01-10 /);
-  expect(lines).toContain('incidents | 6 (unknown)');
+  expect(lines).toContain('incidents | 6');
+  expect(lines.filter((line) => line.includes('unknown'))).toEqual([
+    'The period before is unknown: the history begins later.',
+  ]);
 });
 
 it.for([
@@ -184,7 +187,7 @@ it('leaves the past with the team that owned a policy then, and follows a rename
     { team: 'navy', current: { incidents: 2, interruptions: 2, onCallMs: 48 * 3_600_000 + 1 } },
     { team: 'red', current: { incidents: 1, interruptions: 1, onCallMs: 4.5 * 3_600_000 } },
   ]);
-  expect(lines).toContain('incidents | 1 (unknown)');
+  expect(lines).toContain('incidents | 1');
 });
 
 it.for([

@@ -106,6 +106,7 @@ async function printReview(
   progress.clear();
   if (!read.ok) return diagnostics.fail(EXIT.usage, sentenceOf(read));
   const { review } = read.value;
+  const { current, previous } = review.periods;
   const findings = findingsOf(read.value.reader);
   if (output === 'json') await out.lines([JSON.stringify(review, null, 2)]);
   else if (output === 'csv') await out.lines(csvLines(review, table ?? 'people'));
@@ -115,21 +116,28 @@ async function printReview(
     ...damages.map((damage) => `damaged: ${damage}`),
     ...unreadable.map((problem) => `unreadable: ${problem}`),
     ...proof.differences.map(({ index }) => `differs: the snapshot of index ${index}`),
-    ...(output === 'table' ? [] : unknownLines(review)),
+    ...(output === 'table'
+      ? []
+      : [previous, current].flatMap((period) => unknownLines(period, review.zone))),
   ]);
   const exit = exitOf({ ...findings, unknown: [] });
-  return exit === EXIT.ok && review.periods.current.unknown.length > 0 ? EXIT.unknown : exit;
+  return exit === EXIT.ok && current.unknown.length > 0 ? EXIT.unknown : exit;
 }
 
 function textLines(review: Review, only: ReviewTable | undefined): readonly string[] {
-  const { periods, team, zone } = review;
+  const { periods, summary, team, zone } = review;
   const tables = REVIEW_TABLES.filter((each) =>
     only === undefined ? each in HEADINGS : each === only,
   );
   return [
     `Review of ${team === undefined ? '' : `the team ${cellText(team)}, `}${periodText(periods.current, zone)} (${zone})`,
-    `In brackets: ${periodText(periods.previous, zone)}`,
-    ...unknownLines(review),
+    ...(summary.previous === null
+      ? [`The period before is unknown: ${periods.previous.unknown[0]?.reason}.`]
+      : [
+          `In brackets: ${periodText(periods.previous, zone)}`,
+          ...unknownLines(periods.previous, zone),
+        ]),
+    ...unknownLines(periods.current, zone),
     ...tables.flatMap((table) => {
       const lines = tableLines(review, table);
       return lines.length === 0 ? [] : ['', ...(only ? [] : [HEADINGS[table] ?? '']), ...lines];
@@ -158,10 +166,8 @@ function byFigure(cells: Cells, table: 'summary' | 'teams'): Cells {
   return [['figure', ...teams.map((team) => team || '(no team)')], ...figures];
 }
 
-function unknownLines({ periods, zone }: Review): readonly string[] {
-  return [...periods.previous.unknown, ...periods.current.unknown].map(
-    (part) => `unknown: ${periodText(part, zone)}: ${part.reason}`,
-  );
+function unknownLines({ unknown }: ReviewPeriod, zone: string): readonly string[] {
+  return unknown.map((part) => `unknown: ${periodText(part, zone)}: ${part.reason}`);
 }
 
 function periodText({ from, to }: Pick<ReviewPeriod, 'from' | 'to'>, zone: string): string {

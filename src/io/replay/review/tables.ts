@@ -97,9 +97,12 @@ export function terminalCells(review: Review, table: ReviewTable): Cells {
   const { current, previous } = review.periods;
   return cellsOf(review, table, {
     titles: ({ title }) => [title],
-    cells: (figure, row) => [
-      `${terminalCell(figure, row.current, current.unknown.length === 0)} (${terminalCell(figure, row.previous, previous.unknown.length === 0)})`,
-    ],
+    cells(figure, row) {
+      const cell = terminalCell(figure, row.current, current.unknown.length === 0);
+      // If nothing is known about the period before, one line above all tables says so.
+      if (review.summary.previous === null) return [cell];
+      return [`${cell} (${terminalCell(figure, row.previous, previous.unknown.length === 0)})`];
+    },
     endTitles: [],
     endCells: [],
   });

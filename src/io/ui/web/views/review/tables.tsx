@@ -47,7 +47,10 @@ const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
   {
     'Median time to resolve': timeTo('toResolve', 'medianMs'),
     '90th percentile': timeTo('toResolve', 'p90Ms'),
-    'Held or unanswered': { of: (it) => it.toResolveUnacknowledged?.medianMs, unit: 'duration' },
+    'Median time if held or unanswered': {
+      of: (it) => it.toResolveUnacknowledged?.medianMs,
+      unit: 'duration',
+    },
     'Not resolved': count('unresolved', { ended: 'false' }),
   },
   {
