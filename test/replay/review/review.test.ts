@@ -3,6 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { reviewSchema } from '../../../src/io/api/review/review.ts';
+import { incidentsCommand } from '../../../src/io/cli/history/incidents.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { reviewCommand } from '../../../src/io/cli/history/review.ts';
 import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
@@ -147,6 +148,25 @@ it("measures people's hours in the zone of --tz", async () => {
 
   expect(periods.current.from).toBe('2026-01-06T15:00:00.000Z');
   expect(summary.current).toMatchObject({ working: 2, sleep: 0 });
+});
+
+it('says that one day has most of the incidents, and how to list them', async () => {
+  const desk = night(deskWith(file()), 5).until(Date.UTC(2026, 0, 7, 3));
+  for (let host = 0; host < 30; host++) desk.push({ alertname: 'Storm', host: `h${host}` });
+  const directory = await recorded(night(desk.wait('1m'), 9));
+
+  const { lines } = await ask(reviewCommand, directory);
+  const hint = lines.find((line) => line.includes('tocsin incidents')) ?? '';
+  const flags = hint.slice(hint.indexOf('--')).split(' ');
+  const listed = await ask(incidentsCommand, directory, ...flags, '-o', 'jsonl');
+
+  expect(lines).toContain(
+    '2026-01-07 had 30 of the 32 incidents of this period, so the medians mostly describe that day.',
+  );
+  expect(listed.lines).toHaveLength(30);
+  expect(
+    (await jsonOf(directory, ...days('07', '08'))).periods.current.dominantDay,
+  ).toBeUndefined();
 });
 
 it('keeps the name of an alert as text in CSV and in the terminal', async () => {

@@ -81,6 +81,12 @@ const periodSchema = z.object({
       incidents: z.number().nullable().describe('Null in place of 0 if the day is not complete.'),
     }),
   ),
+  dominantDay: z
+    .string()
+    .optional()
+    .describe(
+      'The day that has most of the incidents, as after a storm. Absent if there is no such day, or if the period is short or quiet.',
+    ),
   hours: z
     .array(z.array(z.number()))
     .nullable()

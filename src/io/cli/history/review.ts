@@ -138,6 +138,8 @@ function textLines(review: Review, only: ReviewTable | undefined): readonly stri
           ...unknownLines(periods.previous, zone),
         ]),
     ...unknownLines(periods.current, zone),
+    ...dominantDayLines(review, 'current'),
+    ...dominantDayLines(review, 'previous'),
     ...tables.flatMap((table) => {
       const lines = tableLines(review, table);
       return lines.length === 0 ? [] : ['', ...(only ? [] : [HEADINGS[table] ?? '']), ...lines];
@@ -168,6 +170,21 @@ function byFigure(cells: Cells, table: 'summary' | 'teams'): Cells {
 
 function unknownLines({ unknown }: ReviewPeriod, zone: string): readonly string[] {
   return unknown.map((part) => `unknown: ${periodText(part, zone)}: ${part.reason}`);
+}
+
+function dominantDayLines(
+  { periods, summary }: Review,
+  which: keyof Review['periods'],
+): readonly string[] {
+  const day = periods[which].days.find((each) => each.day === periods[which].dominantDay);
+  if (day === undefined) return [];
+  const period = which === 'current' ? 'this period' : 'the period before';
+  // A day ends just before `to`, whereas the range of `tocsin incidents` includes its end.
+  const to = new Date(Date.parse(day.to) - 1).toISOString();
+  return [
+    `${day.day} had ${day.incidents} of the ${summary[which]?.incidents} incidents of ${period}, so the medians mostly describe that day.`,
+    `  To list its incidents: tocsin incidents --urgency high --from ${day.from} --to ${to}`,
+  ];
 }
 
 function periodText({ from, to }: Pick<ReviewPeriod, 'from' | 'to'>, zone: string): string {

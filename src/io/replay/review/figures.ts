@@ -77,6 +77,8 @@ interface Tally {
 }
 
 const ALERTS_LISTED = 10;
+/** In a shorter or quieter period, it is not remarkable that one day has most of the incidents. */
+const DOMINANT_DAY_MIN = { days: 4, incidents: 20 } as const;
 
 export function reviewOf(all: Facts, scope: Scope): Review {
   const { hoursZone, team, zone } = scope;
@@ -181,7 +183,18 @@ function periodOf(
     return { ...withTimeTexts(day), isComplete, incidents: isComplete || count > 0 ? count : null };
   });
   const hours = tally && hoursOf(tally.interruptions);
-  return { ...withTimeTexts(period), unknown: unknown.map(withTimeTexts), days, hours };
+  const total = tally?.incidents.length ?? 0;
+  const dominant =
+    days.length >= DOMINANT_DAY_MIN.days && total >= DOMINANT_DAY_MIN.incidents
+      ? days.find(({ incidents }) => (incidents ?? 0) > total / 2)
+      : undefined;
+  return {
+    ...withTimeTexts(period),
+    unknown: unknown.map(withTimeTexts),
+    days,
+    ...(dominant !== undefined && { dominantDay: dominant.day }),
+    hours,
+  };
 }
 
 function withTimeTexts<Each extends Period>(

@@ -12,7 +12,7 @@ import { dayOf, daysAfter, dayText, hourText, mondayOf } from '../../core/days.t
 import { setQuery, type Route } from '../../core/router.ts';
 import { now, zoneName } from '../../core/time.ts';
 import { Days, Hours } from './charts.tsx';
-import { REVIEW_PATH } from './links.ts';
+import { incidentsLink, REVIEW_PATH } from './links.ts';
 import type { ReviewProps } from './parts.tsx';
 import './review.css';
 import { Alerts, People, Summary, Teams } from './tables.tsx';
@@ -134,6 +134,8 @@ function Sections({ review }: ReviewProps) {
       </p>
       {summary.previous !== null && <UnknownTimes {...periods.previous} />}
       <UnknownTimes {...periods.current} />
+      <DominantDay review={review} which="current" />
+      <DominantDay review={review} which="previous" />
       <Summary review={review} />
       <Teams review={review} />
       <Days review={review} />
@@ -141,6 +143,21 @@ function Sections({ review }: ReviewProps) {
       <Hours review={review} />
       <People review={review} />
     </>
+  );
+}
+
+function DominantDay({ review, which }: ReviewProps & { readonly which: keyof Answer['periods'] }) {
+  const { days, dominantDay } = review.periods[which];
+  const day = days.find((each) => each.day === dominantDay);
+  if (day === undefined) return null;
+  return (
+    <p class="caveat tone-calm">
+      <a href={incidentsLink(review, day, {})}>{dayText(day.day)}</a> had{' '}
+      {day.incidents?.toLocaleString('en')} of the{' '}
+      {review.summary[which]?.incidents.toLocaleString('en')} incidents of{' '}
+      {which === 'current' ? 'this period' : 'the period before'}, so the medians and the scale of
+      the daily chart mostly reflect that day.
+    </p>
   );
 }
 
