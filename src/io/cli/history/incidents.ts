@@ -5,9 +5,8 @@
  */
 
 import { Command } from 'commander';
-import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
 import type { ExitCode } from '../../daemon/process/exit.ts';
-import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
+import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
@@ -15,7 +14,7 @@ import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { listLines, outputOption, type Format } from '../shared/render-table.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
@@ -92,7 +91,7 @@ async function printIncidents(
   const { count, incidents } = found;
   const findings = findingsOf(reader);
   progress.clear();
-  const columns = columnsIn(terms.zone ?? null);
+  const columns = incidentColumns(terms.zone ?? null);
   await new Output(stdout).lines(listLines('incidents', columns, incidents, output));
   const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
   await new Output(stderr).lines([
@@ -100,34 +99,4 @@ async function printIncidents(
     ...closingLines(findings, performance.now() - began),
   ]);
   return exitOf(findings);
-}
-
-function columnsIn(zone: string | null): readonly Column<IncidentAnswer>[] {
-  return [
-    { title: 'STARTED', text: ({ startedAt }) => timeTextIn(Date.parse(startedAt), zone) },
-    { title: 'LASTED', text: ({ endedAt, startedAt }) => spanBetween(startedAt, endedAt) },
-    { title: 'END', text: ({ ending }) => ending ?? 'still fires' },
-    { title: 'ALERT', text: ({ title }) => title },
-    { title: 'PAGED', text: pagedText },
-    { title: 'ANSWER', text: ({ answer }) => answer },
-    {
-      title: 'TO-ACK',
-      text: ({ acknowledged, startedAt }) => spanBetween(startedAt, acknowledged?.at ?? null),
-    },
-    { title: 'LAST-OWNER', text: ({ lastOwner }) => lastOwner ?? '' },
-    { title: 'FINGERPRINT', text: ({ fingerprint }) => fingerprint },
-    { title: 'NOTE', text: ({ notes }) => notes.at(-1)?.text ?? '' },
-  ];
-}
-
-function spanBetween(from: string, to: string | null): string {
-  return to === null ? '' : spanText(Math.max(0, Date.parse(to) - Date.parse(from)));
-}
-
-function pagedText({ pages }: IncidentAnswer): string {
-  const delivered = pages.filter(({ result }) => result === 'delivered');
-  const names = pages.map(({ person }) =>
-    delivered.some((page) => page.person === person) ? person : `${person}?`,
-  );
-  return [...new Set(names)].join(', ');
 }

@@ -1,0 +1,39 @@
+/** The columns of a list of incidents, for a terminal and for CSV. */
+
+import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
+import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
+
+interface IncidentColumn {
+  readonly title: string;
+  readonly text: (incident: IncidentAnswer) => string;
+}
+
+export function incidentColumns(zone: string | null): readonly IncidentColumn[] {
+  return [
+    { title: 'STARTED', text: ({ startedAt }) => timeTextIn(Date.parse(startedAt), zone) },
+    { title: 'LASTED', text: ({ endedAt, startedAt }) => spanBetween(startedAt, endedAt) },
+    { title: 'END', text: ({ ending }) => ending ?? 'still fires' },
+    { title: 'ALERT', text: ({ title }) => title },
+    { title: 'PAGED', text: pagedText },
+    { title: 'ANSWER', text: ({ answer }) => answer },
+    {
+      title: 'TO-ACK',
+      text: ({ acknowledged, startedAt }) => spanBetween(startedAt, acknowledged?.at ?? null),
+    },
+    { title: 'LAST-OWNER', text: ({ lastOwner }) => lastOwner ?? '' },
+    { title: 'FINGERPRINT', text: ({ fingerprint }) => fingerprint },
+    { title: 'NOTE', text: ({ notes }) => notes.at(-1)?.text ?? '' },
+  ];
+}
+
+function spanBetween(from: string, to: string | null): string {
+  return to === null ? '' : spanText(Math.max(0, Date.parse(to) - Date.parse(from)));
+}
+
+function pagedText({ pages }: IncidentAnswer): string {
+  const delivered = pages.filter(({ result }) => result === 'delivered');
+  const names = pages.map(({ person }) =>
+    delivered.some((page) => page.person === person) ? person : `${person}?`,
+  );
+  return [...new Set(names)].join(', ');
+}
