@@ -1,5 +1,6 @@
 /** "This has happened before" and the tab Incidents, in a browser in front of a real node. */
 
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -131,6 +132,11 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
 
     await textOf(page.locator('.incidents-found')).toBe('1 incident');
     expect(page.url()).toMatch(/show=incidents&urgency=high&hour=0-23&text=wal\+replica$/);
+    const download = page.waitForEvent('download');
+    await controlsOf(page).link('Download as CSV').click();
+    expect(await readFile(await (await download).path(), 'utf8')).toMatch(
+      /^started,lasted,.*\n.*,DiskFull on db-1.*,ana,acknowledged,.*\n$/,
+    );
 
     await field('Words or matchers').fill('env="staging"');
     await button('Search').click();

@@ -1,5 +1,7 @@
 /** Answers `GET /history/incidents` from the journal. */
 
+import { csvHead, csvLine } from '../../lib/text/csv.ts';
+import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -13,5 +15,13 @@ export async function incidents(
   const terms = parseSearchTerms(query);
   if (!terms.ok) return refused(400, `${terms.message} (hint: ${terms.hint})`);
   const question = { range, isQuick: true, onProgress: asked.onProgress };
-  return Response.json((await searchIncidents(recording, terms.value, question)).found);
+  const { found } = await searchIncidents(recording, terms.value, question);
+  if (query.get('csv') !== 'true') return Response.json(found);
+  const columns = incidentColumns(terms.value.zone ?? null);
+  const lines = [
+    csvHead(columns.map(({ title }) => title)),
+    ...found.incidents.map((incident) => csvLine(columns.map(({ text }) => text(incident)))),
+  ];
+  const headers = { 'Content-Type': 'text/csv; charset=utf-8' };
+  return new Response(`${lines.join('\n')}\n`, { headers });
 }

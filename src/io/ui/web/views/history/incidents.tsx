@@ -3,6 +3,7 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import type { FoundIncidents, IncidentAnswer } from '../../../../api/incidents/incidents.ts';
 import { Button } from '../../components/button.tsx';
+import { downloadWithToken } from '../../components/download.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
@@ -10,7 +11,7 @@ import { incidentLink } from '../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
-import { withQuery } from '../../core/address.ts';
+import { serverUrl, withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
@@ -20,6 +21,8 @@ import './incidents.css';
 
 /** The number of incidents in the first request, and in each further request. */
 const LIMITS = [50, 250, 1_000];
+const CSV_LIMIT = 1_000;
+const PATH = 'tocsin/v1/history/incidents';
 const WEEKDAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 
 /** The terms that have no field of their own, each with the words of the button that removes it. */
@@ -56,11 +59,12 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
   const step = more.address === address ? more.step : 0;
   const terms = Object.fromEntries(TERMS.map((name) => [name, query.getAll(name)]));
   const { isOld, problem, refresh, value } = useData<FoundIncidents>(
-    withQuery('tocsin/v1/history/incidents', { ...terms, ...range, limit: LIMITS[step] }),
+    withQuery(PATH, { ...terms, ...range, limit: LIMITS[step] }),
   );
   useEffect(() => {
     if (reads > 0) refresh();
   }, [reads]);
+  const csvPath = withQuery(PATH, { ...terms, ...range, limit: CSV_LIMIT, csv: 'true' });
   // While more incidents load, the list stays. After other terms, the former list would mislead.
   const found = isOld && step === 0 ? null : value;
   return (
@@ -78,6 +82,18 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
         ) : (
           <p class="soft">To see the older incidents, choose other times or narrow the search.</p>
         ))}
+      {found !== null && found.count > 0 && (
+        <a
+          class="button quiet"
+          href={serverUrl(csvPath)}
+          download="incidents.csv"
+          onClick={(event) => void downloadWithToken(event, csvPath, 'incidents.csv')}
+        >
+          {found.count > CSV_LIMIT
+            ? `Download the newest ${counted(CSV_LIMIT, 'incident')} as CSV`
+            : 'Download as CSV'}
+        </a>
+      )}
     </>
   );
 }
