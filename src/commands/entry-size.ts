@@ -153,6 +153,7 @@ function estimatedBytes(command: Command): number {
           command.schedule,
           command.person,
           ...(command.people ?? []),
+          command.absence?.person ?? '',
           command.author,
           command.comment,
         ])

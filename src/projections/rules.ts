@@ -85,8 +85,8 @@ export const RULES = {
   notes: { since: 11, kind: 'note' },
   /** People can give an alert to another escalation policy. */
   reassignments: { since: 11, kind: 'reassign' },
-  /** One request can replace a person in every schedule. */
-  absences: { since: 11 },
+  /** One request can replace a person in every schedule. Its overrides store the absence. */
+  absences: { since: 11, fields: ['absence'] },
   /** The deletion of a person can name a successor. An older member cannot decode such a deletion. */
   leavers: { since: 11 },
   /** The sessions of a deleted person end, and the audit can record that an admin has ended a user's sessions. */

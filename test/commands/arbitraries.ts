@@ -321,6 +321,7 @@ const FIELDS: {
       comment: text,
       actor,
       people: list(text),
+      absence: fc.record({ person: text, startsAt: time, endsAt: time }),
     },
     {
       requiredKeys: [

@@ -5,7 +5,7 @@
 
 import { actorField } from '../actor.ts';
 import { LIMITS } from '../limits.ts';
-import { list, record, text, time, type WithOptional } from '../schema.ts';
+import { list, record, text, time, type TypeOf, type WithOptional } from '../schema.ts';
 import { PEOPLE_ON_CALL_MAX } from './schedules.ts';
 
 export const OVERRIDE_COMMENT_MAX = 1_024;
@@ -46,6 +46,11 @@ export function withRenamedOverridePeople<Item extends OverridePeople>(
   return { ...override, person: people[0] ?? '', people };
 }
 
+const absenceSchema = record({ person: name, startsAt: time, endsAt: time });
+
+/** Who is away, and the wall-clock times of the whole absence. Each override that covers the absence stores a copy. */
+export type Absence = TypeOf<typeof absenceSchema>;
+
 export const overrideSchema = record(
   {
     schedule: name,
@@ -60,7 +65,7 @@ export const overrideSchema = record(
     comment: text(OVERRIDE_COMMENT_MAX),
     actor: actorField,
   },
-  { people: list(name, PEOPLE_ON_CALL_MAX) },
+  { people: list(name, PEOPLE_ON_CALL_MAX), absence: absenceSchema },
 );
 
 export type SetOverride = { readonly kind: 'override' } & WithOptional<

@@ -66,8 +66,16 @@ const ownBackupsSchema = z
     'The people whom the edit makes their own backup within a year. Absent if there are none.',
   );
 
+const absenceWarningsSchema = z
+  .array(z.string())
+  .optional()
+  .describe(
+    'Sentences that say who would be on call while they are away. Absent if there are none.',
+  );
+
 const onCallPreviewSchema = z.object({
   movedShifts: z.array(movedShiftSchema),
+  absenceWarnings: absenceWarningsSchema,
   ownBackups: ownBackupsSchema,
   endedRotations: z
     .array(z.number())
@@ -77,6 +85,7 @@ const onCallPreviewSchema = z.object({
       definition: z.record(z.string(), z.unknown()),
       from: time.describe('When the first new list of people applies.'),
       movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
+      absenceWarnings: absenceWarningsSchema,
       ownBackups: ownBackupsSchema,
     })
     .nullable()

@@ -69,6 +69,37 @@ describe('an absence', () => {
     ]);
   });
 
+  it('causes a warning when an edit puts the person on call while they are away', async () => {
+    const company = await Company.open();
+    await away(company, { endsAt: day(12), comment: 'skiing' });
+    // After this edit, the override of the absence no longer lies on a turn of ana.
+    expect(`${await company.put('schedules/primary', weekly('ben', 'cem', 'ana'))}`).not.toContain(
+      'is away',
+    );
+    const definition = weekly('cem', 'ana', 'ben');
+    const warning = expect.stringMatching(
+      /^"ana" is away until 2024-03-17T12:00, but is on call in "secondary" from 2024-03-12T12:00 until 2024-03-17T12:00 .*enter the absence again/,
+    );
+    const draft = { kind: 'schedules', name: 'secondary', definition };
+    expect(await company.ok('POST', 'on-call-preview', draft)).toMatchObject({
+      absenceWarnings: [warning],
+    });
+    expect(await company.put('schedules/secondary', definition)).toContainEqual(warning);
+    await away(company, { endsAt: day(12) });
+    expect(await company.ok('POST', 'on-call-preview', draft)).not.toHaveProperty(
+      'absenceWarnings',
+    );
+  });
+
+  it('follows a rename of the person', async () => {
+    const company = await Company.open();
+    await away(company);
+    await company.ok('POST', 'definitions/people/ana/rename', { name: 'anna' });
+    expect(await company.put('schedules/third', weekly('anna'))).toContainEqual(
+      expect.stringMatching(/^"anna" is away .* "third" from 2024-03-08T12:00/),
+    );
+  });
+
   it('leaves the past as it was', async () => {
     const company = await Company.open();
     company.desk.clock.advance(2 * 86_400_000);

@@ -171,6 +171,22 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     );
   });
 
+  it('warns in the step Team of a shift during an absence', async () => {
+    const { api, open } = await start();
+    const [startsAt, endsAt] = [60, 90].map((days) => new Date(Date.now() + days * 86_400_000));
+    await api('tocsin/v1/people/ana/away', 'POST', {
+      startsAt,
+      endsAt,
+      cover: 'hugo',
+      author: 'ana',
+    });
+    await api('tocsin/v1/definitions/schedules/secondary/rename', 'POST', { name: 'backup' });
+    const { button, look, step } = await open('gita', '#/setup/team?schedule=primary');
+    await button('Add ines').click();
+    await textOf(step).toMatch(/"ana" is away until .*, but is on call in "(primary|backup)"/);
+    await look('team-absence');
+  });
+
   it("leads from a schedule's form to both rotations, also after a colleague has left", async () => {
     const { api, open, put } = await start();
     await put('schedules/primary', rotation('ana', 'ben', 'hugo', 'gita'));

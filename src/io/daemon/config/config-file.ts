@@ -26,6 +26,7 @@ import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { newOwnBackupWarnings } from '../../queries/on-call/own-backups.ts';
+import { onCallWhileAwayWarnings } from '../../queries/on-call/relieved-people.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
@@ -280,6 +281,10 @@ export class ConfigFile implements NodeConfiguration {
         ? []
         : await runInTurns(clock, movedShiftWarnings(from, to, now));
     const ownBackups = await runInTurns(clock, newOwnBackupWarnings(from, to, now));
+    const absent = await runInTurns(
+      clock,
+      onCallWhileAwayWarnings(after, to, to.schedules ?? [], now),
+    );
     const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, after));
     const { source } = after.config.command;
@@ -289,7 +294,15 @@ export class ConfigFile implements NodeConfiguration {
         : await this.globalOf(source).catch(() => null);
     const topics =
       global === null ? [] : await runInTurns(clock, movedTopicWarnings(before, after, global));
-    const warnings = [...lost, ...unrouted, ...moved, ...ownBackups, ...steps, ...topics];
+    const warnings = [
+      ...lost,
+      ...unrouted,
+      ...absent,
+      ...moved,
+      ...ownBackups,
+      ...steps,
+      ...topics,
+    ];
     this.#warn(warnings);
     return warnings;
   }

@@ -19,6 +19,7 @@ import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { newOwnBackupWarnings } from '../../queries/on-call/own-backups.ts';
+import { onCallWhileAwayWarnings } from '../../queries/on-call/relieved-people.ts';
 
 /**
  * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns
@@ -53,7 +54,7 @@ export function* refusalOfOverrides(
 }
 
 /**
- * Returns the warnings of moved shifts, own backups, gaps and suspicious rotations that a reload would get. They
+ * Returns the warnings of absences, moved shifts, own backups, gaps and suspicious rotations that a reload would get. They
  * cover the changed schedules, and the schedules that use a changed time interval.
  */
 export async function scheduleWarnings(
@@ -88,7 +89,9 @@ export async function scheduleWarnings(
   ];
   const moved = await runInTurns(clock, movedShiftWarnings(before, after, now));
   const ownBackups = await runInTurns(clock, newOwnBackupWarnings(before, after, now));
+  const absent = await runInTurns(clock, onCallWhileAwayWarnings(state, after, schedules, now));
   return [
+    ...absent,
     ...moved,
     ...ownBackups,
     ...warnings.map((warning) => warningSentenceOf('schedules', warning)),

@@ -1,6 +1,6 @@
 /**
- * Serves the dry run of a change of a schedule or time interval: which running shifts the change would move, and whom it
- * would make their own backup.
+ * Serves the dry run of a change of a schedule or time interval: which running shifts the change would move, whom it
+ * would make their own backup, and whom it would put on call while they are away.
  */
 
 import type { Context } from 'hono';
@@ -16,6 +16,7 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { deferNewPeople } from '../../queries/on-call/deferred-people.ts';
 import { movedShifts } from '../../queries/on-call/moved-shifts.ts';
 import { newOwnBackups } from '../../queries/on-call/own-backups.ts';
+import { onCallWhileAwayWarnings } from '../../queries/on-call/relieved-people.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -37,11 +38,12 @@ export async function postOnCallPreview(
   const unused = { kind, name: random.uuid() };
   const draft = await validatedDraft(c, modules, { ...unused, value });
   if (draft instanceof Response) return draft;
-  const { config } = configOf(node.view().state).command;
+  const { state } = node.view();
+  const { config } = configOf(state).command;
   const [now, work] = [clientTime(node), c.get('work')];
   const effectsOf = async (
     model: Model,
-  ): Promise<Pick<OnCallPreview, 'movedShifts' | 'ownBackups'>> => {
+  ): Promise<Pick<OnCallPreview, 'absenceWarnings' | 'movedShifts' | 'ownBackups'>> => {
     const edited = withDraft(config, name, model);
     const found = await work.steps(newOwnBackups(config, edited, now));
     const ownBackups = found.map(({ from, other, person, policy }) => ({
@@ -50,7 +52,10 @@ export async function postOnCallPreview(
       policy,
       from: timeText(from),
     }));
+    const drafts = model.schedules === undefined ? [] : [{ ...model.schedules, name }];
+    const absent = await work.steps(onCallWhileAwayWarnings(state, edited, drafts, now));
     return {
+      ...(absent.length > 0 && { absenceWarnings: [...absent] }),
       movedShifts: [...(await work.steps(movedShifts(config, edited, now)))],
       ...(ownBackups.length > 0 && { ownBackups }),
     };

@@ -1,18 +1,26 @@
-/** Words the warnings about people whom an override takes off call. */
+/** Words the warnings about people whom an override takes off call, or who are away. */
 
-import { peopleOfOverride, type SetOverride } from '../../../commands/on-call/overrides.ts';
-import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
+import type { Config } from '../../../commands/config/config.ts';
+import {
+  peopleOfOverride,
+  type Absence,
+  type SetOverride,
+} from '../../../commands/on-call/overrides.ts';
+import { peopleInRotations, type OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { namesText } from '../../../projections/on-call/schedules/names-text.ts';
+import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import {
   listShifts,
   partsOf,
   SEARCHED_PARTS_MAX,
   type Roster,
 } from '../../../projections/on-call/schedules/shifts.ts';
+import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
 
-/** The most overrides that get a warning from {@link awayTooWarnings}. */
+/** The most warnings about absences that one change gets. */
 const WARNINGS_MAX = 4;
 
 /**
@@ -44,7 +52,7 @@ export function* relievedPeopleWarnings(
 
 /**
  * Returns a warning for each override that takes a cover or a successor off one of their own turns, between `from` and
- * `to`. Such an override is the only record of an absence. `rosters` are the rosters before the change.
+ * `to`. Such an override can stand for an absence. `rosters` are the rosters before the change.
  */
 export function* awayTooWarnings(
   rosters: readonly Roster[],
@@ -72,6 +80,52 @@ export function* awayTooWarnings(
     }
   }
   return warnings;
+}
+
+/**
+ * Returns a warning for each person who is on call in one of the edited `schedules` while they are away. An edit can
+ * cause that, because it moves the turns and not the overrides. `config` is the configuration after the edit.
+ */
+export function* onCallWhileAwayWarnings(
+  state: State,
+  config: Config,
+  schedules: readonly OnCallSchedule[],
+  now: number,
+): Steps<readonly string[]> {
+  const absences = yield* comingAbsences(state, config, now);
+  const warnings: string[] = [];
+  for (const schedule of absences.length === 0 ? [] : schedules) {
+    const { name, rotations, zone } = schedule;
+    const roster = { config, schedule, overrides: overridesOf(state, name), localTimeIn };
+    const local = (at: number): string => timeTextIn(at, zone).slice(0, 16);
+    const people = new Set(peopleInRotations(rotations));
+    for (const { endsAt, person, startsAt } of absences) {
+      yield;
+      if (!people.has(person)) continue;
+      const shifts = (yield* listShifts(roster, Math.max(now, startsAt), endsAt)) ?? [];
+      const [first, ...later] = shifts.filter((shift) => shift.people.includes(person));
+      if (first === undefined) continue;
+      const count = warnings.push(
+        `${JSON.stringify(person)} is away until ${local(endsAt)}, but is on call in ${JSON.stringify(name)} ` +
+          `from ${local(first.startsAt)} until ${local(first.endsAt)}${later.length > 0 ? ', and again later in the absence' : ''} ` +
+          "(hint: to cover that time, enter the absence again once the change is saved: press Away on the person's page, or run `tocsin oncall away`)",
+      );
+      if (count === WARNINGS_MAX) return warnings;
+    }
+  }
+  return warnings;
+}
+
+/** Returns each absence that has not ended, once. */
+function* comingAbsences(state: State, config: Config, now: number): Steps<readonly Absence[]> {
+  const found = new Map<string, Absence>();
+  for (const { name } of config.schedules ?? []) {
+    yield;
+    for (const { absence } of overridesOf(state, name))
+      if (absence !== undefined && absence.endsAt > now)
+        found.set(`${absence.startsAt} ${absence.endsAt} ${absence.person}`, absence);
+  }
+  return [...found.values()];
 }
 
 function quotedNames(people: readonly string[]): string {

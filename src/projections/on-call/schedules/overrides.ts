@@ -42,7 +42,9 @@ export function setOverride(tx: Transaction, command: SetOverride): void {
   if (endsAt <= startsAt || forgetAt <= tx.at) return ignore(tx, command, 'it covers no time');
   const people = overridePeopleFields(peopleOfOverride(command));
   const by = { author, ...verifiedUser(tx, actor) };
-  const override = { id, ...people, startsAt, endsAt, ...by, comment, at: tx.at, forgetAt };
+  const { absence } = command;
+  const reason = { comment, ...(absence && hasRule(tx, 'absences') && { absence }) };
+  const override = { id, ...people, startsAt, endsAt, ...by, ...reason, at: tx.at, forgetAt };
   store(tx, schedule, [...list, override]);
   if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
   noteOverrideChange(tx, schedule, override, 'created');
@@ -95,12 +97,17 @@ export function* renameOverrides(
   for (const [schedule, { list }] of tx.entries('overrides')) {
     yield;
     const hasRenamedPerson = list.some((each) =>
-      peopleOfOverride(each).some((name) => people.has(name)),
+      peopleOfOverride(each)
+        .concat(each.absence?.person ?? [])
+        .some((name) => people.has(name)),
     );
     if (!schedules.has(schedule) && !hasRenamedPerson) continue;
-    const renamed = list.map((each) =>
-      withRenamedOverridePeople(each, (name) => newName(people, name)),
-    );
+    const renamed = list.map((each) => ({
+      ...withRenamedOverridePeople(each, (name) => newName(people, name)),
+      ...(each.absence && {
+        absence: { ...each.absence, person: newName(people, each.absence.person) },
+      }),
+    }));
     moved.push([newName(schedules, schedule), renamed]);
     store(tx, schedule, []);
   }

@@ -3,7 +3,11 @@
  * order, and is never empty.
  */
 
-import { peopleOfOverride, type OverridePeople } from '../../../commands/on-call/overrides.ts';
+import {
+  peopleOfOverride,
+  type Absence,
+  type OverridePeople,
+} from '../../../commands/on-call/overrides.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 
@@ -16,6 +20,8 @@ export interface Override extends OverridePeople {
   /** The authenticated user who has created the override. Absent for any other client. */
   readonly user?: string;
   readonly comment: string;
+  /** Present if the override was created to cover an absence. */
+  readonly absence?: Absence;
   readonly at: number;
   /**
    * The log time at which the override is deleted. A schedule's timer in `foldTimers` is set to its earliest

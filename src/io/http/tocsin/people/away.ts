@@ -45,7 +45,7 @@ const FORM = 'write {"startsAt"?: TIME, "endsAt": TIME, "cover": NAME, "author":
 /** The most policies that a warning names. */
 const NAMED_MAX = 10;
 
-interface Absence extends Omit<Period, 'people'> {
+interface AwayRequest extends Omit<Period, 'people'> {
   readonly person: string;
   readonly cover: string;
   readonly author: string;
@@ -75,7 +75,10 @@ export async function postAway(c: Context<HttpEnv>, modules: HttpModules): Promi
   const planned = plan.value;
   const ids = absence.isDryRun
     ? (refusalIfFull(c, modules, planned) ?? [])
-    : await commitOverrides(c, modules, planned, absence);
+    : await commitOverrides(c, modules, planned, {
+        ...absence,
+        absence: { person, startsAt, endsAt },
+      });
   if (ids instanceof Response) return ids;
   const rosterOf = withPlanned(rosters, planned, ids);
   const changed = [...new Set(planned.map(({ schedule }) => schedule))];
@@ -95,7 +98,7 @@ export async function postAway(c: Context<HttpEnv>, modules: HttpModules): Promi
   return c.json({ overrides, schedules, warnings } satisfies AwayAnswer);
 }
 
-function readAbsence(body: unknown, person: string, now: number): Parsed<Absence> {
+function readAbsence(body: unknown, person: string, now: number): Parsed<AwayRequest> {
   // Reject unknown keys. With a misspelt `dryRun`, the overrides would be created.
   const parsed = postedAwaySchema.strict().safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
@@ -156,7 +159,7 @@ function* warningsOf(
   state: State,
   rosterOf: RosterOf,
   planned: readonly PlannedOverride[],
-  { cover, person }: Absence,
+  { cover, person }: AwayRequest,
 ): Steps<readonly string[]> {
   const found: OwnBackup[] = [];
   for (const schedule of new Set(planned.map((each) => each.schedule))) {

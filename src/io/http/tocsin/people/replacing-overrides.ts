@@ -68,7 +68,7 @@ export async function commitOverrides(
   c: Context<HttpEnv>,
   modules: HttpModules,
   planned: readonly PlannedOverride[],
-  { author, comment }: Pick<SetOverride, 'author' | 'comment'>,
+  { absence, author, comment }: Pick<SetOverride, 'absence' | 'author' | 'comment'>,
 ): Promise<readonly string[] | Response> {
   const { node, random } = modules;
   const full = refusalIfFull(c, modules, planned);
@@ -83,6 +83,7 @@ export async function commitOverrides(
     author,
     comment,
     actor,
+    ...(absence && { absence }),
   }));
   const proposed = await node.propose(commands);
   if (!proposed.ok) return refusalResponse(c, proposed);

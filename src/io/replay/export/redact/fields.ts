@@ -59,7 +59,12 @@ export const OVERRIDE_PEOPLE: Redactors<OverridePeople> = {
   person: (name, context) => (name === '' ? name : person(name, context)),
   people: each(person),
 };
-export const OVERRIDE = { id: keep, ...AUTHOR_AND_COMMENT, ...OVERRIDE_PEOPLE };
+export const OVERRIDE = {
+  id: keep,
+  ...AUTHOR_AND_COMMENT,
+  ...OVERRIDE_PEOPLE,
+  absence: { person },
+};
 /** The time zone of a schedule is kept, as in the redacted configuration. */
 export const PERIOD = { zone: keep };
 export const CALENDAR_LINK = { person, ...AUTHOR_AND_COMMENT, schedule };

@@ -1,8 +1,9 @@
 /** Asks the server who would be on call with some turns, so that overrides count. */
 
+import type { OnCallPreview } from '../../../../api/forms.ts';
 import type { ListedShift } from '../../../../api/schedules.ts';
 import { request } from '../definitions/editor/requests.ts';
-import { useAnswer } from '../definitions/editor/use-answer.ts';
+import { useAnswer, type Answer } from '../definitions/editor/use-answer.ts';
 import type { Cluster } from './cluster.ts';
 import { scheduleOf, secondaryTurns, shiftMs, type Turns } from './rotation.ts';
 
@@ -18,9 +19,7 @@ export function useComingShifts(
   names: readonly string[],
   { onCall }: Cluster,
 ): readonly (readonly ListedShift[])[] | null {
-  const drafts = [turns, secondaryTurns(turns)]
-    .slice(0, turns.people.length)
-    .map((each, i) => ({ ...scheduleOf(each), name: names[i] }));
+  const drafts = draftsOf(turns, names);
   const key = drafts.length === 0 ? null : JSON.stringify([drafts, onCall]);
   const count = Math.min(TURNS_MAX, Math.max(TURNS_MIN, turns.people.length));
   const { isBusy, value } = useAnswer(key, 0, (signal) => {
@@ -33,4 +32,27 @@ export function useComingShifts(
     );
   });
   return isBusy ? null : value;
+}
+
+/** Asks who would be on call with these turns while they are away, also after the end of the coming shifts. */
+export function useAbsenceWarnings(
+  turns: Turns,
+  names: readonly string[],
+): Answer<readonly string[]> {
+  const drafts = draftsOf(turns, names);
+  return useAnswer(JSON.stringify(drafts), 0, async (signal) => {
+    const previews = await Promise.all(
+      drafts.map((definition) => {
+        const body = { kind: 'schedules', name: definition.name, definition };
+        return request<OnCallPreview>('POST', 'tocsin/v1/on-call-preview', { body, signal });
+      }),
+    );
+    return previews.flatMap(({ absenceWarnings = [] }) => absenceWarnings);
+  });
+}
+
+function draftsOf(turns: Turns, names: readonly string[]) {
+  return [turns, secondaryTurns(turns)]
+    .slice(0, turns.people.length)
+    .map((each, i) => ({ ...scheduleOf(each), name: names[i] }));
 }

@@ -14,11 +14,11 @@ import { go, linkTo } from '../../core/router.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { onCallText, untestedText, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
-import { useComingShifts } from './on-call-now.ts';
+import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
 import { ComingShifts } from './coming-shifts.tsx';
 import { stepsOf } from './own.ts';
 import { Note, Sign } from '../../components/signs.tsx';
-import { formLink, SelectField, stepLink, TextField, useAction } from './parts.tsx';
+import { formLink, SelectField, ServerWarnings, stepLink, TextField, useAction } from './parts.tsx';
 import { PersonForm, PersonPhone } from './person.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
 import {
@@ -150,6 +150,8 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   const team: Team = { turns: { people, shift, start, location }, wait };
   const isSaved = JSON.stringify(team) === JSON.stringify(stored);
   const coming = useComingShifts(team.turns, names, cluster);
+  const absences = useAbsenceWarnings(team.turns, names);
+  const canSave = !isBusy && !absences.isBusy && people.length > 0;
   const running = coming && coming.map(([now]) => now);
   const ownBackup = ownBackupText(running ?? []);
   const save = async (): Promise<void> => {
@@ -237,6 +239,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         </div>
         {running !== null && <Outcome team={team} stored={stored} running={running} />}
         {people.length > 1 && <ComingShifts shifts={coming} />}
+        <ServerWarnings warnings={absences.value ?? []} />
         {ownBackup !== null && (
           <Note tone="warn">
             <bdi>{ownBackup}</bdi> To keep a backup, change the order, or{' '}
@@ -256,7 +259,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
           <Continue cluster={cluster} />
         ) : (
           <div class="onward">
-            <Button kind="primary" type="submit" disabled={isBusy || people.length === 0}>
+            <Button kind="primary" type="submit" disabled={!canSave}>
               Save the rotation
             </Button>
             <ButtonLink kind="quiet" href={nextLink(cluster)}>

@@ -73,6 +73,7 @@ export function useRunningShift(editing: Editing) {
     name,
     /** The people whom saving would make their own backup. */
     ownBackups: (deferred ?? value)?.ownBackups ?? [],
+    absenceWarnings: (deferred ?? value)?.absenceWarnings ?? [],
     /** When the new list of people would apply, or undefined if no list needs to wait. */
     deferredFrom: value?.deferred?.from,
     /** The definition that saving would store. Until the server's first answer, it is the stored definition. */
@@ -126,6 +127,12 @@ export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) 
           </span>
         </p>
       )}
+      {shift.absenceWarnings.map((text) => (
+        <p key={text} class="notice tone-warn" role="status">
+          <Icon name="warning" />
+          <bdi>{text}</bdi>
+        </p>
+      ))}
       <OwnBackupNotice shift={shift} />
     </>
   );
