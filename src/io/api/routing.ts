@@ -147,6 +147,12 @@ const subscriptionPreviewSchema = z.object({
     .array(z.object({ name: z.string(), alerts: z.number() }))
     .describe('Who would have been paged first, and for how many alerts.'),
   pagedNow: stringList.describe('Whom the policy would page first now.'),
+  takenOver: z
+    .number()
+    .optional()
+    .describe(
+      'How many firing alerts saving would take from subscriptions with `otherwise`. Absent if there are none.',
+    ),
   losses: z
     .array(z.string())
     .describe(

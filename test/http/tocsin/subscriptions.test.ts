@@ -297,6 +297,28 @@ escalations:
     expect(warnings).toEqual([YIELDS]);
   });
 
+  test('the warning names the team of the catch-all, and counts the firing alerts that move', async () => {
+    const { post, put } = await openWithCatchAll();
+    await put('definitions/teams/platform', { people: ['fay'] });
+    await put(PATH, { ...CRITICAL, otherwise: true, team: 'platform' });
+    await put(OWN, PAYMENTS);
+    const labels = { alertname: 'Down', severity: 'critical', team: 'platform' };
+    await post('/api/v2/alerts', [{ labels }, { labels: { ...labels, severity: 'info' } }]);
+    const wider = { ...PAYMENTS, matchers: ['team=~"payments|platform"'] };
+    const subscription = { ...wider, name: 'payments' };
+    const warnings = [
+      expect.stringMatching(
+        /"production" of the team "platform" has .*; this moves 1 firing alert /,
+      ),
+    ];
+    const preview = await post('subscription-preview', { subscription, onlyFiring: true });
+    expect(preview.json()).toMatchObject({ takenOver: 1, warnings });
+    expect((await put(OWN, wider)).json()).toMatchObject({ warnings });
+    expect((await put(OWN, wider)).json()).toMatchObject({
+      warnings: [expect.not.stringContaining('firing')],
+    });
+  });
+
   test('the warning names a time with nobody on call', async () => {
     const { put } = await openWithCatchAll();
     expect((await put(OWN, { ...PAYMENTS, escalation: 'by-day' })).json()).toMatchObject({

@@ -134,6 +134,21 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await go(`#/silences/new?filter=${encodeURIComponent('{severity="critical"}')}`);
     await textOf(main).toContain('This mutes alerts of 1 other team: platform (1).');
 
+    await api('api/v2/alerts', 'POST', [
+      { labels: { alertname: 'NoRoute', severity: 'critical', team: 'platform' } },
+    ]);
+    await go('#/setup/alerts?team=payments');
+    await field('and one of these values').fill('payments, platform');
+    await textOf(main).toMatch(/of the team "platform".*this moves 1 firing alert/);
+    await textOf(main).toContain(
+      'platform is the name of another team. Saving takes 1 firing alert',
+    );
+    expect(await button('Save this choice').isDisabled()).toBe(true);
+    await look('team-take-over');
+    await page.getByLabel('Yes, this team takes these alerts').check();
+    await button('Save this choice').click();
+    await expect.poll(() => policiesOf('team=platform', 'severity=critical')).toEqual(['payments']);
+
     await go('#/checks?edit=checks');
     const yaml = page.locator('textarea').last();
     await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);

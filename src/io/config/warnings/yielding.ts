@@ -9,10 +9,12 @@
 import type { Config } from '../../../commands/config/config.ts';
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
 import { labelsText } from '../../../commands/labels.ts';
+import { teamOf } from '../../../projections/definitions/teams.ts';
 import { draftsIn, routingWithDrafts } from '../../../projections/match/draft-subscriptions.ts';
 import { exampleAlert } from '../../../projections/match/example-alerts.ts';
-import { routingOf, type RouteNode } from '../../../projections/match/routing.ts';
+import { configOf, routingOf, type RouteNode } from '../../../projections/match/routing.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
+import type { State } from '../../../projections/state.ts';
 import { listText } from '../../lib/text/message-words.ts';
 import { firstGapText } from '../schedule-gaps.ts';
 
@@ -22,12 +24,17 @@ const EXAMINED_MAX = 50;
 const NAMED_MAX = 3;
 const HINT = '(hint: cover that time in a schedule, or add a last step that is always staffed)';
 
-/** `config` is the applied configuration. A change of several definitions, such as a rename, gets no warning. */
+/**
+ * `takenOver` is the number of firing alerts that the change takes from subscriptions with `otherwise`. A change of several
+ * definitions, such as a rename, gets no warning.
+ */
 export async function yieldWarnings(
-  config: Config,
+  state: State,
   changes: readonly DefinitionChange[],
+  takenOver: number,
   now: number,
 ): Promise<readonly string[]> {
+  const { config } = configOf(state).command;
   const written = changes.length === 1 ? draftsIn(changes) : [];
   const [draft] = written;
   if (draft?.route === undefined) return [];
@@ -48,14 +55,23 @@ export async function yieldWarnings(
   );
   const [first] = yielded;
   if (first === undefined) return [];
-  const names = yielded.slice(0, NAMED_MAX).map(({ name }) => JSON.stringify(name));
+  const names = yielded.slice(0, NAMED_MAX).map(({ name, policy }) => {
+    const team = teamOf(state, 'subscriptions', name) ?? teamOf(state, 'escalations', policy);
+    return (
+      JSON.stringify(name) + (team === undefined ? '' : ` of the team ${JSON.stringify(team)}`)
+    );
+  });
+  const moved =
+    takenOver === 0
+      ? ''
+      : `; this moves ${takenOver} firing ${takenOver === 1 ? 'alert' : 'alerts'} to the policy ${JSON.stringify(own.route.escalation)} at once`;
   const subject =
     yielded.length === 1
       ? `the subscription ${listText(names, 1)} has`
       : `the subscriptions ${listText(names, yielded.length)} have`;
   const gap = await gapOfPolicy(config, own.route.escalation ?? '', now);
   return [
-    `matchers: ${subject} "otherwise", and will leave the matching alerts to this subscription, such as ${first.example}`,
+    `matchers: ${subject} "otherwise", and will leave the matching alerts to this subscription, such as ${first.example}${moved}`,
     ...(gap === null ? [] : [`escalation: ${gap}, and these alerts will then page nobody ${HINT}`]),
   ];
 }

@@ -50,6 +50,8 @@ import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Principal } from '../../ports/principal.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
+import { draftsIn } from '../../../projections/match/draft-subscriptions.ts';
+import { countTakenOverAlerts } from '../../queries/notifications/taken-over-alerts.ts';
 import { yieldWarnings } from '../../config/warnings/yielding.ts';
 import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
@@ -248,7 +250,7 @@ export class DefinitionChanges implements Definitions {
   }
 
   async #prepare(state: State, wanted: readonly WantedChange[]): Promise<Prepared | Refused> {
-    const { classicNames, clock, globalOf } = this.#modules;
+    const { classicNames, clock, globalOf, node } = this.#modules;
     if (state.config === null) {
       return { ok: false, code: 'not-ready', message: 'the cluster has no configuration yet' };
     }
@@ -284,7 +286,9 @@ export class DefinitionChanges implements Definitions {
     const read = await runInTurns(clock, readChanges(state, wanted, context));
     if (!read.ok) return read;
     if (read.texts.length === 0) {
-      const yields = await yieldWarnings(applied.config, read.changes, clock.now());
+      const [draft] = read.changes.length === 1 ? draftsIn(read.changes) : [];
+      const takenOver = await runInTurns(clock, countTakenOverAlerts(state, draft, node.time().at));
+      const yields = await yieldWarnings(state, read.changes, takenOver, clock.now());
       return { ...read, warnings: [...read.warnings, ...yields] };
     }
     const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);

@@ -30,6 +30,7 @@ import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { isMereSignal } from '../alerts/intended-drops.ts';
 import { lossesWithoutSubscription } from '../dependents.ts';
+import { countTakenOverAlerts } from './taken-over-alerts.ts';
 
 /** The most alerts that the preview lists. Its counts cover all alerts. */
 const LISTED_MAX = 20;
@@ -101,10 +102,12 @@ export function* previewSubscription(
     const about = { fingerprint, labels: labelsObject(labels), firedAt: timeText(at) };
     alerts.push({ ...about, isFiring: present.has(fingerprint), ...effect });
   }
+  const takenOver = yield* countTakenOverAlerts(state, draft, now);
   return {
     matching: latest.size,
     firing: [...present.keys()].filter((each) => latest.has(each)).length,
     ...(yielded.size > 0 && { yielded: yielded.size }),
+    ...(takenOver > 0 && { takenOver }),
     alerts,
     paged: mostFirst(paged).map(([each, count]) => ({ name: each, alerts: count })),
     pagedNow: effectAt(now).paged,

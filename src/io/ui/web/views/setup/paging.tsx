@@ -18,6 +18,7 @@ import {
 } from './choices.ts';
 import type { Cluster } from './cluster.ts';
 import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
+import { useTakeOver } from './new-team/take-over.tsx';
 import { matchersOf } from './own.ts';
 import { useSelector } from './selector-fields.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
@@ -72,6 +73,8 @@ export function Paging({
   const isSaved =
     subscription !== undefined &&
     (!isEditable || (choice === stored && isSame && selector.isSaved));
+  const isReady = !isSaved && drops !== null && selector.isComplete;
+  const takeOver = useTakeOver(cluster, isReady ? lists : null, selector.otherTeams);
   return (
     <fieldset class="flow">
       <legend>
@@ -147,9 +150,9 @@ export function Paging({
         routing !== null &&
         cluster.run === 'first' &&
         !cluster.progress.isDemo && <AlreadyNotified routing={routing} />}
-      {!isSaved && drops !== null && selector.isComplete && <FiringNow matchers={lists[0] ?? []} />}
+      {isReady && <FiringNow matchers={lists[0] ?? []} />}
       <Problem message={problem ?? dropsProblem} />
-      <ServerWarnings warnings={warnings} />
+      {takeOver.notice ?? <ServerWarnings warnings={warnings} />}
       {isSaved ? (
         <Sign state="done">
           {pagingText(cluster)}{' '}
@@ -163,7 +166,7 @@ export function Paging({
         <div>
           <Button
             kind="primary"
-            disabled={isBusy || drops === null || !selector.isComplete}
+            disabled={isBusy || !isReady || !takeOver.maySave}
             onClick={() => run(save)}
           >
             {subscription === undefined ? 'Turn on paging' : 'Save this choice'}

@@ -10,18 +10,21 @@ import { selectorFor, selectorIn, valuesIn, type Selector } from './selector.ts'
 interface Selecting {
   /** The matchers that each subscription of the team gets. Empty in the first run of the setup. */
   readonly matchers: readonly string[];
+  /** The names of other teams that are among the values. */
+  readonly otherTeams: readonly string[];
   readonly isSaved: boolean;
   /** False while a field is empty. Without a selector, the team would be paged for every alert. */
   readonly isComplete: boolean;
   readonly fields: ComponentChildren;
 }
 
-export function useSelector({ run, subscription, team }: Cluster): Selecting {
+export function useSelector({ run, subscription, team, teams }: Cluster): Selecting {
   const stored = selectorOf(subscription);
   const isNew = run === 'team' && subscription === undefined;
   const first = isNew ? { label: 'team', values: team?.name ?? '' } : selectorIn(stored);
   const [selector = first, setSelector] = useState<Selector>();
-  if (selector === null) return { matchers: stored, isSaved: true, isComplete: true, fields: null };
+  if (selector === null)
+    return { matchers: stored, otherTeams: [], isSaved: true, isComplete: true, fields: null };
   const [label, values] = [selector.label.trim(), valuesIn(selector)];
   const isComplete = label !== '' && label !== 'severity' && values.length > 0;
   const matchers = isComplete ? [selectorFor(label, values)] : [];
@@ -41,5 +44,8 @@ export function useSelector({ run, subscription, team }: Cluster): Selecting {
       />
     </div>
   );
-  return { matchers, isSaved: matchers.join() === stored.join(), isComplete, fields };
+  const otherTeams = teams
+    .map(({ name }) => name)
+    .filter((name) => name !== team?.name && values.includes(name));
+  return { matchers, otherTeams, isSaved: matchers.join() === stored.join(), isComplete, fields };
 }
