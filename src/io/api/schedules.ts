@@ -107,6 +107,12 @@ const overrideSchema = z.object({
   author: z.string(),
   user: z.string().optional().describe('The authenticated user who has created the override.'),
   comment: z.string(),
+  absence: z
+    .object({ person: z.string(), startsAt: time, endsAt: time })
+    .optional()
+    .describe(
+      'Present if the override covers an absence: who is away, and the times of the whole absence.',
+    ),
   createdAt: time,
   ignored: z
     .boolean()

@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { TakenRoute } from '../../../src/io/api/routing.ts';
+import type { OnCallAnswer } from '../../../src/io/api/schedules.ts';
 import { EARLIER } from '../../../src/io/ui/web/views/setup/matchers.ts';
 import { Receiver, scratch } from '../../blackbox/program.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
@@ -200,6 +201,35 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await button('Add ines').click();
     await textOf(step).toMatch(/"ana" is away until .*, but is on call in "(primary|backup)"/);
     await look('team-absence');
+  });
+
+  it('lists my absences on Me, and cancels one absence in all schedules', async () => {
+    const { api, open } = await start();
+    for (const first of [7, 60]) {
+      const [startsAt, endsAt] = [first, first + 14].map(
+        (days) => new Date(Date.now() + days * 86_400_000),
+      );
+      await api('tocsin/v1/people/ana/away', 'POST', {
+        startsAt,
+        endsAt,
+        cover: 'hugo',
+        author: 'ana',
+      });
+    }
+    const overrides = async () =>
+      ((await api('tocsin/v1/on-call')) as OnCallAnswer).schedules.flatMap(
+        (each) => each.overrides,
+      );
+    const later = (await overrides()).filter(
+      ({ startsAt }) => Date.parse(startsAt) > Date.now() + 30 * 86_400_000,
+    );
+    const { look, page } = await open('ana', '#/on-call?show=me');
+    const rows = page.getByRole('region', { name: 'My absences' }).getByRole('listitem');
+    await textOf(rows.first()).toContain('covered in primary and secondary');
+    await look('my-absences');
+    await rows.first().getByRole('button', { name: 'Cancel absence' }).click();
+    await expect.poll(() => rows.count()).toBe(1);
+    expect(await overrides()).toEqual(later);
   });
 
   it("leads from a schedule's form to both rotations, also after a colleague has left", async () => {

@@ -108,7 +108,7 @@ export function* onCallWhileAwayWarnings(
       const count = warnings.push(
         `${JSON.stringify(person)} is away until ${local(endsAt)}, but is on call in ${JSON.stringify(name)} ` +
           `from ${local(first.startsAt)} until ${local(first.endsAt)}${later.length > 0 ? ', and again later in the absence' : ''} ` +
-          "(hint: to cover that time, enter the absence again once the change is saved: press Away on the person's page, or run `tocsin oncall away`)",
+          "(hint: once the change is saved, cancel the absence on the person's page, and enter the absence again there or with `tocsin oncall away`)",
       );
       if (count === WARNINGS_MAX) return warnings;
     }

@@ -114,6 +114,13 @@ function overrideJson(config: Config, override: Override): ListedOverride {
     author: override.author,
     ...(override.user !== undefined && { user: override.user }),
     comment: override.comment,
+    ...(override.absence && {
+      absence: {
+        person: override.absence.person,
+        startsAt: iso(override.absence.startsAt),
+        endsAt: iso(override.absence.endsAt),
+      },
+    }),
     createdAt: iso(override.at),
     ignored: !isOverrideInEffect(config, override),
   };

@@ -25,6 +25,7 @@ import { Escalations } from './escalations.tsx';
 import { hasShifts, MyShifts } from './my-shifts.tsx';
 import { PageButton } from './pages.tsx';
 import { OnCallMark } from './people.tsx';
+import { Absences } from './people/absences.tsx';
 import { AwayDialog, LeaveDialog } from './people/dialogs.ts';
 import { RecentPages } from './recent-pages.tsx';
 import { useShowMore } from './show-more.tsx';
@@ -129,6 +130,7 @@ function Person({ item }: { readonly item: DefinitionItem }) {
               now={onCall.now}
             />
           )}
+          {onCall !== null && <Absences title="Absences" person={name} onCall={onCall} />}
           <Uses person={name} />
         </div>
         <div class="parts">

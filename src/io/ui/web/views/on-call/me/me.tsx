@@ -13,6 +13,7 @@ import { editLink } from '../../definitions/kinds.ts';
 import { OnlyNow, SectionHead } from '../../definitions/section.tsx';
 import { useOnCall } from '../data.ts';
 import { hasShifts, MyShifts } from '../my-shifts.tsx';
+import { Absences } from '../people/absences.tsx';
 import { AwayDialog } from '../people/dialogs.ts';
 import { SubscribeDialog } from '../subscribe.tsx';
 import './me.css';
@@ -51,6 +52,7 @@ export function Me() {
           {person !== null && onCall !== null && (
             <div class="parts">
               <MyShifts title="My shifts" person={person} schedules={schedules} now={onCall.now} />
+              <Absences title="My absences" person={person} onCall={onCall} />
               {schedules.length > 0 && <MyCalendar person={person} schedules={schedules} />}
             </div>
           )}

@@ -18,6 +18,7 @@ import { now, zoneName } from '../../../core/time.ts';
 import { request } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { useOnCall } from '../data.ts';
+import { cancelAbsence } from './absences.tsx';
 import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
 
 type Span = readonly [startsAt: number, endsAt: number];
@@ -49,7 +50,7 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
     send<AwayAnswer>('POST', path, { ...times, cover, author } satisfies PostedAway).then(
       (saved) => {
         const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
-        showMessage(text, { undo: () => cancel(saved?.overrides ?? []).catch(showError) });
+        showMessage(text, { undo: () => cancelAbsence(saved?.overrides ?? []).catch(showError) });
         onClose();
       },
       (failure) => {
@@ -98,7 +99,7 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
             {hasShifts && (
               <p class="soft small">
                 Saving creates overrides, and later edits do not move them. If a rotation changes
-                before the absence ends, cancel these overrides, and enter the absence again.
+                before the absence ends, cancel the absence, and enter it again.
               </p>
             )}
           </div>
@@ -119,10 +120,4 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
       </div>
     </Dialog>
   );
-}
-
-async function cancel(overrides: AwayAnswer['overrides']): Promise<void> {
-  for (const { id, schedule } of overrides)
-    await send('DELETE', `tocsin/v1/schedules/${encodeURIComponent(schedule)}/overrides/${id}`);
-  showMessage('The absence is cancelled.');
 }
