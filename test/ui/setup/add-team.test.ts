@@ -85,6 +85,9 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await admin.button('Add gita').click();
     await admin.button('Add hugo').click();
     await textOf(admin.page.getByRole('table')).toMatch(/Now\s*gita\s*hugo/);
+    await textOf(admin.step).toContain(
+      'Saving adds gita and hugo to the members of the team payments.',
+    );
     await admin.look('team-turns');
     await admin.button('Save the rotation').click();
     await admin.button('Turn on paging').waitFor();
@@ -149,6 +152,13 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await page.getByLabel('Yes, this team takes these alerts').check();
     await button('Save this choice').click();
     await expect.poll(() => policiesOf('team=platform', 'severity=critical')).toEqual(['payments']);
+
+    await go('#/setup/team?team=payments');
+    await button('Add ines').click();
+    await button('Take hugo out of the rotation').click();
+    await textOf(main).toMatch(
+      /Saving does not add ines to the members .* hugo stays in the team payments/,
+    );
 
     await go('#/checks?edit=checks');
     const yaml = page.locator('textarea').last();

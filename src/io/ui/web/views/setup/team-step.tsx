@@ -22,6 +22,7 @@ import { formLink, SelectField, ServerWarnings, stepLink, TextField, useAction }
 import { PersonForm, PersonPhone } from './person.tsx';
 import { handOverOf, lastHandOver, shiftMs, wallTime, type HandOver } from './rotation.ts';
 import {
+  membersText,
   newTeam,
   saveTeam,
   savingText,
@@ -251,7 +252,8 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         )}
         {!isSaved && (
           <p class="soft">
-            <bdi>{savingText(team, names, cluster)}</bdi>
+            <bdi>{savingText(team, names, cluster)}</bdi>{' '}
+            <bdi>{membersText(team, stored, cluster)}</bdi>
           </p>
         )}
         <Problem message={problem} />

@@ -1,7 +1,7 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
 import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
-import { textsOf } from '../definitions/sentences.ts';
+import { namesText, textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';
 import { named, nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
 import { stepsOf, type Step } from './own.ts';
@@ -94,6 +94,29 @@ export function savingText({ turns }: Team, names: readonly string[], cluster: C
     turns.people.length > 1 ? `schedules ${names.join(' and ')}` : `schedule ${names[0]}`;
   const verb = cluster.policy === undefined ? 'creates' : 'changes';
   return `Saving ${verb} the policy ${policyName(cluster)} and the ${schedules}.`;
+}
+
+/** Says whether the people who join the turns become members of the team, and that the people who leave the turns stay members. */
+export function membersText(
+  { turns }: Team,
+  stored: Team | null,
+  { isAdmin, team }: Cluster,
+): string {
+  if (team === undefined) return '';
+  const [members, before] = [textsOf(team.definition['people']), stored?.turns.people ?? []];
+  const joining = turns.people.filter((name) => !members.includes(name));
+  const leaving = before.filter((name) => members.includes(name) && !turns.people.includes(name));
+  const [added, removed] = [namesText(joining), namesText(leaving)];
+  const isOfApi = team.owner === 'api';
+  const editor = isOfApi ? 'an admin' : 'the configuration file';
+  const ofJoining =
+    isOfApi && isAdmin
+      ? `Saving adds ${added} to the members of the team ${team.name}.`
+      : `Saving does not add ${added} to the members of the team ${team.name}, because only ${editor} can change the members.`;
+  const ofLeaving = `${removed} ${leaving.length === 1 ? 'stays' : 'stay'} in the team ${team.name}, until ${editor} removes them from its members.`;
+  return [joining.length > 0 && ofJoining, leaving.length > 0 && ofLeaving]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /** Saves the schedules and the policy. A team of one has no secondary schedule: its policy pages the person again. */
