@@ -138,6 +138,22 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await go(`#/silences/new?filter=${encodeURIComponent('{severity="critical"}')}`);
     await textOf(main).toContain('This mutes alerts of 1 other team: platform (1).');
 
+    await go('#/checks?edit=checks');
+    const yaml = page.locator('textarea').last();
+    await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
+    const original = { series: 'disk', above: 90, labels: { team: 'storage' } };
+    await api('tocsin/v1/definitions/checks/Disk', 'PUT', original);
+    await go('#/checks?edit=checks&copy=Disk');
+    await expect.poll(() => yaml.inputValue()).toContain('Disk-copy');
+    expect(await yaml.inputValue()).toMatch(/labels:\s+\{? ?team: storage/);
+    await go('#/checks?edit=intakes&tool=zabbix');
+    const lesser = page.getByLabel('The lesser severities go to');
+    await expect.poll(() => lesser.inputValue()).toBe('payments-can-wait');
+    await button('Remove the route to the policy payments').click();
+    await field('Notify').selectOption('escalation:on-call');
+    await expect.poll(() => lesser.inputValue()).toBe('can-wait');
+    expect(await page.locator('optgroup[label="Policies of payments"] option').count()).toBe(2);
+
     await api('api/v2/alerts', 'POST', [
       { labels: { alertname: 'NoRoute', severity: 'critical', team: 'platform' } },
     ]);
@@ -159,22 +175,6 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await textOf(main).toMatch(
       /Saving does not add ines to the members .* hugo stays in the team payments/,
     );
-
-    await go('#/checks?edit=checks');
-    const yaml = page.locator('textarea').last();
-    await expect.poll(() => yaml.inputValue()).toMatch(/labels:\s+\{? ?team: payments/);
-    const original = { series: 'disk', above: 90, labels: { team: 'storage' } };
-    await api('tocsin/v1/definitions/checks/Disk', 'PUT', original);
-    await go('#/checks?edit=checks&copy=Disk');
-    await expect.poll(() => yaml.inputValue()).toContain('Disk-copy');
-    expect(await yaml.inputValue()).toMatch(/labels:\s+\{? ?team: storage/);
-    await go('#/checks?edit=intakes&tool=zabbix');
-    const lesser = page.getByLabel('The lesser severities go to');
-    await expect.poll(() => lesser.inputValue()).toBe('payments-can-wait');
-    await button('Remove the route to the policy payments').click();
-    await field('Notify').selectOption('escalation:on-call');
-    await expect.poll(() => lesser.inputValue()).toBe('can-wait');
-    expect(await page.locator('optgroup[label="Policies of payments"] option').count()).toBe(2);
     expect(complaints).toEqual([]);
   });
 
