@@ -78,7 +78,7 @@ describe('an absence', () => {
     );
     const definition = weekly('cem', 'ana', 'ben');
     const warning = expect.stringMatching(
-      /^"ana" is away until 2024-03-17T12:00, but is on call in "secondary" from 2024-03-12T12:00 until 2024-03-17T12:00 .*enter the absence again/,
+      /^"ana" is away from 2024-03-08T12:00 until 2024-03-17T12:00, but is on call in "secondary" from 2024-03-12T12:00 until 2024-03-17T12:00 .*enter the absence again/,
     );
     const draft = { kind: 'schedules', name: 'secondary', definition };
     expect(await company.ok('POST', 'on-call-preview', draft)).toMatchObject({

@@ -158,6 +158,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
       { labels: { alertname: 'NoRoute', severity: 'critical', team: 'platform' } },
     ]);
     await go('#/setup/alerts?team=payments');
+    await button('Discard changes').click();
     await field('and one of these values').fill('payments, platform');
     await textOf(main).toMatch(/of the team "platform".*this moves 1 firing alert/);
     await textOf(main).toContain(
@@ -209,7 +210,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await api('tocsin/v1/definitions/schedules/secondary/rename', 'POST', { name: 'backup' });
     const { button, look, step } = await open('gita', '#/setup/team?schedule=primary');
     await button('Add ines').click();
-    await textOf(step).toMatch(/"ana" is away until .*, but is on call in "(primary|backup)"/);
+    await textOf(step).toMatch(/"ana" is away from .*, but is on call in "(primary|backup)"/);
     await look('team-absence');
   });
 

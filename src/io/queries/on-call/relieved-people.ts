@@ -106,7 +106,7 @@ export function* onCallWhileAwayWarnings(
       const [first, ...later] = shifts.filter((shift) => shift.people.includes(person));
       if (first === undefined) continue;
       const count = warnings.push(
-        `${JSON.stringify(person)} is away until ${local(endsAt)}, but is on call in ${JSON.stringify(name)} ` +
+        `${JSON.stringify(person)} is away from ${local(startsAt)} until ${local(endsAt)}, but is on call in ${JSON.stringify(name)} ` +
           `from ${local(first.startsAt)} until ${local(first.endsAt)}${later.length > 0 ? ', and again later in the absence' : ''} ` +
           "(hint: once the change is saved, cancel the absence on the person's page, and enter the absence again there or with `tocsin oncall away`)",
       );
