@@ -37,6 +37,8 @@ function configured(model: Parameters<typeof config>[0], more = {}): Command {
 describe('without a leader', () => {
   /** Their answers to an empty object do not depend on the state. */
   const STATELESS = ['/api/v2/alerts', '/tocsin/v1/observations', '/-/reload'];
+  /** A test of a channel changes nothing, so it needs no leader. */
+  const TEST = '/tocsin/v1/me/channels/test';
   /** A caller must hear a sentence, so this route answers with 200. test/answers/phone tests it without a leader. */
   const SPOKEN = '/ack/unknown/call';
 
@@ -46,7 +48,7 @@ describe('without a leader', () => {
     const changes = requestsOf(desk, (method) => method !== 'GET');
     expect(changes.length).toBeGreaterThan(30);
     for (const [method, path] of changes.filter(
-      ([, each]) => ![...STATELESS, SPOKEN].includes(each),
+      ([, each]) => ![...STATELESS, SPOKEN, TEST].includes(each),
     )) {
       const { headers, status } = await desk.request(withKey(path), {
         method,
