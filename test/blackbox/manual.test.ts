@@ -17,7 +17,7 @@ it('getting-started.md leads from `tocsin init` to a notification and a service'
   await page.follow('Add a receiver');
   const names = inbox.notifications.map(({ alerts }) => alerts[0]?.labels['alertname']);
   expect(names).toContain('TocsinTest');
-  expect(await page.follow('Silence it, and ask why')).toMatch(/silence \w+ .*load test/);
+  expect(await page.follow('Silence it, and ask why')).toMatch(/silenced it.*load test/);
 
   expect(await page.nodes[0]?.kill('SIGINT')).toBe(0);
   const [, service = ''] = /^ExecStart=\S*\/(tocsin .*)/m.exec(page.text) ?? [];

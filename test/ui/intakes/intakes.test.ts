@@ -227,6 +227,8 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     await look('closed');
 
     await show(page, PHONE);
+    // The card of the closed alert fills the screen, and rows below the screen are not drawn.
+    await page.locator('.alert-table').scrollIntoViewIfNeeded();
     await button('Close 2 alerts').click();
     await dialog.getByRole('button', { name: 'Close 2 alerts' }).click();
     await expectMessage(page, 'ana has closed 2 alerts.');
