@@ -205,7 +205,8 @@ module.exports = {
       from: { path: '^src/io/api/' },
       to: {
         path: '^src/',
-        pathNot: '^src/io/api/|^src/(commands/config/definitions|commands/on-call/channel-codes|io/ports/forms)\\.ts$',
+        pathNot:
+          '^src/io/api/|^src/(commands/config/definitions|commands/on-call/channel-codes|io/ports/forms)\\.ts$',
       },
     },
     {

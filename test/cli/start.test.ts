@@ -64,6 +64,7 @@ describe('aliases', () => {
     expect(listing.map(pathOf)).toEqual([
       'alert ls',
       'silence ls',
+      'me ls',
       'check ls',
       'definition ls',
       'config log',

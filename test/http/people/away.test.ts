@@ -73,9 +73,9 @@ describe('an absence', () => {
     const company = await Company.open();
     await away(company, { endsAt: day(12), comment: 'skiing' });
     // After this edit, the override of the absence no longer lies on a turn of ana.
-    expect(`${await company.put('schedules/primary', weekly('ben', 'cem', 'ana'))}`).not.toContain(
-      'is away',
-    );
+    expect(
+      (await company.put('schedules/primary', weekly('ben', 'cem', 'ana'))).join(),
+    ).not.toContain('is away');
     const definition = weekly('cem', 'ana', 'ben');
     const warning = expect.stringMatching(
       /^"ana" is away from 2024-03-08T12:00 until 2024-03-17T12:00, but is on call in "secondary" from 2024-03-12T12:00 until 2024-03-17T12:00 .*enter the absence again/,

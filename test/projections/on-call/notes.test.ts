@@ -8,11 +8,20 @@ import { A, ack, deskOf, end, escalateCommand, fingerprintOf } from './desk.ts';
 const note = (desk: Desk, text: string, alerts = [fingerprintOf(A)]) =>
   desk.append({ kind: 'note', alerts, text, author: 'ana', before: 2 ** 40 });
 const comment = (desk: Desk, author: string, text: string) =>
-  desk.append({ kind: 'ack', alerts: [fingerprintOf(A)], author, comment: text, durationMs: null, before: 2 ** 40 });
-const texts = (desk: Desk) => notesOf(desk.state, fingerprintOf(A)).map(({ author, text }) => `${author}: ${text}`);
+  desk.append({
+    kind: 'ack',
+    alerts: [fingerprintOf(A)],
+    author,
+    comment: text,
+    durationMs: null,
+    before: 2 ** 40,
+  });
+const texts = (desk: Desk) =>
+  notesOf(desk.state, fingerprintOf(A)).map(({ author, text }) => `${author}: ${text}`);
 
 it('pages nobody', () => {
-  const run = (act: (desk: Desk) => Desk) => act(deskOf().push(A).at('1:00')).at('1:00:00').notified();
+  const run = (act: (desk: Desk) => Desk) =>
+    act(deskOf().push(A).at('1:00')).at('1:00:00').notified();
   expect(run((desk) => note(desk, 'looking'))).toEqual(run((desk) => desk));
 });
 
@@ -23,7 +32,12 @@ it('keeps the comment of an acknowledgement once, after Escalate, and also if so
 });
 
 it('lasts across a dip, and ends with the firing', () => {
-  const after = (clock: string) => texts(end(ack(note(deskOf().push(A).at('1:00'), 'looking'), A), A).at(clock).push(A));
+  const after = (clock: string) =>
+    texts(
+      end(ack(note(deskOf().push(A).at('1:00'), 'looking'), A), A)
+        .at(clock)
+        .push(A),
+    );
   expect(after('25:00')).toEqual(['ana: looking']);
   expect(after('35:00')).toEqual([]);
 });
@@ -49,9 +63,16 @@ it('keeps the newest 20 of an alert', () => {
 it('drops the notes on a storm first when the budget is full', () => {
   const storm = Array.from({ length: 300 }, (_, i) => ({ alertname: 'Storm', host: String(i) }));
   const desk = note(deskOf().push(A), 'the oldest');
-  const pushed = storm.map((each) => ({ labels: Object.entries(each).flat(), annotations: [], startsAt: 0, endsAt: 0, generatorUrl: '' }));
+  const pushed = storm.map((each) => ({
+    labels: Object.entries(each).flat(),
+    annotations: [],
+    startsAt: 0,
+    endsAt: 0,
+    generatorUrl: '',
+  }));
   desk.append({ kind: 'alerts', source: 'test', alerts: pushed });
-  for (let i = 0; i < 14; i++) note(desk.wait('1s'), String(i).padEnd(1_024, 'x'), storm.map(fingerprintOf));
+  for (let i = 0; i < 14; i++)
+    note(desk.wait('1s'), String(i).padEnd(1_024, 'x'), storm.map(fingerprintOf));
   expect(desk.state.facts.notesSize).toBeLessThanOrEqual(NOTES_SIZE_MAX);
   expect(texts(desk)).toEqual(['ana: the oldest']);
   expect(notesOf(desk.state, fingerprintOf(storm[0]!)).at(-1)?.text).toMatch(/^13x/);
