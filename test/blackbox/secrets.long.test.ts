@@ -110,6 +110,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     matchers: ['team="nobody"'],
     escalation: 'Load',
   });
+  await change('PUT', `${TOCSIN_API}/definitions/teams/Load`, { people: ['Load'] });
   const channel = { type: 'webhook', description: 'hosted', destination: mock + PLANTED };
   await change('POST', '/v2/notifications/', channel);
   await daemon.carbon('load 2\n');
@@ -139,6 +140,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     '/status',
   ].filter((each) => !each.endsWith('/events'));
   const query = '?alert=alertname=Load&filter=a=b&check=Load&series=load&limit=1000&texts=true';
+  const since = new Date(Date.now() - 3_600_000).toISOString();
   const answered = new Set<string>();
   for (const pattern of paths) {
     const own = planted
@@ -148,7 +150,9 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     const names = ['Load', ...kinds, ...own, ...own.map((name) => name.replace('item', 'api'))];
     const targets = /[{:]/.test(pattern)
       ? (pattern.endsWith('/message') ? ids : names).map((id) => pattern.replace(/\{\w+\}|:id/, id))
-      : ['', query, `${query}&at=now`, '?first=100', '?check=Load'].map((each) => pattern + each);
+      : ['', query, `${query}&at=now`, '?first=100', '?check=Load', `?from=${since}`].map(
+          (each) => pattern + each,
+        );
     for (const target of targets) {
       const answer = await ask('read', target);
       if (answer.ok) answered.add(pattern);
@@ -156,7 +160,8 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     }
   }
   // These routes show items that this node does not have. The tools below use /history/output.
-  const unused = /schedules\/|time_intervals\/|silences?\/\{|:id|\/output$/;
+  // A token is no person, so test/http/me checks the secrets of /me.
+  const unused = /schedules\/|time_intervals\/|silences?\/\{|:id|\/output$|\/me\//;
   expect.soft(paths.filter((each) => !answered.has(each) && !unused.test(each))).toEqual([]);
 
   const remote = ['--url', daemon.url(''), '--web-client-config', path.join(folder, 'client.yml')];
@@ -166,6 +171,8 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     ['explain', 'Load', '--full'],
     ['message', ids[0] ?? ''],
     ['noise'],
+    ['incidents'],
+    ['review'],
     ['report'],
     ['config log'],
     ['config show'],
@@ -194,7 +201,9 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   ];
   for (const args of runs) {
     const { code, stderr, stdout } = await inProcess(...args);
-    expect.soft(code, `${args.join(' ')}: ${stderr.slice(0, 300)}`).toBe(0);
+    // The default period of a review begins before this node's history.
+    const expected = args[0] === 'review' ? [0, 3] : [0];
+    expect.soft(expected, `${args.join(' ')}: ${stderr.slice(0, 300)}`).toContain(code);
     inspect(args.join(' '), stdout + stderr);
   }
   const exported = await inProcess('snapshot', 'show', path.join(folder, 'export'), '-o', 'json');
