@@ -67,7 +67,15 @@ it(
     const storiesOn = async (daemon: Daemon): Promise<Stories['stories']> => {
       const question = `/tocsin/v1/history/explain?alert=alertname=HighCpu&to=${appliedIndex}`;
       const { stories, unknown } = (await daemon.getWhenReady(question)) as Stories;
-      return unknown.length === 0 ? stories : [];
+      // A release may word a line differently. Its kind, times and receiver must stay the same.
+      const facts = stories.map((story) => ({
+        ...story,
+        lines: story.lines.map(({ isDetail: _d, note: _n, shortText: _s, ...line }) => ({
+          ...line,
+          text: '',
+        })),
+      }));
+      return unknown.length === 0 ? facts : [];
     };
     const told = await storiesOn(first);
     const notified = told[0]?.lines.filter(({ what }) => what === 'notified') ?? [];
