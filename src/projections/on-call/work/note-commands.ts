@@ -10,7 +10,7 @@ import { subjectOf } from '../acks.ts';
 import { withWorkSuspended } from './continuation.ts';
 import { notesIn, putNotes } from './notes.ts';
 
-/** Whether an alert can get a note from a person who saw log index `before`. It can also if it has just resolved. */
+/** Whether an alert can get a note from a person who saw log index `before`. A resolved alert can get a note too. */
 export function canGetNote(alert: Alert | undefined, before: number): alert is Alert {
   return alert !== undefined && (alert.firedIndex ?? 0) < before;
 }

@@ -101,7 +101,7 @@ export async function commitOverrides(
 }
 
 function tooMany(c: Context<HttpEnv>, schedule: string): Response {
-  const limit = `${OVERRIDES_PER_SCHEDULE_MAX} overrides, including those that ended within 30 days`;
+  const limit = `${OVERRIDES_PER_SCHEDULE_MAX} overrides, including the overrides that ended in the last 30 days`;
   const message = `not accepted: the schedule ${JSON.stringify(schedule)} can have ${limit}; cancel some`;
   return problem(c, 429, message);
 }
