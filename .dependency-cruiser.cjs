@@ -13,7 +13,7 @@ const layers = [
   ['config'],
   ['replay', 'pipeline-test', 'importer'],
   ['http', 'ui', 'metrics'],
-  ['daemon', 'cli'],
+  ['daemon', 'sample', 'cli'],
 ];
 
 const inFolders = (folders) => `^src/io/(${folders.join('|')})/`;
@@ -261,7 +261,7 @@ module.exports = {
       from: { path: '^src/io/cli/' },
       to: {
         path: '^src/io/',
-        pathNot: `^src/io/(api|cli|daemon|config|disk|importer|pipeline-test|replay|schema|snapshots|template)/|^src/io/queries/(on-call/schedules\\.ts$|wording/)|^src/io/${ports}`,
+        pathNot: `^src/io/(api|cli|daemon|config|disk|importer|pipeline-test|replay|sample|schema|snapshots|template)/|^src/io/queries/(on-call/schedules\\.ts$|wording/)|^src/io/${ports}`,
       },
     },
     {
@@ -289,9 +289,9 @@ module.exports = {
     },
     {
       name: 'daemon-knows-no-cli',
-      comment: 'The command line starts the daemon, and never the reverse.',
+      comment: 'The command line starts the daemon and writes the sample, and never the reverse.',
       from: { path: '^src/io/daemon/' },
-      to: { path: '^src/io/cli/' },
+      to: { path: '^src/io/(cli|sample)/' },
     },
     {
       name: 'src-never-imports-test',

@@ -15,7 +15,7 @@ import { listJournal } from '../src/io/replay/journal/files.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
-import type { AgedOptions, Installation } from './aged/installation.ts';
+import type { AgedOptions, Installation } from '../src/io/sample/installation.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 import { costsOf } from './history/costs.ts';

@@ -10,7 +10,7 @@ import {
   writeInstallation,
   type AgedOptions,
   type Installation,
-} from './installation.ts';
+} from '../../src/io/sample/installation.ts';
 
 const CACHE = path.resolve('node_modules/.cache/tocsin-aged');
 /** A history that should end now is written again when its end is older than this. */

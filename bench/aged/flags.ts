@@ -1,8 +1,12 @@
 /** Reads the flags that describe an aged installation. docs/internals/correctness.md lists them. */
 
 import { parseArgs } from 'node:util';
-import { AGED_DEFAULTS, EARLIER_RELEASES, type AgedOptions } from './installation.ts';
-import { DAYS_MIN } from './story/story.ts';
+import {
+  AGED_DEFAULTS,
+  EARLIER_RELEASES,
+  type AgedOptions,
+} from '../../src/io/sample/installation.ts';
+import { DAYS_MIN } from '../../src/io/sample/story/story.ts';
 
 export interface AgedFlags {
   readonly options: AgedOptions;

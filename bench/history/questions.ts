@@ -2,8 +2,8 @@
 
 import { DAY_MS, SECOND_MS } from '../../src/io/lib/time/durations.ts';
 import { timeText } from '../../src/io/lib/time/time-text.ts';
-import type { Installation } from '../aged/installation.ts';
-import type { Firing, Ledger } from '../aged/story/ledger.ts';
+import type { Installation } from '../../src/io/sample/installation.ts';
+import type { Firing, Ledger } from '../../src/io/sample/story/ledger.ts';
 
 export interface Question {
   readonly what: string;

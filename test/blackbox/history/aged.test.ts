@@ -1,7 +1,7 @@
 /** The aged installation of the benchmarks, at its smallest size. */
 
 import { expect, it } from 'vitest';
-import { AGED_DEFAULTS, writeInstallation } from '../../../bench/aged/installation.ts';
+import { AGED_DEFAULTS, writeInstallation } from '../../../src/io/sample/installation.ts';
 import type { Stories } from '../../../src/io/api/stories.ts';
 import { timeText } from '../../../src/io/lib/time/time-text.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';

@@ -3,8 +3,8 @@
  * Schedules, policies and subscriptions are what the guided setup makes, narrowed to the label `team`.
  */
 
-import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import type { DefinitionKind } from '../../../commands/config/definitions.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 
 export interface Team {
   readonly name: string;

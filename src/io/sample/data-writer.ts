@@ -8,38 +8,38 @@
 
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { Command } from '../../src/commands/command.ts';
-import { DEFAULT_RETENTION } from '../../src/io/cli/shared/flag-values.ts';
-import { NodeFile } from '../../src/io/daemon/data/node-file.ts';
-import { WITNESS_FOLDER } from '../../src/io/daemon/data/storage.ts';
-import { dayBytesOf } from '../../src/io/daemon/journal/limits.ts';
-import { brotliCompressor } from '../../src/io/disk/compressor.ts';
-import { nodeDigest } from '../../src/io/disk/digest.ts';
-import { makePrivate } from '../../src/io/disk/private-files.ts';
-import { createRealDisk } from '../../src/io/disk/real-disk.ts';
-import { HOUR_MS, MINUTE_MS } from '../../src/io/lib/time/durations.ts';
-import { beginCluster, hex } from '../../src/io/node/storage/restore.ts';
+import type { Command } from '../../commands/command.ts';
+import { DEFAULT_RETENTION } from '../cli/shared/flag-values.ts';
+import { NodeFile } from '../daemon/data/node-file.ts';
+import { WITNESS_FOLDER } from '../daemon/data/storage.ts';
+import { dayBytesOf } from '../daemon/journal/limits.ts';
+import { brotliCompressor } from '../disk/compressor.ts';
+import { nodeDigest } from '../disk/digest.ts';
+import { makePrivate } from '../disk/private-files.ts';
+import { createRealDisk } from '../disk/real-disk.ts';
+import { HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
+import { beginCluster, hex } from '../node/storage/restore.ts';
 import {
   droppedFrom,
   HOURLY_SLOTS,
   keptOf,
   READINGS_BETWEEN_MAX,
-} from '../../src/io/node/storage/thinning.ts';
-import type { SnapshotStore } from '../../src/io/ports/snapshots.ts';
-import { pendingEntryOf } from '../../src/io/replay/journal/recorder.ts';
-import { JournalWriter } from '../../src/io/replay/journal/writer.ts';
-import { COMMANDS, Fold, type Folded } from '../../src/io/replay/recording/fold.ts';
-import { openSnapshotStore } from '../../src/io/snapshots/open.ts';
-import { encodeBatch } from '../../src/log/codec.ts';
-import { GENESIS, type LogEntry, type LogIdentity } from '../../src/log/entry.ts';
-import { chainAfter } from '../../src/log/group.ts';
-import type { Log } from '../../src/log/log.ts';
-import { openLog } from '../../src/log/open-log.ts';
-import { INITIAL_STATE } from '../../src/projections/initial.ts';
-import { reducerVersionOf } from '../../src/projections/reducers.ts';
-import type { State } from '../../src/projections/state.ts';
-import type { Transition } from '../../src/projections/transitions.ts';
-import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+} from '../node/storage/thinning.ts';
+import type { SnapshotStore } from '../ports/snapshots.ts';
+import { pendingEntryOf } from '../replay/journal/recorder.ts';
+import { JournalWriter } from '../replay/journal/writer.ts';
+import { COMMANDS, Fold, type Folded } from '../replay/recording/fold.ts';
+import { openSnapshotStore } from '../snapshots/open.ts';
+import { encodeBatch } from '../../log/codec.ts';
+import { GENESIS, type LogEntry, type LogIdentity } from '../../log/entry.ts';
+import { chainAfter } from '../../log/group.ts';
+import type { Log } from '../../log/log.ts';
+import { openLog } from '../../log/open-log.ts';
+import { INITIAL_STATE } from '../../projections/initial.ts';
+import { reducerVersionOf } from '../../projections/reducers.ts';
+import type { State } from '../../projections/state.ts';
+import type { Transition } from '../../projections/transitions.ts';
+import { EMPTY_CONFIG } from '../../raft/confchange.ts';
 import type { StoryLog } from './story/stage.ts';
 
 /** What differs between the directories that two releases write. */

@@ -1,16 +1,16 @@
 /** Plays what people change: the file, definitions, silences, overrides and the members of teams. */
 
-import { actorOf } from '../../../src/commands/actor.ts';
+import { actorOf } from '../../../commands/actor.ts';
 import {
   hasIntegrations,
   type Define,
   type Definition,
-} from '../../../src/commands/config/definitions.ts';
-import { OVERRIDE_KEEP_MS } from '../../../src/commands/on-call/overrides.ts';
-import { readDefinition } from '../../../src/io/config/definitions/read.ts';
-import { readConfig } from '../../../src/io/config/read.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { wasDefined } from '../../../src/projections/definitions/define.ts';
+} from '../../../commands/config/definitions.ts';
+import { OVERRIDE_KEEP_MS } from '../../../commands/on-call/overrides.ts';
+import { readDefinition } from '../../config/definitions/read.ts';
+import { readConfig } from '../../config/read.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { wasDefined } from '../../../projections/definitions/define.ts';
 import {
   checkDraft,
   CONFIG_FILE,

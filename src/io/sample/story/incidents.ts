@@ -1,9 +1,9 @@
 /** Plays what goes wrong, and how the people on call answer: ordinary incidents from four sources, and a storm. */
 
-import { actorOf } from '../../../src/commands/actor.ts';
-import { labelsFrom } from '../../../src/commands/labels.ts';
-import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../../src/io/lib/time/durations.ts';
-import { requestOfEvent } from '../../../src/io/pipeline-test/intake-requests.ts';
+import { actorOf } from '../../../commands/actor.ts';
+import { labelsFrom } from '../../../commands/labels.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { requestOfEvent } from '../../pipeline-test/intake-requests.ts';
 import { JOBS, type Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 import { ping, PushedAlerts, queuesOf, reportQueues } from './senders.ts';

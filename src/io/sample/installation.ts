@@ -2,10 +2,10 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
-import { DAY_MS, HOUR_MS } from '../../src/io/lib/time/durations.ts';
-import { READINGS_BETWEEN_MAX } from '../../src/io/node/storage/thinning.ts';
-import { REDUCERS_MAX } from '../../src/projections/reducers.ts';
+import { SeededRandom } from '../lib/seeded-random.ts';
+import { DAY_MS, HOUR_MS } from '../lib/time/durations.ts';
+import { READINGS_BETWEEN_MAX } from '../node/storage/thinning.ts';
+import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import { DataWriter, type Release } from './data-writer.ts';
 import { CONFIG_FILE } from './story/company.ts';
 import type { Ledger } from './story/ledger.ts';

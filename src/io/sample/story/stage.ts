@@ -3,19 +3,16 @@
  * appends the decisions and deliveries. The stage also plays the receivers, and notes who was paged.
  */
 
-import type { Command } from '../../../src/commands/command.ts';
-import { labelPairs, labelValue } from '../../../src/commands/labels.ts';
-import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
-import type {
-  ModelledAttempt,
-  ModelledOutcome,
-} from '../../../src/io/replay/what-if/outcome-models.ts';
-import { VirtualLeader, type VirtualLog } from '../../../src/io/replay/what-if/virtual-leader.ts';
-import { isQuiet } from '../../../src/projections/on-call/urgency.ts';
-import type { State } from '../../../src/projections/state.ts';
-import type { Transition } from '../../../src/projections/transitions.ts';
+import type { Command } from '../../../commands/command.ts';
+import { labelPairs, labelValue } from '../../../commands/labels.ts';
+import { SeededRandom } from '../../lib/seeded-random.ts';
+import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { localTimeIn } from '../../lib/time/zone.ts';
+import type { ModelledAttempt, ModelledOutcome } from '../../replay/what-if/outcome-models.ts';
+import { VirtualLeader, type VirtualLog } from '../../replay/what-if/virtual-leader.ts';
+import { isQuiet } from '../../../projections/on-call/urgency.ts';
+import type { State } from '../../../projections/state.ts';
+import type { Transition } from '../../../projections/transitions.ts';
 import { foundingTeams, type Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 
