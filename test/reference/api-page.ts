@@ -1,5 +1,6 @@
 /** The generated parts of docs/reference/api.md, from the operations and the table of scopes. */
 
+import { DEFINITION_KINDS, pathsOfKind } from '../../src/io/api/definitions.ts';
 import { TOCSIN_API, type Operation } from '../../src/io/api/operation.ts';
 import { ALERTMANAGER_PAST, OPERATIONS } from '../../src/io/api/operations.ts';
 import { ROUTES } from '../../src/io/http/route-table.ts';
@@ -77,6 +78,17 @@ const SCOPE_NAMES: Readonly<Record<string, string>> = {
   page: code('read'),
 };
 
+/** The kinds of definitions that are also served at `/KIND`. */
+const SHORT_KINDS: readonly string[] = DEFINITION_KINDS.filter((kind) =>
+  pathsOfKind(kind).includes(`/${kind}`),
+);
+
+/** The description of a parameter in the path that says no more than the path, such as "The id of a silence." */
+const OBVIOUS = /^The (name|id|fingerprint) of (the|an?) \w+(, percent-encoded)?\.$/;
+
+/** The end of the description of each parameter that takes a point. The page explains points once. */
+const POINT_FORMS = ' An index, a time such as 2026-01-05T03:00:00Z, or -2h.';
+
 const LISTED = OPERATIONS.flatMap(withKindsMerged).toSorted(
   (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
 );
@@ -97,6 +109,7 @@ export function apiPage(): string {
   return filledPage('reference/api.md', {
     alertmanager: table(head, routes.filter(isV2)),
     operations: table(head, LISTED.map(operationRow)),
+    'short paths': `For these kinds, \`/KIND\` and \`/KIND/{name}\` are short for the same paths below \`/definitions\`: ${codes(SHORT_KINDS)}.`,
     'other routes': table(
       head,
       routes.filter((row) => !isV2(row)),
@@ -106,6 +119,8 @@ export function apiPage(): string {
 
 /** All kinds of definitions have the same operations, so the page lists the operations of one kind, as `KIND`. */
 function withKindsMerged(operation: Operation): readonly Operation[] {
+  const [, shortKind = ''] = /^\/(\w+)(?:\/\{name\})?$/.exec(operation.path) ?? [];
+  if (SHORT_KINDS.includes(shortKind)) return [];
   const [, kind, rest = ''] = /^\/definitions\/(\w+)(.*)/.exec(operation.path) ?? [];
   if (kind === undefined) return [operation];
   if (kind !== 'schedules') return [];
@@ -147,10 +162,18 @@ function parameterRows(operations: readonly Operation[]): readonly string[][] {
 }
 
 function parameterCells({ parameters = [] }: Operation): readonly string[][] {
-  return parameters.map(({ description, in: where, name, required }) => {
-    const notes = [where !== 'query' && where, where !== 'path' && required === true && 'required'];
+  const listed = parameters.filter((each) => each.in !== 'path' || !OBVIOUS.test(each.description));
+  return listed.map(({ description, in: where, name, required }) => {
+    const notes = [
+      where !== 'query' && where,
+      where !== 'path' && required === true && 'required',
+      description.endsWith(POINT_FORMS) && 'point',
+    ];
     const note = notes.filter((each) => each !== false).join(', ');
-    return [code(name) + (note === '' ? '' : ` (${note})`), prose(description)];
+    return [
+      code(name) + (note === '' ? '' : ` (${note})`),
+      prose(description.replace(POINT_FORMS, '')),
+    ];
   });
 }
 

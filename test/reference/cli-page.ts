@@ -33,6 +33,29 @@ const MACHINE_DEFAULTS: Readonly<Record<string, string>> = {
 /** A flag or argument that this many commands define alike is described once. */
 const SHARED_MIN = 3;
 
+/** Shared flags that go together. A command that has all flags of a set names only the set. */
+const FLAG_SETS: Readonly<Record<string, readonly string[]>> = {
+  node: ['--url', '--timeout', '--web-client-config'],
+  history: ['--url', '--web-client-config', '--data-dir'],
+  range: ['--from', '--to', '--around', '--within', '--tz'],
+  import: [
+    '--api-url',
+    '--token-file',
+    '--save',
+    '--saved',
+    '--person-template',
+    '--teams',
+    '--out',
+    '--overrides',
+  ],
+};
+
+/** The `--output` that most commands have. The pages name it like a set of flags. */
+const LIST_OUTPUT = {
+  name: '*list output*',
+  text: '`-o, --output <format>`: `table`, `wide`, `json`, `jsonl`, `csv`, `md`; default: `table`',
+};
+
 interface Entry {
   readonly name: string;
   readonly syntax: string;
@@ -49,8 +72,16 @@ function isAlertmanager(command: Command): boolean {
 }
 
 export async function alertmanagerFlagsPage(): Promise<string> {
-  const entries = (await loadGroups()).filter(isAlertmanager).flatMap(entriesOf);
-  const lines = merged(entries).map((entry) => `- ${textOf(entry)}`);
+  const groups = await loadGroups();
+  const entries = groups.filter(isAlertmanager).flatMap(entriesOf);
+  const startEntries = groups.filter((group) => group.name() === 'start').flatMap(entriesOf);
+  const isAsInStart = (entry: Entry) => startEntries.some((each) => textOf(each) === textOf(entry));
+  const own = merged(entries.filter((entry) => !isAsInStart(entry)));
+  const lines = [
+    ...own.map((entry) => `- ${textOf(entry)}`),
+    '',
+    `The command also has these [flags of \`tocsin start\`](cli.md#tocsin-start): ${codes(entries.filter(isAsInStart).map(({ name }) => name))}.`,
+  ];
   return filledPage('reference/cli-alertmanager.md', { flags: lines.join('\n') });
 }
 
@@ -92,7 +123,12 @@ export async function cliPage(): Promise<string> {
     EXITS[name as keyof typeof EXIT],
   ]);
   const remote = `${codes([...NODE_TOOLS.keys()])} ask the running node at \`--url\` if no data directory is given. The node then answers from its own log. If the node needs credentials or TLS settings, add \`--web-client-config\`. \`export\`, \`tune\`, \`bisect\`, \`verify\`, and \`replay\` with a what-if or with \`--against\`, always need a data directory.`;
+  const sets = [
+    ...Object.entries(FLAG_SETS).map(([name, flags]) => `- *${name}*: ${codes(flags)}`),
+    `- ${LIST_OUTPUT.name}: ${LIST_OUTPUT.text}`,
+  ];
   return filledPage('reference/cli.md', {
+    'sets of flags': sets.join('\n'),
     'exit codes': table(['code', 'meaning'], exits),
     shared: `${[...shared.values()].map((entry) => `- ${textOf(entry)}`).join('\n')}\n\n${remote}`,
     commands: sectionsOf(
@@ -124,17 +160,32 @@ function linesOf(command: Command, shared: ReadonlyMap<string, Entry>): readonly
   const common = entries.filter((entry) => isShared(entry) && entry.name.startsWith('-'));
   const output = command.options.find(isOutput);
   const usage = [pathOf(command), ...command.registeredArguments.map(syntaxOf)].join(' ');
+  const outputText = output && `${code(output.flags)}: ${factsOf(output).join('; ')}`;
+  const hasListOutput = outputText === LIST_OUTPUT.text;
+  const sharedNames = [
+    ...namesWithSets(common.map(({ name }) => name)),
+    ...(hasListOutput ? [LIST_OUTPUT.name] : []),
+  ];
   const sentences = [
     `**${code(usage)}**: ${prose(command.description())}`,
     command.aliases().length > 0 && `Alias: ${codes(command.aliases())}`,
-    common.length > 0 && `Shared flags: ${codes(common.map(({ name }) => name))}`,
-    output !== undefined && `${code(output.flags)}: ${factsOf(output).join('; ')}`,
+    sharedNames.length > 0 && `Shared flags: ${sharedNames.join(', ')}`,
+    outputText !== undefined && !hasListOutput && outputText,
   ].filter((sentence) => sentence !== false);
   if (isAlertmanager(command)) {
     return [`- ${sentences[0]}. [Its flags](cli-alertmanager.md) have their own page.`];
   }
   const own = merged(entries.filter((entry) => !isShared(entry)));
   return [`- ${sentences.join('. ')}.`, ...own.map((entry) => `  - ${textOf(entry)}`)];
+}
+
+/** The names of the complete sets among `flags`, followed by the remaining flags. */
+function namesWithSets(flags: readonly string[]): readonly string[] {
+  const sets = Object.entries(FLAG_SETS).filter(([, set]) =>
+    set.every((flag) => flags.includes(flag)),
+  );
+  const remaining = flags.filter((flag) => !sets.some(([, set]) => set.includes(flag)));
+  return [...sets.map(([name]) => `*${name}*`), ...remaining.map(code)];
 }
 
 function pathOf(command: Command): string {
