@@ -1,6 +1,6 @@
 /**
  * The real Alertmanager 0.25 and the real daemon get the same generated requests and must give the
- * same answers, except for the differences of docs/guides/from-alertmanager.md.
+ * same answers, except for the differences of docs/internals/api-differences.md.
  *
  * `TOCSIN_ALERTMANAGER_SEED` and `TOCSIN_ALERTMANAGER_COUNT` choose the requests. Tocsin runs
  * twice: with classic names, as 0.25 has them, and with UTF-8 names, as newer versions have them.
@@ -25,7 +25,7 @@ receivers: [{name: team}, {name: other}]
 
 it('every difference is documented, and nothing else is', async () => {
   const text = await readFile(
-    new URL('../../../docs/guides/from-alertmanager.md', import.meta.url),
+    new URL('../../../docs/internals/api-differences.md', import.meta.url),
     'utf8',
   );
   const documented = [...text.matchAll(/^\| `([a-z\d-]+)` \|/gm)].map(([, name]) => name);

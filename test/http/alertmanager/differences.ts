@@ -1,5 +1,5 @@
 /**
- * Answers that differ on purpose from the answers of Alertmanager 0.25. docs/guides/from-alertmanager.md lists the
+ * Answers that differ on purpose from the answers of Alertmanager 0.25. docs/internals/api-differences.md lists the
  * same differences with their reasons; the comparison fails on any other.
  */
 
@@ -14,7 +14,7 @@ export interface Case {
 }
 
 export interface Difference {
-  /** Its name in docs/guides/from-alertmanager.md. */
+  /** Its name in docs/internals/api-differences.md. */
   readonly name: string;
   readonly explains: (each: Case) => boolean;
 }
