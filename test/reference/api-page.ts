@@ -89,6 +89,9 @@ const OBVIOUS = /^The (name|id|fingerprint) of (the|an?) \w+(, percent-encoded)?
 /** The end of the description of each parameter that takes a point. The page explains points once. */
 const POINT_FORMS = ' An index, a time such as 2026-01-05T03:00:00Z, or -2h.';
 
+/** If a parameter has a longer description than this, each further route refers to the first route that has it. */
+const REPEATED_LENGTH_MAX = 60;
+
 const LISTED = OPERATIONS.flatMap(withKindsMerged).toSorted(
   (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
 );
@@ -124,9 +127,7 @@ function withKindsMerged(operation: Operation): readonly Operation[] {
   const [, kind, rest = ''] = /^\/definitions\/(\w+)(.*)/.exec(operation.path) ?? [];
   if (kind === undefined) return [operation];
   if (kind !== 'schedules') return [];
-  const scopeNote =
-    operation.method === 'GET' ? '' : ' Receivers, people and monitors need `admin`.';
-  const summary = operation.summary.replace('`schedules`', 'items of one kind') + scopeNote;
+  const summary = operation.summary.replace('`schedules`', 'items of one kind');
   return [{ ...operation, path: `/definitions/KIND${rest}`, summary }];
 }
 
@@ -156,8 +157,18 @@ function parameterRows(operations: readonly Operation[]): readonly string[][] {
     const routes = [...(shared.get(key)?.routes ?? []), `${operation.method} ${operation.path}`];
     shared.set(key, { routes, rows });
   }
+  const firstRoutes = new Map<string, string>();
   return [...shared.values()].flatMap(({ routes, rows }) =>
-    rows.map((cells, i) => [i === 0 ? codes(routes) : '', ...cells]),
+    rows.map(([name = '', meaning = ''], i) => {
+      const key = name + meaning;
+      const first = meaning.length > REPEATED_LENGTH_MAX ? firstRoutes.get(key) : undefined;
+      if (first === undefined) firstRoutes.set(key, routes[0] ?? '');
+      return [
+        i === 0 ? codes(routes) : '',
+        name,
+        first === undefined ? meaning : `As for ${code(first)}.`,
+      ];
+    }),
   );
 }
 

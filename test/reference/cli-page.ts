@@ -30,6 +30,12 @@ const MACHINE_DEFAULTS: Readonly<Record<string, string>> = {
   '--author': 'the user name',
 };
 
+/** The help of each command words `--author` for its own action. The pages describe the flag once. */
+const AUTHOR = 'name of the person who takes the action';
+
+/** Within a section, a longer description than this is printed only once. */
+const REPEATED_LENGTH_MAX = 30;
+
 /** A flag or argument that this many commands define alike is described once. */
 const SHARED_MIN = 3;
 
@@ -96,7 +102,9 @@ function isOfOnCall(command: Command): boolean {
 function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entry>): string {
   const lines = groups.flatMap((group) => [
     `### tocsin ${group.name()}`,
-    ...runnable(group).flatMap((command) => linesOf(command, shared)),
+    ...runnable(group).flatMap((command, i, commands) =>
+      linesOf(command, shared, commands.slice(0, i).flatMap(entriesOf)),
+    ),
   ]);
   return lines.join('\n');
 }
@@ -151,7 +159,12 @@ function sharedEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
   return new Map(frequent.filter(isTop).map((entry) => [entry.name, entry]));
 }
 
-function linesOf(command: Command, shared: ReadonlyMap<string, Entry>): readonly string[] {
+/** `above` has the entries of the earlier commands of the same section. The lines only name an entry that is among them. */
+function linesOf(
+  command: Command,
+  shared: ReadonlyMap<string, Entry>,
+  above: readonly Entry[],
+): readonly string[] {
   const isShared = (entry: Entry) => {
     const common = shared.get(entry.name);
     return common !== undefined && textOf(common) === textOf(entry);
@@ -175,7 +188,14 @@ function linesOf(command: Command, shared: ReadonlyMap<string, Entry>): readonly
   if (isAlertmanager(command)) {
     return [`- ${sentences[0]}. [Its flags](cli-alertmanager.md) have their own page.`];
   }
-  const own = merged(entries.filter((entry) => !isShared(entry)));
+  const isAbove = (entry: Entry) =>
+    entry.meaning.length > REPEATED_LENGTH_MAX &&
+    above.some((each) => textOf(each) === textOf(entry));
+  const unshared = entries.filter((entry) => !isShared(entry));
+  const own = merged([
+    ...unshared.filter((entry) => !isAbove(entry)),
+    ...unshared.filter(isAbove).map((entry) => ({ ...entry, meaning: 'as above' })),
+  ]);
   return [`- ${sentences.join('. ')}.`, ...own.map((entry) => `  - ${textOf(entry)}`)];
 }
 
@@ -199,7 +219,8 @@ function isOutput({ long }: Option): boolean {
 function entriesOf({ options, registeredArguments }: Command): readonly Entry[] {
   const entry = (name: string, syntax: string, of: Argument | Option): Entry => {
     const facts = factsOf(of).join('; ');
-    const meaning = prose(of.description) + (facts === '' ? '' : ` (${facts})`);
+    const description = name === '--author' ? AUTHOR : of.description;
+    const meaning = prose(description) + (facts === '' ? '' : ` (${facts})`);
     return { name, syntax: code(syntax), meaning };
   };
   return [
