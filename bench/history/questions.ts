@@ -27,7 +27,7 @@ export interface ToolQuestion extends Question {
 }
 
 /** The kinds of events that the tab All of History leaves out. */
-const HIDDEN =
+export const HIDDEN =
   'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
 const MONTH_MS = 31 * DAY_MS;
 /** No alert has had these labels, but many alerts are alike. */

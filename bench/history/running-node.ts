@@ -9,6 +9,7 @@ import { cpuSeconds, freePort, kill, launch, pause, until } from '../cluster/pro
 export interface RunningNode {
   readonly child: ChildProcess;
   readonly url: string;
+  readonly carbonPort: number;
   /** The processor seconds until the node was ready. */
   readonly readySeconds: number;
   /** The processor seconds until the node had also finished its background work, and its resident memory then. */
@@ -23,20 +24,27 @@ const IDLE_SHARE = 0.05;
 /** A node that is still busy after this many checks is measured as it is. */
 const IDLE_CHECKS_MAX = 20;
 
-/** Starts a node, waits until it is idle, and kills it after `use`. The node changes the installation. */
+/**
+ * Starts a node, waits until it is idle, and kills it after `use`. The node changes the installation.
+ *
+ * `probe` is a module that the node's process loads first. The probe can exchange messages with `child`.
+ */
 export async function withNode<Result>(
   { configFile, dataDir, folder }: Installation,
   use: (node: RunningNode) => Result | Promise<Result>,
+  probe?: URL,
 ): Promise<Result> {
   const http = `127.0.0.1:${await freePort()}`;
+  const carbonPort = await freePort();
   const args = [
+    probe === undefined ? [] : ['--import', probe.href],
     [PROGRAM, 'start', '--name', NODE_NAME, '--log-level', 'error'],
     ['--config', path.relative(folder, configFile), '--data-dir', dataDir],
-    ['--http', http, '--peer', '127.0.0.1:0', '--carbon', '127.0.0.1:0'],
+    ['--http', http, '--peer', '127.0.0.1:0', '--carbon', `127.0.0.1:${carbonPort}`],
   ].flat();
   const child = launch(process.execPath, args, {
     cwd: folder,
-    stdio: ['ignore', 'ignore', 'inherit'],
+    stdio: ['ignore', 'ignore', 'inherit', probe === undefined ? 'ignore' : 'ipc'],
   });
   const url = `http://${http}`;
   const hasEnded = (): boolean => child.exitCode !== null || child.signalCode !== null;
@@ -47,7 +55,8 @@ export async function withNode<Result>(
     await untilIdle(child);
     const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
     const residentMb = Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1_024;
-    return await use({ child, url, readySeconds, idleSeconds: cpuSeconds(child), residentMb });
+    const idleSeconds = cpuSeconds(child);
+    return await use({ child, url, carbonPort, readySeconds, idleSeconds, residentMb });
   } finally {
     await kill(child);
   }
