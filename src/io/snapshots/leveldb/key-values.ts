@@ -3,32 +3,56 @@
  *
  * Every batch is synced. When LevelDB starts a new log file, it syncs the file but not its directory entry.
  * `syncDirectory` does that.
+ *
+ * LevelDB appends a record of every compaction to its files LOG and MANIFEST, and starts them anew only when it is
+ * opened. So the database is reopened from time to time. Otherwise these files would grow for as long as a node runs,
+ * and history queries would become slower, because they read all of MANIFEST.
  */
 
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { syncDirectory } from '../../lib/durable-files.ts';
 import type { KeyRange, KeyValues, KeyValueWrite } from '../key-value.ts';
 import { bytesIn, compactRange, type LevelFolder } from './open.ts';
 
 const NOTE = 'NEWEST';
+/** The database is reopened when LevelDB's file LOG exceeds this size. MANIFEST grows at about the same rate. */
+const LOG_BYTES_MAX = 1024 * 1024;
 
 export class LevelKeyValues implements KeyValues {
   readonly location: string;
   readonly #db: LevelFolder;
+  readonly #logBytesMax: number;
+  /** The number of reads in progress. Writes never overlap each other, but reads may overlap a write. */
+  #reads = 0;
+  /** Settles when the latest reopening has ended. Reads wait for it. */
+  #reopened: Promise<void> = Promise.resolve();
 
   /** `folder` is the directory of the open database `db`. */
-  constructor(db: LevelFolder, folder: string) {
+  constructor(db: LevelFolder, folder: string, logBytesMax = LOG_BYTES_MAX) {
     this.#db = db;
+    this.#logBytesMax = logBytesMax;
     this.location = folder;
   }
 
-  get(key: string): Promise<Uint8Array | undefined> {
-    return this.#db.get(key);
+  async get(key: string): Promise<Uint8Array | undefined> {
+    this.#reads++;
+    try {
+      await this.#reopened;
+      return await this.#db.get(key);
+    } finally {
+      this.#reads--;
+    }
   }
 
-  keys(range: KeyRange): AsyncIterable<string> {
-    return this.#db.keys(range);
+  async *keys(range: KeyRange): AsyncIterable<string> {
+    this.#reads++;
+    try {
+      await this.#reopened;
+      yield* this.#db.keys(range);
+    } finally {
+      this.#reads--;
+    }
   }
 
   async batch(writes: readonly KeyValueWrite[], note?: string): Promise<void> {
@@ -40,6 +64,16 @@ export class LevelKeyValues implements KeyValues {
       writeFile(`${file}.new`, note, { mode: 0o600, flush: true }),
     ]);
     await rename(`${file}.new`, file);
+    // Each snapshot writes one note, so this is checked once for each snapshot.
+    await this.#reopenIfDue();
+  }
+
+  /** Closing would abort a read in progress. In that case, the reopening is left to a later snapshot. */
+  async #reopenIfDue(): Promise<void> {
+    const log = await stat(path.join(this.location, 'LOG')).catch(() => null);
+    if (log === null || log.size <= this.#logBytesMax || this.#reads > 0) return;
+    this.#reopened = this.#db.close().then(() => this.#db.open({ createIfMissing: false }));
+    await this.#reopened;
   }
 
   /**
