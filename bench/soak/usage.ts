@@ -3,14 +3,17 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readlink } from 'node:fs/promises';
 import path from 'node:path';
 
 export interface Usage {
+  /** Without the pages of mapped files, which the system can take back. LevelDB maps the files of the snapshots. */
   readonly residentMb: number;
   /** The heap of the main thread. */
   readonly heapMb: number;
   /** The buffers and typed arrays of the main thread, which are outside its heap. */
   readonly buffersMb: number;
+  /** Without the files of the snapshots. History holds all of them open, and their number grows with the disk. */
   readonly descriptors: number;
   readonly threads: number;
 }
@@ -23,11 +26,16 @@ export async function usageOf(child: ChildProcess): Promise<Usage> {
   child.send('measure');
   const [memory] = (await once(child, 'message')) as [NodeJS.MemoryUsage];
   const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
+  const folder = `/proc/${child.pid}/fd`;
+  // A descriptor may be closed meanwhile.
+  const files = await Promise.all(
+    readdirSync(folder).map((number) => readlink(path.join(folder, number)).catch(() => null)),
+  );
   return {
-    residentMb: memory.rss / MB,
+    residentMb: Number(/RssAnon:\s+(\d+)/.exec(status)?.[1]) / 1_024,
     heapMb: memory.heapUsed / MB,
     buffersMb: memory.external / MB,
-    descriptors: readdirSync(`/proc/${child.pid}/fd`).length,
+    descriptors: files.filter((file) => file !== null && !file.includes('.ldb')).length,
     threads: Number(/Threads:\s+(\d+)/.exec(status)?.[1]),
   };
 }
