@@ -112,6 +112,17 @@ describe.skipIf(CHROMIUM === '')('imported definitions, in a browser', { timeout
     await nextShifts('shared', 1).toEqual(['mia raj']);
   });
 
+  it('does not offer a shift that is over, although the clock of the browser is behind', async () => {
+    await put('schedules/late', { rotations: [turns(['mia'])] });
+    const late = (await openPage(browser, `${node.url}/`, { timezoneId: 'UTC' })).page;
+    await late.clock.setFixedTime(Date.now() - 2_000);
+    await put('schedules/late', { rotations: [turns(['raj'])] });
+    await visit(late, `${node.url}/#/on-call/late`);
+    const served = late.locator('.calendar .shift', { hasText: 'mia' }).last();
+    expect(await served.evaluate((element) => element.tagName)).toBe('P');
+    await late.close();
+  });
+
   it('edits empty turns, and keeps rotations together when others end or move', async () => {
     const ended = turns(['p0'], { start: day(-30), end: day(-2) });
     const later = { start: day(2) };

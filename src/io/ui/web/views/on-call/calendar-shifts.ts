@@ -18,6 +18,8 @@ interface Span {
   readonly shift: ListedShift;
   readonly start: number;
   readonly end: number;
+  /** Whether the server has said that the shift is over. The clock of the browser may be behind the server's clock. */
+  readonly isServed: boolean;
 }
 
 interface Period {
@@ -46,20 +48,28 @@ export function useShifts(schedule: ScheduleDetails, { from, present, to }: Peri
   );
   // An earlier answer stays in use until the next one arrives, because the past does not change.
   const { schedules = [], unknown = [] } = (hasPast && served.value) || {};
-  const past = spansOf([
-    ...(schedules.find(({ name }) => name === schedule.name)?.shifts ?? []),
-    ...unknown.map((each) => ({ ...each, person: null, people: [], unknown: true as const })),
-  ]);
+  const past = spansOf(
+    [
+      ...(schedules.find(({ name }) => name === schedule.name)?.shifts ?? []),
+      ...unknown.map((each) => ({ ...each, person: null, people: [], unknown: true as const })),
+    ],
+    true,
+  );
   return {
-    shifts: joined(past, spansOf(future)),
+    shifts: joined(past, spansOf(future, false)),
     problem: (hasFuture ? planned.problem : null) ?? (hasPast ? served.problem : null),
     refresh: served.refresh,
   };
 }
 
-function spansOf(shifts: readonly ListedShift[]): readonly Span[] {
+function spansOf(shifts: readonly ListedShift[], isServed: boolean): readonly Span[] {
   return shifts
-    .map((shift) => ({ shift, start: Date.parse(shift.startsAt), end: Date.parse(shift.endsAt) }))
+    .map((shift) => ({
+      shift,
+      start: Date.parse(shift.startsAt),
+      end: Date.parse(shift.endsAt),
+      isServed,
+    }))
     .sort((a, b) => a.start - b.start);
 }
 

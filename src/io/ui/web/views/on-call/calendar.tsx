@@ -91,12 +91,12 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
     return (
       <li key={day} aria-current={day === today ? 'date' : undefined}>
         <h3>{dayText(day)}</h3>
-        {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end }) => {
+        {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end, isServed }) => {
           const { override, people, person, unknown } = shift;
           // Until the past has arrived, the running shift is cut at the present, which is not its real start.
           const begins =
             start >= dayStart && !(start === shifts[0]?.start && page === 0 && end > present);
-          const isOver = Math.min(end, dayEnd) <= now.peek() || unknown === true;
+          const isOver = isServed || Math.min(end, dayEnd) <= now.peek();
           // A phone lists a shift once. The running shift is listed today, where it can be chosen.
           const isListed =
             start <= present && present < end && unknown !== true && page === 0
