@@ -1,6 +1,6 @@
 /**
  * A webhook receiver for trying out Tocsin. It prints each alert of each notification, with a link to the alert
- * in the web interface.
+ * in the web interface. It also stands in for the ntfy server of the sample company, and prints each push message.
  * Usage: node examples/inbox.mjs [PORT], default 9095. `tocsin demo` runs it beside the node.
  */
 
@@ -23,6 +23,11 @@ export function startInbox(port, print) {
 async function answer(request, response, print) {
   try {
     const notification = JSON.parse(await bodyOf(request));
+    if (typeof notification.topic === 'string') {
+      print(pushLineOf(notification));
+      response.writeHead(200).end(JSON.stringify({ topic: notification.topic }));
+      return;
+    }
     for (const alert of notification.alerts) print(lineOf(notification, alert));
     response.writeHead(200).end();
   } catch (error) {
@@ -44,11 +49,19 @@ async function bodyOf(request) {
 function lineOf(notification, { status, labels, annotations, fingerprint }) {
   const firing = status === 'firing';
   const sign = styleText(firing ? 'red' : 'green', firing ? '▲ FIRING  ' : '✔ RESOLVED');
-  const time = new Date().toISOString().slice(11, 19);
   const what = styleText('bold', printable(labels.alertname ?? '?'));
   const rest = [labels.series, annotations?.summary].filter(Boolean).map(printable).join(': ');
-  const line = `${time} notification to ${notification.receiver}  ${sign} ${what} ${rest} (${notification.notification_reason})`;
+  const line = `${timeOfDay()} notification to ${notification.receiver}  ${sign} ${what} ${rest} (${notification.notification_reason})`;
   return firing ? `${line}\n         why: ${linkTo(notification, fingerprint)}` : line;
+}
+
+function pushLineOf({ topic, title = '', click }) {
+  const line = `${timeOfDay()} push message to ${printable(topic)}  ${styleText('bold', printable(title))}`;
+  return click === undefined ? line : `${line}\n         open: ${printable(click)}`;
+}
+
+function timeOfDay() {
+  return new Date().toISOString().slice(11, 19);
 }
 
 /** Returns the URL of the alert's page, which shows the alert while it fires and its history afterwards. */

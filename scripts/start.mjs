@@ -4,7 +4,8 @@ import { ensureBuilt, ensureInstalled } from './prepare.mjs';
 
 // A reload must not end the build. The demo ends by itself if its terminal has closed meanwhile.
 process.on('SIGHUP', () => undefined);
-process.stderr.write('Starts one Tocsin node with examples/quickstart.yml; Ctrl-C stops it.\n');
+const subject = process.argv.includes('--sample') ? 'a sample company' : 'examples/quickstart.yml';
+process.stderr.write(`Starts one Tocsin node with ${subject}; Ctrl-C stops it.\n`);
 await ensureInstalled();
 await ensureBuilt();
 

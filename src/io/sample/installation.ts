@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SeededRandom } from '../lib/seeded-random.ts';
-import { DAY_MS, HOUR_MS } from '../lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../lib/time/durations.ts';
 import { READINGS_BETWEEN_MAX } from '../node/storage/thinning.ts';
 import { REDUCERS_MAX } from '../../projections/reducers.ts';
 import { DataWriter, type Release } from './data-writer.ts';
@@ -12,7 +12,10 @@ import type { Ledger } from './story/ledger.ts';
 import type { StoryOptions } from './story/stage.ts';
 import { tellStory } from './story/story.ts';
 
-export interface AgedOptions {
+export interface AgedOptions extends Pick<
+  StoryOptions,
+  'endsInIncidents' | 'incidentsPerDay' | 'jobs' | 'node' | 'standingAlerts'
+> {
   readonly days: number;
   /** For this many hours before the end, `series` healthy series report every 10 seconds. */
   readonly busyHours: number;
@@ -39,13 +42,23 @@ export interface Installation {
   readonly ledger: Ledger;
 }
 
+export const NODE_NAME = 'aged';
+
 export const AGED_DEFAULTS: AgedOptions = {
+  node: NODE_NAME,
   days: 400,
   busyHours: 1,
   series: 30_000,
   denseHours: 24,
   tickDays: 32,
   stormAlerts: 5_000,
+  standingAlerts: 50,
+  incidentsPerDay: 30,
+  jobs: [
+    { job: 'sync', intervalMs: 30 * MINUTE_MS, severity: 'warning' },
+    { job: 'export', intervalMs: HOUR_MS, severity: 'critical' },
+  ],
+  endsInIncidents: false,
   keepDays: 14,
   port: 5001,
   seed: 1,
@@ -58,7 +71,6 @@ export const EARLIER_RELEASES: ReadonlyMap<string, Release> = new Map([
   ['575f8a6d', { reducers: 10, readingsBetweenMax: 10_000_000, hasJournal: false }],
 ]);
 
-export const NODE_NAME = 'aged';
 const DATA_FOLDER = 'data';
 const LEDGER_FILE = 'ledger.json';
 
@@ -80,7 +92,7 @@ export async function writeInstallation(
     retentionMs: keepDays * DAY_MS,
   });
   writer.append(beginsAt, [
-    { kind: 'lead', node: NODE_NAME, previousAt: 0 },
+    { kind: 'lead', node: options.node, previousAt: 0 },
     { kind: 'reducers', version: release.reducers },
   ]);
   const story = tellStory(storyOptions, writer);
@@ -98,30 +110,27 @@ export async function writeInstallation(
 
 /** Rejects if the folder has no complete installation. */
 export async function readInstallation(folder: string): Promise<Installation> {
-  return {
-    folder,
-    dataDir: path.join(folder, DATA_FOLDER),
-    configFile: path.join(folder, CONFIG_FILE),
-    ledger: JSON.parse(await readFile(path.join(folder, LEDGER_FILE), 'utf8')) as Ledger,
-  };
+  const ledger = JSON.parse(await readFile(path.join(folder, LEDGER_FILE), 'utf8')) as Ledger;
+  return { folder, ...filesOf(folder), ledger };
+}
+
+export function filesOf(folder: string): Pick<Installation, 'configFile' | 'dataDir'> {
+  return { configFile: path.join(folder, CONFIG_FILE), dataDir: path.join(folder, DATA_FOLDER) };
 }
 
 function storyOptionsOf(options: AgedOptions): StoryOptions {
-  const { busyHours, days, denseHours, port, seed, series, stormAlerts } = options;
+  const { busyHours, days, denseHours, port } = options;
   const endsAt = options.endsAt ?? Date.now();
   const beginsAt = endsAt - Math.round(days * DAY_MS);
   const hoursAgo = (hours: number): number =>
     Math.max(beginsAt, endsAt - Math.round(hours * HOUR_MS));
   return {
-    seed,
-    node: NODE_NAME,
+    ...options,
     beginsAt,
     endsAt,
     slowUntil: hoursAgo(24 * options.tickDays),
     denseFrom: hoursAgo(denseHours),
     busyFrom: hoursAgo(busyHours),
-    series,
-    stormAlerts,
     receiverUrl: `http://127.0.0.1:${port}`,
   };
 }

@@ -1,6 +1,6 @@
 /**
  * `tocsin demo` runs one node with examples/quickstart.yml, together with the webhook receiver in examples/inbox.mjs,
- * which prints the notifications.
+ * which prints the notifications. With `--sample`, the node runs an invented company that has two weeks behind it.
  *
  * Flags are passed on to `tocsin start`, each signal reaches the node exactly once, and the command exits with the
  * node's exit code. The node's log goes to a file, so that the terminal shows only notifications and problems.
@@ -14,7 +14,6 @@ import { constants } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
-import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { EXIT } from '../../daemon/process/exit.ts';
 import { commandWords, DEMO_COMMAND } from '../../daemon/process/start-command.ts';
@@ -22,14 +21,20 @@ import { escapedLines } from '../../lib/text/characters.ts';
 import { jsonObject } from '../../lib/text/json-values.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { example, MAIN } from '../programs.ts';
+import {
+  areSampleFlags,
+  DATA,
+  INBOX_PORT,
+  plainScene,
+  SAMPLE,
+  SAMPLE_FLAGS,
+  sampleScene,
+  type Addresses,
+} from './demo-scenes.ts';
 import { replaceSignalHandlers } from './signals.ts';
 
 /** A second signal within this time is ignored, because npm and the terminal both deliver the same Ctrl-C. */
 const ECHO_MS = 500;
-/** The port that examples/quickstart.yml notifies. */
-const INBOX_PORT = 9095;
-const DATA = '.tocsin/quickstart';
-const LOG = `${DATA}.log`;
 
 interface Inbox {
   readonly startInbox: (port: number, print: (line: string) => void) => Promise<Server>;
@@ -45,35 +50,44 @@ interface LogLine {
 export function demoCommand(io: Terminals, finish: (code: number) => void): Command {
   return new Command('demo')
     .argument('[flags...]', 'flags to pass on to tocsin start, such as --http 127.0.0.1:9193')
+    .option('--sample', 'run an invented company of four teams, with two weeks of history')
     .allowUnknownOption()
     .addHelpText(
       'after',
-      `\nThe node keeps its data in ${DATA}, under the current directory.\nPress Ctrl-C to stop it.`,
+      `
+The node keeps its data in ${DATA}, under the current directory. Press Ctrl-C to stop it.
+
+The sample company is kept in ${SAMPLE}; delete that folder to begin anew. All its messages
+go to this terminal. It ignores the TOCSIN_ variables, and takes only the flags
+${SAMPLE_FLAGS.join(', ')}.`,
     )
-    .action(async (flags: readonly string[]) => finish(await demo(flags, io)));
+    .action(async (flags: readonly string[], { sample }: { readonly sample?: true }) =>
+      finish(await demo(flags, sample === true, io)),
+    );
 }
 
-async function demo(flags: readonly string[], io: Terminals): Promise<number> {
+async function demo(flags: readonly string[], isSample: boolean, io: Terminals): Promise<number> {
   if (hasTerminalClosed()) return EXIT.ok;
-  const log = openLog(io);
+  if (isSample && !areSampleFlags(flags, io)) return EXIT.usage;
+  const log = openLog(`${isSample ? SAMPLE : DATA}.log`, io);
   if (log === null) return EXIT.refused;
+  const scene = isSample ? await sampleScene(io) : plainScene();
   const inbox = await openInbox(io);
-  const config = fileURLToPath(example('quickstart.yml'));
   // The demo runs beside a browser, so no web page of another origin may read it.
-  const own = [`--config=${config}`, `--data-dir=${DATA}`, '--cors-read-origin='];
-  const args = [MAIN, 'start', ...own, ...flags];
+  const args = [MAIN, 'start', ...scene.flags, '--cors-read-origin=', ...flags];
   // The node gets a separate process group, so that it receives Ctrl-C only when this process forwards it.
   const node = spawn(process.execPath, args, {
     stdio: ['ignore', 'inherit', 'pipe'],
     detached: true,
-    env: { ...process.env, [DEMO_COMMAND]: JSON.stringify(commandWords(process)) },
+    env: { ...scene.env, [DEMO_COMMAND]: JSON.stringify(commandWords(process)) },
   });
   const lines = createInterface({ input: node.stderr });
   forwardSignals(node, once(node.stderr, 'data'));
   lines.on('line', (line) => {
     log.write(`${line}\n`);
     const entry = jsonObject(line) as LogLine | null;
-    if (entry?.msg === 'listening') io.stdout.write(welcome(entry));
+    if (scene.expectedWarning?.test(entry?.msg ?? '') === true) return;
+    if (entry?.msg === 'listening') io.stdout.write(scene.begin(addressesOf(entry)));
     else if (entry?.level !== 'info' && entry?.level !== 'debug') io.stderr.write(`${line}\n`);
   });
   const [code, signal] = (await once(node, 'close')) as [number | null, NodeJS.Signals];
@@ -83,14 +97,14 @@ async function demo(flags: readonly string[], io: Terminals): Promise<number> {
   return code ?? 128 + constants.signals[signal];
 }
 
-function openLog({ stderr }: Terminals): WriteStream | null {
+function openLog(file: string, { stderr }: Terminals): WriteStream | null {
   try {
-    mkdirSync(path.dirname(LOG), { recursive: true });
-    return createWriteStream(LOG, { fd: openSync(LOG, 'a') });
+    mkdirSync(path.dirname(file), { recursive: true });
+    return createWriteStream(file, { fd: openSync(file, 'a') });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     stderr.write(
-      `error: cannot create ${LOG}: ${code} (hint: run the demo in a directory that you can write to)\n`,
+      `error: cannot create ${file}: ${code} (hint: run the demo in a directory that you can write to)\n`,
     );
     return null;
   }
@@ -135,22 +149,9 @@ function hasTerminalClosed(): boolean {
   return [process.stdout, process.stderr].some(({ fd, isTTY }) => isTTY && !isatty(fd));
 }
 
-function welcome(bound: LogLine): string {
+function addressesOf(bound: LogLine): Addresses {
   // A browser cannot open the address that stands for all interfaces.
-  const [http, carbon = ''] = [bound.http, bound.carbon].map((address = '') =>
-    address.replace(/^(?:\[::\]|0\.0\.0\.0)?:(?=\d+$)/, '127.0.0.1:'),
-  );
-  const [host, port] = carbon.split(/:(?=\d+$)/);
-  const tocsin = process.env['npm_command'] === undefined ? 'tocsin' : 'npx tocsin';
-  return `
-Tocsin runs; Ctrl-C stops it.
-  look        http://${http}/
-  get paged   http://${http}/#/setup
-  send        echo "demo.wave 99" > /dev/tcp/${host}/${port}      (bash; or pipe it to nc)
-  silence     ${tocsin} silence add alertname=DemoWaveHigh -d 2m -c demo --url http://${http}
-  afterwards  ${tocsin} replay ${DATA}
-  its log     ${LOG}
-Notifications are printed here as the inbox receives them; the first about the demo wave comes within a minute.
-
-`;
+  const local = (address = ''): string =>
+    address.replace(/^(?:\[::\]|0\.0\.0\.0)?:(?=\d+$)/, '127.0.0.1:');
+  return { http: local(bound.http), carbon: local(bound.carbon) };
 }

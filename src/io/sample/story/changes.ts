@@ -20,6 +20,7 @@ import {
   personDraft,
   scheduleDrafts,
   sourceDrafts,
+  teamDraft,
   type Draft,
   type Team,
 } from './company.ts';
@@ -34,9 +35,10 @@ export function setUp(stage: Stage): void {
   for (const team of stage.teams) {
     define(stage, team, [
       ...team.people.map((name) => personDraft(name, stage.options.receiverUrl)),
+      ...(stage.hasTeams ? [teamDraft(team)] : []),
       ...scheduleDrafts(team, stage.now),
       ...pagingDrafts(team, stage.hasSlowGroups),
-      ...sourceDrafts(team),
+      ...sourceDrafts(team, stage.options.jobs),
     ]);
   }
 }
@@ -91,7 +93,7 @@ function define(stage: Stage, team: Team, drafts: readonly Draft[]): void {
   const actor = actorOf('user', stage.pick(team.people));
   for (const draft of drafts) {
     const { kind, name } = draft;
-    const changes = [{ kind, name, expected: null, definition: definitionOf(stage, draft) }];
+    const changes = [{ kind, name, expected: null, definition: definitionOf(stage, team, draft) }];
     const readWith = hasIntegrations(kind) ? (stage.state.config?.index ?? null) : null;
     const request = stage.random.uuid();
     const command: Define = { kind: 'define', request, readWith, changes, actor };
@@ -100,11 +102,14 @@ function define(stage: Stage, team: Team, drafts: readonly Draft[]): void {
   }
 }
 
-function definitionOf({ state }: Stage, { kind, name, value }: Draft): Definition | null {
+function definitionOf(stage: Stage, team: Team, { kind, name, value }: Draft): Definition | null {
+  const { hasTeams, state } = stage;
   if (value === null) return null;
   if (state.config === null) throw new Error('apply the file before the first definition');
   const context = { applied: state.config.command, classicNames: false, localZone: 'UTC' };
-  const read = readDefinition(kind, name, JSON.stringify(value), context);
+  const isOwned = hasTeams && kind !== 'people' && kind !== 'teams';
+  const text = JSON.stringify(isOwned ? { ...value, team: team.name } : value);
+  const read = readDefinition(kind, name, text, context);
   if (!read.ok) throw new Error(`${kind}/${name} is invalid: ${read.message}`);
   return read.definition;
 }
@@ -160,7 +165,11 @@ function* replacePerson(
   const person = stage.pick(team.people);
   team.people = team.people.map((name) => (name === person ? successor : name));
   const { beginsAt, receiverUrl } = stage.options;
-  define(stage, team, [personDraft(successor, receiverUrl), ...scheduleDrafts(team, beginsAt)]);
+  define(stage, team, [
+    personDraft(successor, receiverUrl),
+    ...(stage.hasTeams ? [teamDraft(team)] : []),
+    ...scheduleDrafts(team, beginsAt),
+  ]);
   // The API refuses to delete a person who has an override, so wait longer than any override lasts.
   yield shortened(stage, DAY_MS);
   define(stage, team, [{ kind: 'people', name: person, value: null }]);

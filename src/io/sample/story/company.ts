@@ -4,7 +4,7 @@
  */
 
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 
 export interface Team {
   readonly name: string;
@@ -20,6 +20,13 @@ export interface Draft {
   readonly value: object | null;
 }
 
+/** A cron job, which pings a heartbeat. */
+export interface Job {
+  readonly job: string;
+  readonly intervalMs: number;
+  readonly severity: string;
+}
+
 export interface FileSettings {
   readonly receiverUrl: string;
   /** A threshold that no reading reaches, so that editing it changes no alert. */
@@ -29,11 +36,6 @@ export interface FileSettings {
 }
 
 export const CONFIG_FILE = 'tocsin.yml';
-/** Each team has a heartbeat for each of these jobs. */
-export const JOBS = [
-  { job: 'sync', intervalMs: 30 * MINUTE_MS, severity: 'warning' },
-  { job: 'export', intervalMs: HOUR_MS, severity: 'critical' },
-] as const;
 
 const SLOW_INTERVAL = '2h';
 const NEWCOMERS = ['zoe', 'abe', 'bea', 'cyd', 'dov', 'eva', 'flo', 'gil', 'hal', 'ida'];
@@ -101,6 +103,10 @@ export function personDraft(name: string, receiverUrl: string): Draft {
   return { kind: 'people', name, value: { email: `${name}@example.com`, ntfy_configs: [channel] } };
 }
 
+export function teamDraft({ name, people }: Team): Draft {
+  return { kind: 'teams', name, value: { people } };
+}
+
 /** Returns the two schedules of a team. Their weekly shifts count from a Monday before `at`. */
 export function scheduleDrafts({ name, people, zone }: Team, at: number): readonly Draft[] {
   const monday = new Date(at - (new Date(at).getUTCDay() + 6) * DAY_MS);
@@ -146,7 +152,7 @@ export function checkDraft({ name: team }: Team, above: number): Draft {
 }
 
 /** Returns the check, the intake and the heartbeats of a team. */
-export function sourceDrafts(team: Team): readonly Draft[] {
+export function sourceDrafts(team: Team, jobs: readonly Job[]): readonly Draft[] {
   const keyed = (kind: DefinitionKind, suffix: string, keys: object): Draft => {
     const name = `${team.name}-${suffix}`;
     const key = `the-secret-key-of-${name}`;
@@ -155,7 +161,7 @@ export function sourceDrafts(team: Team): readonly Draft[] {
   return [
     checkDraft(team, 500),
     keyed('intakes', 'probes', {}),
-    ...JOBS.map(({ intervalMs, job, severity }) =>
+    ...jobs.map(({ intervalMs, job, severity }) =>
       keyed('heartbeats', job, { interval: `${intervalMs / MINUTE_MS}m`, grace: '2m', severity }),
     ),
   ];

@@ -2,9 +2,9 @@
 
 import { actorOf } from '../../../commands/actor.ts';
 import { labelsFrom } from '../../../commands/labels.ts';
-import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
 import { requestOfEvent } from '../../pipeline-test/intake-requests.ts';
-import { JOBS, type Team } from './company.ts';
+import type { Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 import { ping, PushedAlerts, queuesOf, reportQueues } from './senders.ts';
 import type { Script, Stage } from './stage.ts';
@@ -28,7 +28,6 @@ interface Course {
   readonly repairMs: number;
 }
 
-const INCIDENTS_PER_DAY = 30;
 export const HOSTS_PER_TEAM = 40;
 /** Prometheus sends at most this many alerts in one request. */
 const ALERTS_PER_PUSH = 64;
@@ -63,7 +62,7 @@ const FAULTS = [
 /** Starts incidents at random times, and adds each to `ended` when it is over. */
 export function* ordinaryIncidents(stage: Stage, ended: Firing[]): Script {
   for (;;) {
-    yield (-Math.log(1 - stage.random.next()) * DAY_MS) / INCIDENTS_PER_DAY;
+    yield (-Math.log(1 - stage.random.next()) * DAY_MS) / stage.options.incidentsPerDay;
     const fault = stage.pick(FAULTS)(stage, stage.pick(stage.teams));
     if (stage.broken.has(fault.subject)) continue;
     stage.start(incident(stage, fault, randomCourse(stage), ended));
@@ -75,6 +74,21 @@ export function missedIncident(stage: Stage, labels: LabelMap, ended: Firing[]):
   const fault = pushedFault(stage, { ...labels, severity: 'critical' });
   const times = { answerAfterMs: 22 * MINUTE_MS, repairMs: 5 * MINUTE_MS };
   return incident(stage, fault, { answer: 'acknowledge', ...times }, ended);
+}
+
+/** Plays a critical alert that outlasts the story. With a `comment`, the person who is paged acknowledges the alert. */
+export function* openIncident(stage: Stage, labels: LabelMap, comment?: string): Script {
+  const firing = stage.watch('push', labels);
+  const alerts = new PushedAlerts(stage, [{ ...labels, severity: 'critical' }]);
+  stage.start(outlastStory(stage, alerts));
+  yield 4 * MINUTE_MS;
+  if (comment !== undefined) acknowledge(stage, firing, comment);
+}
+
+/** Keeps alerts firing on a node that starts after the story, when no Prometheus refreshes them any more. */
+export function* outlastStory(stage: Stage, alerts: PushedAlerts): Script {
+  yield stage.options.endsAt - 1 - stage.now;
+  alerts.push(YEAR_MS);
 }
 
 /** Plays one team's part of the storm, and adds the firing of its first alert to `ended`. */
@@ -191,7 +205,7 @@ function probeFault(stage: Stage, { name: team }: Team): Fault {
 
 /** A broken job either reports its failure, or just stops pinging. */
 function jobFault(stage: Stage, { name: team }: Team): Fault {
-  const heartbeat = `${team}-${stage.pick(JOBS).job}`;
+  const heartbeat = `${team}-${stage.pick(stage.options.jobs).job}`;
   const begin: Fault['begin'] = () => {
     if (stage.random.next() < 0.5) ping(stage, heartbeat, 'fail');
     return () => ping(stage, heartbeat, 'success');

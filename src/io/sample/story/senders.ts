@@ -18,6 +18,23 @@ const FLEET_INTERVAL_MS = 10 * SECOND_MS;
 /** The readings of one interval arrive evenly, in this many entries. */
 const FLEET_ENTRIES = 100;
 
+/** What the summary of each rule says about its host. */
+const SYMPTOMS: LabelMap = {
+  CertificateExpiring: 'has a certificate that expires within 14 days',
+  CheckoutDown: 'has completed no order for 5 minutes',
+  CpuThrottled: 'is throttled for a quarter of the time',
+  DiskFillingUp: 'has less than 15 % of its disk free',
+  HighErrorRate: 'fails over 5 % of its requests',
+  HighLatency: 'answers more slowly than 800 ms',
+  HostDown: 'does not answer',
+  PackagesOutdated: 'has security updates waiting',
+  PodCrashLooping: 'has restarted 5 times in 10 minutes',
+  RaidDegraded: 'has lost a disk of its array',
+  RebootRequired: 'needs a reboot',
+  ReplicationLag: 'is over a minute behind its primary',
+  TargetUnreachable: 'cannot be scraped',
+};
+
 /** Alerts that Prometheus pushes in one request. */
 export class PushedAlerts {
   readonly fingerprints: readonly string[];
@@ -31,7 +48,7 @@ export class PushedAlerts {
     this.#alerts = all.map((labels) => ({
       labels: labelsFrom(Object.entries({ env: 'prod', job: 'node', ...labels })),
       annotations: annotationsFrom([
-        ['summary', `${labels['alertname']} on ${labels['instance']}`],
+        ['summary', `${labels['instance']} ${SYMPTOMS[labels['alertname'] ?? '']}`],
         ['runbook_url', `https://wiki.example.com/runbooks/${labels['alertname']}`],
       ]),
       startsAt: stage.now,
@@ -93,15 +110,19 @@ export function* cronJob(stage: Stage, heartbeat: string, intervalMs: number): S
   }
 }
 
+export function fleetSeries(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, i) => {
+    const host = Math.floor(i / FLEET_METRICS.length);
+    return `fleet.host-${host}.${FLEET_METRICS[i % FLEET_METRICS.length]}`;
+  });
+}
+
 /** Sends the healthy readings of the busy hours: random walks below every threshold, with two decimals. */
 export function* fleetReadings(stage: Stage): Script {
   const { seed, series } = stage.options;
   // The fleet has its own random numbers, so that its size does not change the rest of the story.
   const random = new SeededRandom(seed + 2);
-  const names = Array.from({ length: series }, (_, i) => {
-    const host = Math.floor(i / FLEET_METRICS.length);
-    return `fleet.host-${host}.${FLEET_METRICS[i % FLEET_METRICS.length]}`;
-  });
+  const names = fleetSeries(series);
   const values = Float64Array.from(names, () => 20 + 50 * random.next());
   const walk = (value: number): number =>
     Math.round(100 * Math.min(85, Math.max(1, value + 4 * random.next() - 2))) / 100;

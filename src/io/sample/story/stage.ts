@@ -11,9 +11,10 @@ import { localTimeIn } from '../../lib/time/zone.ts';
 import type { ModelledAttempt, ModelledOutcome } from '../../replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '../../replay/what-if/virtual-leader.ts';
 import { isQuiet } from '../../../projections/on-call/urgency.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Transition } from '../../../projections/transitions.ts';
-import { foundingTeams, type Team } from './company.ts';
+import { foundingTeams, type Job, type Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 
 /** Times are in epoch milliseconds. */
@@ -34,6 +35,13 @@ export interface StoryOptions {
   readonly busyFrom: number;
   readonly series: number;
   readonly stormAlerts: number;
+  /** The number of alerts of each team that fire all the time. At most 50. */
+  readonly standingAlerts: number;
+  readonly incidentsPerDay: number;
+  /** Each team has a heartbeat for each of these jobs. */
+  readonly jobs: readonly Job[];
+  /** Whether two incidents are open at the end. One is acknowledged, and the other is about to page. */
+  readonly endsInIncidents: boolean;
   /** The origin of all webhooks, and of the ntfy server. */
   readonly receiverUrl: string;
 }
@@ -77,6 +85,11 @@ export class Stage implements VirtualLog {
 
   get state(): State {
     return this.log.state;
+  }
+
+  /** Whether the log's release knows teams, which then own their definitions. */
+  get hasTeams(): boolean {
+    return hasRule(this.state, 'teams');
   }
 
   get hasSlowGroups(): boolean {

@@ -3,10 +3,16 @@
  * this folder uses a clock or writes a file: the caller supplies the log.
  */
 
-import { DAY_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '../../lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../lib/time/durations.ts';
 import { setUp, startChanges } from './changes.ts';
-import { JOBS, type Team } from './company.ts';
-import { missedIncident, ordinaryIncidents, storm } from './incidents.ts';
+import type { Team } from './company.ts';
+import {
+  missedIncident,
+  openIncident,
+  ordinaryIncidents,
+  outlastStory,
+  storm,
+} from './incidents.ts';
 import type { Departure, Firing, LabelMap, Ledger } from './ledger.ts';
 import { cronJob, fleetReadings, PushedAlerts, queueReadings } from './senders.ts';
 import { Stage, type Script, type StoryLog, type StoryOptions } from './stage.ts';
@@ -14,7 +20,7 @@ import { Stage, type Script, type StoryLog, type StoryOptions } from './stage.ts
 /** A shorter story has no room for the incidents that the ledger names. */
 export const DAYS_MIN = 0.25;
 const LEDGER_INCIDENTS_MAX = 40;
-/** In each of the four teams, each of these rules always fires for ten hosts. */
+/** The standing alerts of a team come from these rules, in this order, and each rule fires for at most ten hosts. */
 const STANDING_RULES = [
   ['DiskFillingUp', 'warning'],
   ['CertificateExpiring', 'warning'],
@@ -33,7 +39,7 @@ export function* tellStory(options: StoryOptions, log: StoryLog): Generator<numb
   const alwaysFiring = stage.watch('push', { alertname: 'DiskFillingUp', instance: 'platform-0' });
   for (const team of stage.teams) {
     stage.start(standingAlerts(stage, team), stage.between(SECOND_MS, 5 * MINUTE_MS));
-    for (const { intervalMs, job } of JOBS)
+    for (const { intervalMs, job } of options.jobs)
       stage.start(cronJob(stage, `${team.name}-${job}`, intervalMs), stage.between(0, intervalMs));
   }
   stage.start(queueReadings(stage));
@@ -72,6 +78,11 @@ function startKnownIncidents(stage: Stage): Record<'five' | 'old' | 'stormy', re
     const count = Math.floor((options.stormAlerts + i) / teams.length);
     if (count > 0) stage.start(storm(stage, team, count, stormy), stormAfterMs + i * SECOND_MS);
   }
+  if (options.endsInIncidents) {
+    const comment = 'Disk 3 has failed. The data centre replaces it today, see ticket 4712';
+    stage.start(openIncident(stage, raid, comment), spanMs - 25 * MINUTE_MS);
+    stage.start(openIncident(stage, checkout), spanMs - 10 * SECOND_MS);
+  }
   return { five, old, stormy };
 }
 
@@ -81,8 +92,8 @@ function* standingAlerts(stage: Stage, { name: team }: Team): Script {
       return { alertname, severity, team, instance: `${team}-${rule * STANDING_HOSTS + host}` };
     }),
   );
-  const alerts = new PushedAlerts(stage, labels);
-  yield stage.options.endsAt - 1 - stage.now;
-  // No Prometheus refreshes the alerts after the story, but they must still fire on a node that starts later.
-  alerts.push(YEAR_MS);
+  yield* outlastStory(
+    stage,
+    new PushedAlerts(stage, labels.slice(0, stage.options.standingAlerts)),
+  );
 }

@@ -10,7 +10,7 @@ import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.
 import { Button, ButtonLink } from './components/button.tsx';
 import { Icon } from './components/icon.tsx';
 import { lazy } from './components/lazy.tsx';
-import { SetupBanner } from './components/setup-banner.tsx';
+import { SampleBanner, SetupBanner } from './components/setup-banner.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
 import { TroubleCount } from './components/trouble-count.tsx';
@@ -82,6 +82,7 @@ export function App() {
       {pastPoint !== null && <PastBanner />}
       <StaleBanner />
       <BannerIfShard />
+      <SampleBanner />
       <SetupBanner view={view.name} />
       <Identity />
       <ViewOf key={view.name} view={view} path={path.slice(1)} query={query} />

@@ -1,6 +1,6 @@
 /**
- * The banner that says that alerts reach nobody, or else that no alert could notify anybody. Without it, a new cluster
- * would look as if it worked.
+ * The banners about the setup. One says that alerts reach nobody, or else that no alert could notify anybody: without
+ * it, a new cluster would look as if it worked. The other marks the sample company.
  */
 
 import { useEffect } from 'preact/hooks';
@@ -13,6 +13,16 @@ import { setup, showsFirstSteps } from '../core/setup.ts';
 import { lazy } from './lazy.tsx';
 
 const NobodyBanner = lazy(async () => (await import('./nobody-banner.tsx')).NobodyBanner);
+
+/** Says that the node was started with `tocsin demo --sample`, so that nobody takes its incidents for real. */
+export function SampleBanner() {
+  if (setup.value?.started?.words.includes('--sample') !== true) return null;
+  return (
+    <p class="stale lasting tone-info" role="note">
+      This is a sample company. Its people and its past are invented.
+    </p>
+  );
+}
 
 export function SetupBanner({ view }: { readonly view: string }) {
   const { value } = useData<SetupProgress>(pastPoint === null ? 'tocsin/v1/setup' : null, [
