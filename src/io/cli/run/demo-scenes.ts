@@ -100,7 +100,7 @@ Tocsin runs a sample company, whose people and past are invented; Ctrl-C stops i
   review      http://${http}/#/review
   explain     ${tocsin} explain ${data} RaidDegraded
   noise       ${tocsin} noise ${data}
-  what if     ${tocsin} tune ${data} --check payments-backlog --for 2m,10m,30m
+  what if     ${tocsin} tune ${data} --check payments-backlog --for 10m,30m --from -3d
   its log     ${SAMPLE}.log
 Nothing leaves this machine: the company's pages and chat messages are printed here.
 To begin anew, stop the node and delete ${SAMPLE}.

@@ -1,0 +1,105 @@
+/** What a newcomer meets first: the commands of the README beside the demo, and the sample company. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdir, readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { command, PROGRAM, scratch, until } from '../program.ts';
+
+const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
+const README = await readFile(path.resolve(import.meta.dirname, '../../../README.md'), 'utf8');
+
+/** Runs a line as the README or the demo's welcome shows it. */
+async function run(folder: string, line: string) {
+  const program = line.replace(/^(npx )?tocsin/, () => `'${PROGRAM.join("' '")}'`);
+  const { code, stdout, stderr } = await command('bash', '-c', `cd '${folder}' && ${program}`);
+  return { code, text: stdout + stderr };
+}
+
+async function startDemo(folder: string, flags: readonly string[], env = {}) {
+  const [node = '', main = ''] = PROGRAM;
+  const child = spawn(node, [main, 'demo', ...flags, ...FREE_PORTS], {
+    cwd: folder,
+    env: { PATH: process.env['PATH'], ...env },
+  });
+  const closed = once(child, 'close');
+  const stop = async () => (child.kill('SIGINT'), (await closed)[0]);
+  onTestFinished(stop);
+  const printed = { text: '' };
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (chunk) => (printed.text += chunk));
+  await until(() => printed.text.includes('its log') || child.exitCode !== null);
+  const url = /look +(\S+)/.exec(printed.text)?.[1];
+  const get = async (route: string) => (await fetch(`${url}${route}`)).json() as Promise<any>;
+  return { get, printed, stop };
+}
+
+/** Leaves out what differs between two runs: numbers, and the width of columns. */
+const shapeOf = (line: string) => line.replaceAll(/\d+(\.\d+)?/g, '0').replaceAll(/ +/g, ' ');
+
+it('the three commands of the README print what it shows', { timeout: 300_000 }, async () => {
+  const folder = await scratch();
+  const uses = [...README.matchAll(/^```console\n\$ (.*?)\n(.*?)\n```/gms)];
+  expect(uses.map(([, line]) => line?.split(' ')[2])).toEqual(['chaos', 'replay', 'snapshot']);
+  const demo = await startDemo(folder, []);
+  expect(demo.printed.text).toContain('tocsin demo --sample');
+
+  for (const [, line = '', shown = ''] of uses) {
+    const output = async () => {
+      const { code, text } = await run(folder, line);
+      return { code, lines: text.split('\n').map(shapeOf) };
+    };
+    const expected = { code: 0, lines: expect.arrayContaining(shown.split('\n').map(shapeOf)) };
+    if (line.includes('chaos')) expect(await output()).toEqual(expected);
+    // The README asks its reader to wait for a minute, in which the wave resolves and a snapshot is taken.
+    else await expect.poll(output, { interval: 5_000, timeout: 120_000 }).toEqual(expected);
+  }
+});
+
+it(
+  'the sample has a past, pages only its terminal, and goes on',
+  { timeout: 300_000 },
+  async () => {
+    const folder = await scratch();
+    const real = { TOCSIN_DATA_DIR: 'real', TOCSIN_WEB_CONFIG: 'missing.yml' };
+    const first = await startDemo(folder, ['--sample'], real);
+    expect(first.printed.text).toContain('runs a sample company');
+    // Another program of this machine may have the port of the inbox.
+    await expect
+      .poll(() => first.printed.text)
+      .toMatch(/push message to pages-of-\w+ .*checkout-1|No inbox/);
+
+    const advised = new Map(
+      [...first.printed.text.matchAll(/^  (\S+(?: if)?) +(tocsin .*)/gm)].map(([, a, b]) => [a, b]),
+    );
+    const advice = (name: string) => run(folder, advised.get(name) ?? 'false');
+    expect(await advice('explain')).toEqual({ code: 0, text: expect.stringMatching(/Disk 3 has/) });
+    expect(await advice('noise')).toEqual({ code: 0, text: expect.stringMatching(/HostDown/) });
+    expect(await advice('what if')).toEqual({ code: 0, text: expect.stringMatching(/^30m /m) });
+    const { teams } = await first.get('tocsin/v1/history/review');
+    expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
+    expect(first.printed.text).not.toContain('work only on this machine');
+    expect(await first.stop()).toBe(0);
+
+    const second = await startDemo(folder, ['--sample']);
+    expect(second.printed.text).not.toContain('Writing');
+    await expect
+      .poll(() => second.get('api/v2/alerts?filter=severity=critical'))
+      .toHaveProperty('length', 2);
+    expect(await readdir(folder)).toEqual(['.tocsin']);
+    expect(await readdir(path.join(folder, '.tocsin'))).toEqual(['sample', 'sample.log']);
+  },
+);
+
+it.each(['--config=real.yml', '--data-dir real', '--join 127.0.0.1:1'])(
+  'the sample refuses %s, and writes nothing',
+  async (flag) => {
+    const folder = await scratch();
+    expect(await run(folder, `tocsin demo --sample ${flag}`)).toEqual({
+      code: 2,
+      text: expect.stringMatching(/^error: --\S+ cannot be used with --sample \(hint: .*--http/),
+    });
+    expect(await readdir(folder)).toEqual([]);
+  },
+);
