@@ -1,7 +1,7 @@
 /** The fourth step: which alerts page, and where they come from. */
 
 import { editLink } from '../definitions/kinds.ts';
-import { route, setQuery } from '../../core/router.ts';
+import { linkTo, route, setQuery } from '../../core/router.ts';
 import { useKeysOnce } from '../definitions/intakes/new-keys.ts';
 import { isPaging, type Cluster } from './cluster.ts';
 import { Paging } from './paging.tsx';
@@ -59,10 +59,18 @@ export function TeamAlertsStep({ cluster }: { readonly cluster: Cluster }) {
 
 function PagingOnceRotating({ cluster }: { readonly cluster: Cluster }) {
   if (cluster.policy !== undefined) return <Paging cluster={cluster} policy={cluster.policy} />;
+  if (cluster.run === 'first' && cluster.policies.length > 0)
+    return (
+      <Note tone="info">
+        The setup has made none of your policies, so it does not change which alerts page. Choose
+        that under <a href={linkTo(['on-call'], { show: 'subscriptions' })}>Subscriptions</a>.
+      </Note>
+    );
   return (
     <Note tone="warn">
-      No alert can page yet. <a href={stepLink('team')}>Save a rotation</a> first, even if it has
-      only {cluster.run === 'first' ? 'you' : 'one person'}.
+      No alert can page {cluster.run !== 'first' && 'this team'} yet.{' '}
+      <a href={stepLink('team')}>Save a rotation</a> first, even if it has only{' '}
+      {cluster.run === 'first' ? 'you' : 'one person'}.
     </Note>
   );
 }
