@@ -167,6 +167,48 @@ test('an input whose sync ends at a tick is such a race too', async () => {
   expect(apart(linesOf(before.entries), replayed(before))).toEqual([]);
 });
 
+/** Checks that the virtual leader differs from the node in this run, but not before the race. */
+function expectRace(real: SimulatedRun): void {
+  expect(apart(linesOf(real.entries), replayed(real))).not.toEqual([]);
+  const before = beforeRace(real);
+  expect(linesOf(before.entries).join()).toContain('trying');
+  expect(apart(linesOf(before.entries), replayed(before))).toEqual([]);
+}
+
+const FIRST_PUSH: Input = { atMs: 0, command: PUSHED };
+
+/** Returns a push whose group has its first tick at this time. */
+function pushWithTickAt(tickMs: number): Input {
+  return { atMs: tickMs - CONFIG.route.groupWaitMs, command: pushed('Later', 'a') };
+}
+
+// A node puts a first attempt into the entry of its decision. The virtual leader appends that attempt one sync later.
+test.for([
+  { race: 'a kill just after a tick', tickMs: 25_000, killMs: 25_001 },
+  {
+    race: 'an outage that begins just after a tick',
+    tickMs: 25_000,
+    down: { receiver: 'team', from: 25_002, until: 30_000 },
+  },
+  { race: 'a tick just before the end of the run', tickMs: PLAY_MS - 1 },
+])('$race is a race too', async ({ down, killMs, tickMs }) => {
+  expectRace(await simulated([FIRST_PUSH, pushWithTickAt(tickMs)], { down, killMs }));
+});
+
+test('an answer that arrives as a retry begins is a race too', async () => {
+  const faults = { down: { receiver: 'chat', from: 0, until: 30_000 }, killMs: undefined };
+  // The second reading is being synced at the tick, so the node and the virtual leader retry at the same time.
+  const given = [0, 20_000].map((at) => ({ atMs: at, command: observed('servers.a.cpu', 95) }));
+  const alone = await simulated(given, faults);
+  const startAt = alone.endAt - PLAY_MS;
+  const retry = alone.entries.find(
+    ({ batch }) => batch.at > startAt + 26_000 && batch.commands[0]?.kind === 'attempt',
+  );
+  const tickMs = (retry?.batch.at ?? 0) - startAt - ANSWER_MS;
+  const real = await simulated([...given, pushWithTickAt(tickMs)], faults);
+  expectRace(real);
+});
+
 test('an attempt that a leader left behind is unknown, and its notification is sent again', () => {
   const log = new FoldedLog();
   const leader = leaderOf(log, delivering(1_000));
@@ -332,13 +374,47 @@ async function simulated(
 const OF_LEADER: ReadonlySet<Command['kind']> = new Set(['flush', 'attempt', 'outcome', 'clock']);
 
 /**
- * Returns the run up to the first decision that races with an input, or with an attempt for the same group. Both orders
- * are correct, and they lead to different runs.
+ * Returns the run up to its first race. In a race, a sync of the disk determines which of two events comes first. Both
+ * orders are correct, and they lead to different runs.
+ *
+ * The virtual leader acts up to `SYNCS_MS` earlier or later than the node. So a kill, and the start or the end of an
+ * outage, race with each event that is so near to them. For the same reason, no event may be near the end of the run.
+ */
+function beforeRace(run: SimulatedRun): SimulatedRun {
+  const startAt = run.entries[0]?.batch.at ?? 0;
+  const lines = [...linesOf(run.entries), ...replayed(run)];
+  const eventTimes = lines.map((line) => startAt + timed(line).atMs);
+  const hasEventNear = (at: number): boolean =>
+    eventTimes.some((each) => Math.abs(each - at) <= SYNCS_MS);
+  const faults = [run.killedAt, ...run.outages.flatMap(({ from, until }) => [from, until])];
+  const races = [firstDecisionRace(run), firstAnswerRace(run), ...faults.filter(hasEventNear)];
+  let endAt = Math.min(run.endAt, ...races);
+  while (hasEventNear(endAt)) endAt--;
+  return { ...run, endAt, entries: run.entries.filter(({ batch }) => batch.at < endAt) };
+}
+
+/**
+ * Returns the time of the first attempt whose answer races with the start of a later attempt, or Infinity. If the later
+ * attempt has started, the outcome waits for the later outcome, so that both share an entry. Otherwise the outcome is
+ * appended at once.
+ */
+function firstAnswerRace({ entries: log }: SimulatedRun): number {
+  const starts = log
+    .filter(({ batch }) => batch.commands.some(({ kind }) => kind === 'attempt'))
+    .map(({ batch }) => batch.at);
+  const isRacing = (start: number): boolean =>
+    starts.some((later) => Math.abs(later - (start + ANSWER_MS)) <= SYNCS_MS);
+  return starts.find(isRacing) ?? Infinity;
+}
+
+/**
+ * Returns a time before the first decision that races with an input, or with an attempt for the same group. Returns
+ * Infinity if no decision races.
  *
  * An input races if it lies between the tick and the entry of the decision, or is being synced at the tick. The log does
  * not say whether the node had applied that input when it decided.
  */
-function beforeRace(run: SimulatedRun): SimulatedRun {
+function firstDecisionRace(run: SimulatedRun): number {
   const commands = run.entries.flatMap(({ batch }) =>
     batch.commands.map((command) => ({ at: batch.at, command })),
   );
@@ -350,10 +426,10 @@ function beforeRace(run: SimulatedRun): SimulatedRun {
     const endAt = Math.max(command.tick, at - SYNCS_MS);
     const isRacing = (input: number): boolean =>
       input === at || (input > endAt && input < at) || input === endAt - COMMIT_MS;
-    if (hasAttemptNear(run, command.group, endAt)) return cutAt(run, endAt - RACE_MARGIN_MS);
-    if (inputTimes.some(isRacing)) return cutAt(run, endAt);
+    if (hasAttemptNear(run, command.group, endAt)) return endAt - RACE_MARGIN_MS;
+    if (inputTimes.some(isRacing)) return endAt;
   }
-  return run;
+  return Infinity;
 }
 
 /** A run that ends this long before a tick has no part of an attempt that races with the tick. */
@@ -371,10 +447,6 @@ function hasAttemptNear(run: SimulatedRun, group: string, tick: number): boolean
       return decidedAt < tick && [lastAt, wakeAt].some((at) => Math.abs(at - tick) <= SYNCS_MS);
     }),
   );
-}
-
-function cutAt(run: SimulatedRun, endAt: number): SimulatedRun {
-  return { ...run, endAt, entries: run.entries.filter(({ batch }) => batch.at < endAt) };
 }
 
 /** What the virtual leader makes of the commands that others appended. */
