@@ -88,6 +88,8 @@ interface DeskOptions {
   readonly integrationTypes?: readonly string[];
   /** The reducer version; by default the newest. Only a test of an old rule names one. */
   readonly reducers?: number;
+  /** Skips the invariants after each entry. They take most of the time of a long history. */
+  readonly skipsInvariants?: boolean;
 }
 
 interface PushTimes {
@@ -120,6 +122,7 @@ export class Desk {
   readonly #withheld: string[] = [];
   /** Whether every entry was folded with that rule. */
   readonly #hasSharedAlerts: boolean;
+  readonly #skipsInvariants: boolean;
   #now: number;
   #lastAt = 0;
   #leader: string | null = 'node-1';
@@ -131,7 +134,9 @@ export class Desk {
     startsAt,
     integrationTypes = ['webhook'],
     reducers = REDUCERS_MAX,
+    skipsInvariants = false,
   }: DeskOptions = {}) {
+    this.#skipsInvariants = skipsInvariants;
     this.#start = Date.parse(startsAt ?? '2026-01-05T00:00:00Z');
     this.#now = this.#start;
     this.#hasSharedAlerts = hasRule(reducers, 'sharedAlerts');
@@ -329,6 +334,7 @@ export class Desk {
     for (const transition of this.#projection.apply(this.log.length, decodeBatch(bytes))) {
       this.#timeline.push({ at: this.#now, transition });
     }
+    if (this.#skipsInvariants) return;
     checkInvariants(this.state, this.#projection);
     if (this.#hasSharedAlerts) checkSources(this.state);
   }

@@ -45,12 +45,13 @@ export function deliveries(state: State): readonly DeliveryView[] {
   return runToCompletion(deliveriesInSteps(state));
 }
 
-/** How the stored result of a call begins if nobody picked up, if the line was busy, or if nobody pressed a key. */
-const UNANSWERED_CALLS = [
+/** How the `detail` of a call's outcome begins if nobody picked up, if the line was busy, or if nobody pressed a key. */
+export const UNANSWERED_DETAILS: readonly string[] = [
   'Twilio reports no-answer for ',
   'Twilio reports busy for ',
   'no key was pressed; ',
-].map((detail) => `rejected: ${UNDELIVERED_DETAIL}: ${detail}`);
+].map((detail) => `${UNDELIVERED_DETAIL}: ${detail}`);
+const UNANSWERED_CALLS = UNANSWERED_DETAILS.map((detail) => `rejected: ${detail}`);
 
 /** Whether the last attempt was a call that the person did not answer. The integration that placed the call works. */
 export function isUnansweredCall({ lastResult }: Pick<Failure, 'lastResult'>): boolean {

@@ -8,20 +8,24 @@ import {
   STALE_AFTER_MS,
   type ExpressionCheck,
 } from '../../../../commands/config/expression-checks.ts';
-import { labelPairs } from '../../../../commands/labels.ts';
+import { labelPairs, labelValue } from '../../../../commands/labels.ts';
 import type { NoFields } from '../../../../commands/schema.ts';
 import { durationText } from '../../../lib/time/durations.ts';
 import { isPlain, type AnyCheck } from '../../../../projections/conditions/check-of-alert.ts';
+import { ID_ANNOTATION } from '../../../../projections/conditions/composites.ts';
 import type { Context } from './context.ts';
 
 export function checkOf(check: AnyCheck, context: Context): object {
   const { names, patterns } = context;
   const own = [...labelPairs(check.labels)].filter(([label]) => label !== 'alertname');
+  const id = labelValue(check.annotations, ID_ANNOTATION);
   return {
     name: names.value('alertname', check.name),
     ...(isPlain(check) ? plainKeysOf(check, context) : expressionKeysOf(check, context)),
     ...(check.exclude && { exclude: check.exclude.map((pattern) => patterns.glob(pattern)) }),
     labels: Object.fromEntries(own.map(([label, value]) => [label, names.value(label, value)])),
+    // The fold evaluates a check with this annotation as Hosted Graphite does.
+    ...(id !== '' && { annotations: { [ID_ANNOTATION]: names.of('id', id) } }),
   };
 }
 

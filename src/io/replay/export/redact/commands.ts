@@ -2,11 +2,12 @@
 
 import type { Command, CommandKind } from '../../../../commands/command.ts';
 import type { Define } from '../../../../commands/config/definitions.ts';
-import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
 import { redactChanges } from './definitions.ts';
 import * as field from './fields.ts';
 import { ACTOR, fingerprint, fingerprints, integration, labels, node } from './fields.ts';
+import type { NotificationIds } from './notification-ids.ts';
 import { each, emptyList, emptyString, keep, omit, redact, type Redactors } from './redactors.ts';
+import { redactDetail } from './results.ts';
 import type { Context, RedactConfig } from './context.ts';
 
 export interface CommandContext extends Context {
@@ -15,10 +16,15 @@ export interface CommandContext extends Context {
   readonly redactConfig: RedactConfig;
   /** Returns the redacted key of a group, which is looked up in the state before the entry. */
   readonly groupKey: (key: string) => string;
+  /** Returns the redacted text of a group that an import names. The group need not exist yet. */
+  readonly importedGroup: (text: string) => string;
+  readonly notificationIds: NotificationIds;
 }
 
 const source = field.pseudonym('source');
 const group = (key: string, { groupKey }: CommandContext): string => groupKey(key);
+const notification = (id: string, { notificationIds }: CommandContext): string =>
+  notificationIds.of(id);
 
 /** The redactors for each kind of command. Null leaves the command out of the export. */
 const COMMANDS: {
@@ -46,11 +52,11 @@ const COMMANDS: {
     escalation: { next: field.RUNNING_ESCALATION },
   },
   digest: { groups: { ...field.FIRING_AND_RESOLVED, group }, integration },
-  attempt: { notification: keep, node },
-  outcome: { notification: keep, detail: errorCodeIn, receipt: omit },
+  attempt: { notification, node },
+  outcome: { notification, detail: redactDetail, receipt: omit },
   obstacle: { integration },
   ack: { alerts: fingerprints, ...field.AUTHOR_AND_COMMENT, actor: ACTOR },
-  answer: { id: keep, copy: omit, call: keep, refusal: omit },
+  answer: { id: keep, copy: omit, call: notification, refusal: omit },
   unack: { alerts: fingerprints, actor: ACTOR },
   escalate: { alerts: fingerprints, author: field.person, actor: ACTOR },
   note: { alerts: fingerprints, text: field.ACK.comment, author: field.person, actor: ACTOR },
@@ -113,7 +119,11 @@ const COMMANDS: {
   },
   reducers: {},
   room: {},
-  imported: null,
+  imported: {
+    group: (text, { importedGroup }) => importedGroup(text),
+    receiver: field.receiver,
+    notified: { integration, ...field.IMPORTED_ALERTS },
+  },
   issueCode: null,
   tryCode: null,
   linkKey: null,
@@ -124,6 +134,11 @@ const COMMANDS: {
   polls: null,
 };
 
+/** Whether the export leaves out all commands of this kind. */
+export function isLeftOut(kind: CommandKind): boolean {
+  return kind !== 'config' && COMMANDS[kind] === null;
+}
+
 /** Returns the redacted command, or an empty list if the export leaves the command out. */
 export function redactCommand(command: Command, context: CommandContext): readonly Command[] {
   if (command.kind === 'config') {
@@ -132,20 +147,10 @@ export function redactCommand(command: Command, context: CommandContext): readon
     const config = context.redactConfig(original);
     return [{ ...config, ...(actor && { actor: redact(actor, ACTOR, context) }), kind }];
   }
-  if (command.kind === 'alerts') {
-    // A later refresh names a pushed alert by its fingerprint, even if the alert never fires.
-    for (const alert of command.alerts)
-      context.names.learn(fingerprintOf(alert.labels), alert.labels);
-  }
   const redactors = COMMANDS[command.kind];
   if (redactors === null) return [];
   // A refused `define` must be refused in the export too. No configuration has the index 0.
   const isRefused = command.kind === 'define' && !context.tookEffect(command);
   const original = isRefused ? { ...command, readWith: 0, changes: [] } : command;
   return [redact<Command, CommandContext>(original, redactors, context)];
-}
-
-/** Returns only the code of an error, such as `ECONNREFUSED`. The rest of the message may name hosts and tokens. */
-function errorCodeIn(detail: string): string {
-  return /\bE[A-Z]{4,15}\b/.exec(detail)?.[0] ?? '';
 }

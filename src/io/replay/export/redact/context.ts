@@ -1,6 +1,7 @@
 /** The types that all parts of the redaction share. */
 
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
+import type { Imports } from './imports.ts';
 import type { Patterns } from './patterns.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
@@ -8,6 +9,7 @@ import type { Pseudonyms } from './pseudonyms.ts';
 export interface Context {
   readonly names: Pseudonyms;
   readonly patterns: Patterns;
+  readonly imports: Imports;
   readonly readFile: ReadFile;
 }
 

@@ -14,6 +14,7 @@ import {
 import { obstacleKeysOf } from '../../../../projections/notifications/obstacles.ts';
 import { recipientOf } from '../../../../projections/on-call/directory.ts';
 import { hasCredentialsInFile } from '../../../../projections/on-call/refused-pages.ts';
+import { isCall } from '../../../../projections/on-call/urgency.ts';
 import { destinationOf } from '../../../../projections/reload/destinations.ts';
 import type { State } from '../../../../projections/state.ts';
 import { changedTable, emptyTable, get } from '../../../../projections/store/table.ts';
@@ -33,8 +34,11 @@ const TOKEN_KEYS: Readonly<Record<string, string>> = {
 export function redactedSettingsOf(integration: Integration, names: Pseudonyms): object {
   const { type } = integration;
   const destination = names.of('destination', destinationOf(integration));
-  const settings: { readonly http_config?: object } =
-    channelTraits(type)?.redactedSettings(destination) ?? {};
+  const settings: { readonly http_config?: object; readonly type?: string } = {
+    ...channelTraits(type)?.redactedSettings(destination),
+    // A call has a smaller allowance than an SMS, and takes no notices.
+    ...(isCall(integration) && { type: 'call', from: '+15550000000' }),
+  };
   // E-mail has no obstacles.
   if (type === 'email') return settings;
   const login = names.of('login', obstacleKeysOf(integration).get('invalid-credentials') ?? '');

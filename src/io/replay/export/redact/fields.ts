@@ -51,6 +51,8 @@ export const POLLERS: Redactors<Pollers> = { voters: each(node), learners: each(
 export const SENDER_TERMS: Redactors<SenderTerms> = { cluster: keep, shards: each(shard) };
 
 export const FIRING_AND_RESOLVED = { firing: fingerprints, resolved: fingerprints };
+const importedHashes: Redactor<readonly string[]> = (hashes, { imports }) => imports.hashes(hashes);
+export const IMPORTED_ALERTS = { firing: importedHashes, resolved: importedHashes };
 export const AUTHOR_AND_COMMENT = { author: person, comment: pseudonym('comment') };
 export const ACK = { ...AUTHOR_AND_COMMENT, lastSteps: { name: escalation }, takenFrom: person };
 export const PAGE = { to: escalation, author: person };

@@ -3,13 +3,15 @@
  * pseudonyms. So it is replaced with a list of the pseudonyms of all values that it matched.
  *
  * For every label and series in the exported range, the new pattern matches exactly if the old pattern did.
+ *
+ * The list also has a pseudonym of the pattern itself, which matches nothing else. So two different patterns stay
+ * different even if they matched the same values, and the fold still sees the edit from one pattern to the other.
  */
 
 import type { Labels } from '../../../../commands/labels.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 import {
   capturedIn,
   captureIn,
@@ -18,12 +20,14 @@ import {
 import { globMatches, parseGlob } from '../../../../projections/match/glob.ts';
 import { matches } from '../../../../projections/match/matching.ts';
 import { quoteMeta } from '../../../lib/text/quote-meta.ts';
-import type { Pseudonyms } from './pseudonyms.ts';
+import { FAILURES, type Pseudonyms } from './pseudonyms.ts';
 import { NotExported } from '../not-exported.ts';
 
 /** A pattern that has only wildcards and operators reveals nothing, and is kept. */
 const PLAIN_EXPRESSION = /^[.*+?|()]*$/;
 const PLAIN_GLOB = /^[*?]+$/;
+/** Matches a pattern for integration keys that names no receiver, such as `*`, `<channel>` or `*\/slack*`. */
+const ANY_RECEIVER = /^(?:\*|<\w+>)(?:\/[^/;]*)?$/;
 const WILDCARD = /[*?[\]{}]/;
 
 /**
@@ -37,6 +41,8 @@ export class Patterns {
   /** All values that each label has in the range, by label name. */
   readonly #values = new Map<string, Set<string>>();
   readonly #series = new Set<string>();
+  /** The keys of all integrations in the range. */
+  readonly #integrations = new Set<string>();
 
   constructor(names: Pseudonyms) {
     this.#names = names;
@@ -52,6 +58,10 @@ export class Patterns {
 
   learnSeries(name: string): void {
     this.#series.add(name);
+  }
+
+  learnIntegration(key: string): void {
+    this.#integrations.add(key);
   }
 
   /** Learns the values that the captures of a named input's pattern take. Call it after all series have been learnt. */
@@ -76,7 +86,8 @@ export class Patterns {
       matches(positive, each),
     );
     const texts = new Set(matched.map((each) => quoteMeta(this.#names.value(name, each))));
-    const pattern = matched.length === 0 ? this.#names.of('pattern', value) : [...texts].join('|');
+    if (!matched.includes(value)) texts.add(quoteMeta(this.#names.of('pattern', value)));
+    const pattern = [...texts].join('|');
     if (pattern.length > LIMITS.regexLength) {
       throw new NotExported(
         `a matcher of the label ${name} matches ${matched.length} values, too many to list in one matcher`,
@@ -89,7 +100,7 @@ export class Patterns {
    * Redacts a series pattern part by part. `of` is `input` for the pattern of a named input, which can have captures.
    */
   glob(pattern: string, of: 'check' | 'input' = 'check'): string {
-    if (pattern.startsWith(FAILURES_SERIES)) return pattern;
+    if (pattern.startsWith(FAILURES)) return this.#failuresGlob(pattern.slice(FAILURES.length));
     const [path = '', ...tags] = pattern.split(';');
     const partOf = (part: string, kind: string, partIn: PartIn): string => {
       if (of === 'check') return this.#part(part, kind, partIn);
@@ -120,16 +131,36 @@ export class Patterns {
 
   #part(part: string, kind: string, partIn: PartIn): string {
     if (PLAIN_GLOB.test(part)) return part;
-    if (!WILDCARD.test(part)) return this.#names.of(kind, part);
     const parsed = parseGlob(part);
+    const literal = WILDCARD.test(part) ? parsed.ok && parsed.glob.literal : part;
+    if (typeof literal === 'string') return this.#names.of(kind, literal);
     const matched = new Set<string>();
     for (const series of this.#series) {
       const own = partIn(series);
       if (own === undefined || !parsed.ok || !globMatches(parsed.glob, own)) continue;
       matched.add(this.#names.of(kind, own));
     }
-    if (matched.size === 0) return this.#names.of('pattern', part);
-    return matched.size === 1 ? [...matched].join('') : `{${[...matched].join(',')}}`;
+    return this.#listOf(matched, part);
+  }
+
+  /**
+   * Returns a glob for the redacted values that `pattern` has matched. The glob is never a plain name, because a check
+   * with `missing` would report a series with that name as missing before its first reading.
+   */
+  #listOf(matched: Iterable<string>, pattern: string): string {
+    const all = new Set([...matched, this.#names.of('pattern', pattern)]);
+    return all.size === 1 ? `${[...all].join('')}*` : `{${[...all].join(',')}}`;
+  }
+
+  /** Redacts a pattern for the series of failed deliveries, given its part that selects integration keys. */
+  #failuresGlob(keys: string): string {
+    if (ANY_RECEIVER.test(keys)) return FAILURES + keys;
+    const parsed = parseGlob(FAILURES + keys);
+    const matched = [...this.#integrations]
+      .filter((key) => parsed.ok && globMatches(parsed.glob, FAILURES + key))
+      // In a glob, the brackets of a key would be a character class.
+      .map((key) => this.#names.integration(key).replace(/[[\]]/g, '?'));
+    return FAILURES + this.#listOf(matched, FAILURES + keys);
   }
 }
 

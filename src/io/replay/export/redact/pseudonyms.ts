@@ -23,10 +23,11 @@ import {
 import { SEVERITY_WORDS } from '../../../../projections/intakes/severities.ts';
 import { PAGE_RECEIVER, REASSIGNED_RECEIVER } from '../../../../projections/match/page-routes.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '../../../../projections/senders/senders.ts';
-import { FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
+import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '../../../../projections/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
 
-const FAILURES = `${FAILURES_SERIES};integration=`;
+/** The start of the name of each series of failed deliveries. The key of an integration follows. */
+export const FAILURES = `${FAILURES_SERIES};integration=`;
 
 /** Strings that Tocsin itself generates. They reveal nothing, and are kept. */
 const KEPT = new Set([
@@ -34,6 +35,7 @@ const KEPT = new Set([
   'carbon',
   'push',
   'unknown',
+  FAILURES_ALERT_NAME,
   SHARD_DOWN,
   SCHEDULE_GAP,
   PAGE_ALERT_NAME,

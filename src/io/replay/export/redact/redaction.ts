@@ -7,7 +7,7 @@
  */
 
 import type { Batch } from '../../../../commands/command.ts';
-import type { Config } from '../../../../commands/config/config.ts';
+import { integrationKey, type Config } from '../../../../commands/config/config.ts';
 import type { Define } from '../../../../commands/config/definitions.ts';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
 import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
@@ -19,13 +19,16 @@ import type { Group, State } from '../../../../projections/state.ts';
 import { entries, get } from '../../../../projections/store/table.ts';
 import { rowsOf } from '../../../../projections/store/pages.ts';
 import { INITIAL_STATE } from '../../../../projections/initial.ts';
+import type { Transition } from '../../../../projections/transitions.ts';
 import { Fold, type Folded } from '../../recording/fold.ts';
 import { COMMANDS } from '../../recording/fold.ts';
 import { allChecks, isPlain, levelsOf } from '../../../../projections/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
-import { redactCommand } from './commands.ts';
+import { isLeftOut, redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
 import { isExported } from './definitions.ts';
+import { Imports } from './imports.ts';
+import { NotificationIds } from './notification-ids.ts';
 import { Patterns } from './patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 import { withoutForeignNames } from './shards.ts';
@@ -34,6 +37,7 @@ import type { ConfigCommand, Context, ReadFile } from './context.ts';
 
 export class Redaction {
   readonly #context: Context;
+  readonly #notificationIds: NotificationIds;
   readonly #configs = new Map<string, ConfigCommand>();
   /**
    * The labels of all alerts, by fingerprint. They get their pseudonyms only after the first pass, when it is known
@@ -48,7 +52,9 @@ export class Redaction {
 
   constructor(keptLabels: ReadonlySet<string>, readFile: ReadFile) {
     const names = new Pseudonyms(keptLabels);
-    this.#context = { names, patterns: new Patterns(names), readFile };
+    const imports = new Imports(names, this.#alerts);
+    this.#context = { names, patterns: new Patterns(names), imports, readFile };
+    this.#notificationIds = new NotificationIds(names);
   }
 
   /** Starts the first pass with the state before the range. Then pass each entry of the range to `learn`. */
@@ -74,6 +80,7 @@ export class Redaction {
       if (command.kind === 'define') {
         const models = command.changes.flatMap(({ definition }) => definition?.model ?? []);
         this.#learnConfig({
+          receivers: models.flatMap((each) => each.receivers ?? []),
           intakes: models.flatMap((each) => each.intakes ?? []),
           expressionChecks: models.flatMap((each) => each.expressionChecks ?? []),
         });
@@ -90,8 +97,15 @@ export class Redaction {
         }
       }
       if (command.kind === 'alerts') {
-        for (const { labels } of command.alerts) patterns.learnLabels(labels);
+        // A later refresh or an import names a pushed alert by a hash, even if the alert never fires.
+        for (const { labels } of command.alerts) {
+          patterns.learnLabels(labels);
+          this.#alerts.set(fingerprintOf(labels), labels);
+        }
       }
+      // The routes decide whether a repeated trigger is worse, so they also see labels with which no alert fires.
+      if (command.kind === 'intake')
+        for (const { labels } of command.events) patterns.learnLabels(labels);
     }
     for (const transition of transitions) {
       if (transition.kind !== 'firing') continue;
@@ -103,7 +117,12 @@ export class Redaction {
   #learnConfig({
     expressionChecks = [],
     intakes = [],
-  }: Pick<Config, 'expressionChecks' | 'intakes'>): void {
+    receivers,
+  }: Pick<Config, 'expressionChecks' | 'intakes' | 'receivers'>): void {
+    for (const { integrations, name } of receivers) {
+      for (const each of integrations)
+        this.#context.patterns.learnIntegration(integrationKey(name, each));
+    }
     for (const { name } of intakes) this.#context.names.learnIntake(name);
     for (const { inputs, isNamed } of expressionChecks) {
       if (isNamed) for (const { pattern } of inputs) this.#inputs.add(pattern);
@@ -141,7 +160,10 @@ export class Redaction {
     const redactConfig = (command: ConfigCommand): ConfigCommand => this.#config(command);
     const was = this.#before.entry(entry);
     const tookEffect = (command: Define): boolean => wasDefined(was?.after ?? state, command);
-    const context = { ...this.#context, redactConfig, groupKey, tookEffect };
+    const importedGroup = (text: string): string =>
+      this.#context.imports.groupText(text, state.config?.command.config, config);
+    const lookups = { groupKey, importedGroup, notificationIds: this.#notificationIds };
+    const context = { ...this.#context, ...lookups, redactConfig, tookEffect };
     const batch: Batch = { at, commands: commands.flatMap((each) => redactCommand(each, context)) };
     const made = { ...entry, data: encodeBatch(batch) };
     if (hasFreedByReload(commands, state, was?.after ?? state)) {
@@ -150,6 +172,7 @@ export class Redaction {
       );
     }
     const is = this.#after.entry(made);
+    if (was !== null && is !== null) this.#notificationIds.learn(was, is);
     if (transitionKinds(was) === transitionKinds(is)) return made;
     throw new NotExported(
       `with other names entry ${entry.index} does something else (${transitionKinds(was)}; now ${transitionKinds(is)}): ` +
@@ -215,17 +238,17 @@ function hasFreedByReload(commands: Batch['commands'], before: State, after: Sta
   );
 }
 
-/**
- * Returns the sorted kinds of an entry's transitions as one string. Transitions about monitors, their polls and teams
- * are ignored, because the export leaves these out.
- */
+/** Returns the sorted kinds of an entry's transitions as one string. */
 function transitionKinds(folded: Folded | null): string {
-  const kinds = (folded?.transitions ?? [])
-    .filter((each) =>
-      each.kind === 'definition' ? isExported({ kind: each.of }) : each.kind !== 'poll',
-    )
-    .map(({ kind }) => kind);
+  const kinds = (folded?.transitions ?? []).filter(isInExport).map(({ kind }) => kind);
   return kinds.sort().join(' ') || 'nothing';
+}
+
+/** Whether the export has the cause of a transition. It leaves out monitors, teams, and some kinds of command. */
+function isInExport(transition: Transition): boolean {
+  if (transition.kind === 'definition') return isExported({ kind: transition.of });
+  if (transition.kind === 'ignored') return !isLeftOut(transition.command);
+  return transition.kind !== 'poll' && transition.kind !== 'connection';
 }
 
 /**

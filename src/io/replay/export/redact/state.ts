@@ -44,6 +44,7 @@ import {
 } from '../../../../projections/store/sorted-list.ts';
 import type { Track } from '../../../../projections/tables/conditions.ts';
 import { openAlertKey } from '../../../../projections/intakes/definitions.ts';
+import { importedKey } from '../../../../projections/notifications/imported.ts';
 import { NotExported } from '../not-exported.ts';
 import { redactObstacles } from './credentials.ts';
 import { redactDefinitions } from './definitions.ts';
@@ -60,6 +61,7 @@ import {
   type Redactor,
   type Redactors,
 } from './redactors.ts';
+import { redactResult } from './results.ts';
 import { sizeOf } from '../../../../projections/on-call/work/notes.ts';
 import type { Context, RedactConfig } from './context.ts';
 
@@ -106,6 +108,11 @@ const instanceKey: StringRedactor = (key, { names, state }) => redactInstanceKey
 const keyOfOpenAlert: StringRedactor = (key, context) => {
   const [intake = '', ...id] = key.split('/');
   return openAlertKey(field.intake(intake, context), field.intakeId(id.join('/'), context));
+};
+const keyOfImport: StringRedactor = (key, { config, imports, names, state }) => {
+  const [receiver, text] = JSON.parse(key) as [string, string];
+  const group = imports.groupText(text, state.config?.command.config, config);
+  return importedKey(names.of('receiver', receiver), group);
 };
 
 const ORIGIN: Redactors<Origin> = {
@@ -223,8 +230,8 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
     acknowledged: (list, context) =>
       list.map(([key, author]) => [fingerprint(key, context), field.person(author, context)]),
   },
-  lastResult: emptyString,
-  attempts: { node: field.node, result: emptyString },
+  lastResult: redactResult,
+  attempts: { node: field.node, result: redactResult },
 };
 
 type Tables = Omit<State, 'config' | 'definitions'>;
@@ -281,7 +288,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   silences: tableOf(keep, { ...field.SILENCE, user: field.person }),
   withheld: tableOf(keep, { latest: mapOf(fingerprint, { labels: emptyString }) }),
   notifications: tableOf(keep, NOTIFICATION),
-  failures: tableOf(integration, { lastResult: emptyString }),
+  failures: tableOf(integration, { lastResult: redactResult }),
   heartbeats: tableOf(field.alertName, {
     down: { output: emptyString, outputEnd: omit },
     openRuns: { runId: field.runId },
@@ -304,7 +311,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   messages: emptyTable,
   connections: emptyTable,
   obstacles: redactObstacles,
-  imported: emptyTable,
+  imported: tableOf(keyOfImport, { notified: mapOf(integration, field.IMPORTED_ALERTS) }),
   polls: emptyTable,
   channelCodes: emptyTable,
   secrets: emptyTable,
@@ -348,7 +355,7 @@ const TIMER_IDS: Readonly<Record<string, StringRedactor | null>> = {
   allowance: integration,
   channelCode: null,
   message: null,
-  imported: null,
+  imported: keyOfImport,
   session: null,
 };
 
@@ -388,7 +395,9 @@ export function groupNames(state: State, config: Config | null, { names }: Conte
     if (row !== undefined && node !== undefined) {
       // The key of a reassignment's route has only a time.
       const key = row.isReassignment ? row.text.slice(0, row.text.indexOf(':')) : node.key;
-      return groupOf(key === node.key ? node : { ...node, key }, names.labels(row.labels));
+      // A group can outlast an edit of `group_by`, so it keeps all the labels that it has.
+      const route = { ...node.route, groupByAll: true };
+      return groupOf({ ...node, key, route }, names.labels(row.labels));
     }
     // The group no longer exists, and only its past notifications refer to it.
     const name = names.of('group', key);

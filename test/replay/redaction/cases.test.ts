@@ -1,0 +1,121 @@
+/** Histories in which the fold depends on something that pseudonyms could lose. Random histories rarely have them. */
+
+import { describe, test } from 'vitest';
+import { fingerprint } from '../../../src/commands/labels.ts';
+import { labelHash } from '../../../src/projections/notifications/label-hash.ts';
+import { readDefinition } from '../../../src/io/config/definitions/read.ts';
+import { configOf as appliedConfigOf } from '../../../src/projections/match/routing.ts';
+import { openAttempts } from '../../../src/projections/views.ts';
+import { define } from '../../support/scenario-definitions.ts';
+import { Desk } from '../../support/scenario.ts';
+import { configOf } from '../incident.ts';
+import { checkExport } from './checked-export.ts';
+
+const HOOK = "{url: 'http://127.0.0.1:1/'}";
+const FILE = `
+global: {resolve_timeout: 1d}
+route: {receiver: privat-chat, group_by: [alertname], group_wait: 5s}
+receivers: [{name: privat-chat, webhook_configs: [${HOOK}]}]
+`;
+const PAGING = FILE.replace('group_by', 'escalation: privat-ops, group_by');
+const ALERT = { alertname: 'PrivatDown', host: 'privat-1' };
+const LABELS = Object.entries(ALERT).flat();
+
+function deskOf(file: string): Desk {
+  return new Desk({ config: configOf(file), integrationTypes: ['webhook', 'twilio', 'email'] });
+}
+
+/** The desk's first two entries set the reducer version and the configuration. */
+describe.for([1, 4])('a redacted export from entry %i', (from) => {
+  test('has notices whose receivers sort in another order than their pseudonyms', () => {
+    const mail = 'to: privat@example.com, from: privat@example.com, smarthost: 127.0.0.1:1';
+    const keys = `email_configs: [{${mail}, send_acknowledged: true}]`;
+    const desk = deskOf(`${PAGING}
+people: [{name: privat-zoe, ${keys}}, {name: privat-ana, ${keys}}]
+escalations: [{name: privat-ops, steps: [{notify: [privat-zoe, privat-ana], wait: 1h}]}]`);
+    desk.push(ALERT).at('1:00').answers('privat-zoe/email[0]', 503, 503);
+    const terms = { author: 'privat-max', comment: '', durationMs: null, before: 1_000 };
+    desk.append({ kind: 'ack', alerts: [fingerprint(LABELS)], ...terms }).at('1:01');
+    desk.answers('privat-zoe/email[0]', 404).push({ alertname: 'PrivatSlow' }).at('5:00');
+    return checkExport(desk, { from });
+  });
+
+  test('bundles calls sooner than text messages', () => {
+    const account = `api_url: 'http://127.0.0.1:1/', account_sid: AC${'0'.repeat(32)}, auth_token: privat`;
+    const desk = deskOf(`${PAGING}
+people: [{name: privat-ana, twilio_configs: [{${account}, type: call, from: '+4976543210', to: '+4976543211'}]}]
+escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
+    for (const name of 'ABCD') desk.push({ alertname: `Privat${name}` });
+    return checkExport(desk.at('3:00'), { from });
+  });
+
+  test('has the notifications that were imported from Alertmanager', () => {
+    const desk = deskOf(FILE);
+    const alerts = { firing: [labelHash(LABELS)], resolved: [] };
+    desk.append({
+      kind: 'imported',
+      group: '{}:{alertname="PrivatDown"}',
+      receiver: 'privat-chat',
+      expiresAt: desk.now + 3_600_000,
+      notified: [{ integration: 'privat-chat/webhook[0]', at: desk.now, ...alerts }],
+    });
+    desk.at('1:00').push(ALERT, { from: '0:00', until: '0:30' });
+    return checkExport(desk.at('2:00'), { from });
+  });
+
+  test('has the edit of a silence whose new pattern matches the same alerts', () => {
+    const desk = deskOf(FILE).push(ALERT).silence('s1', ['host=~"privat-.*"'], { until: '9:00' });
+    desk
+      .at('1:00')
+      .silence('s2', ['host=~"privat-1.*"'], { edits: 's1', from: '0:00', until: '9:00' });
+    return checkExport(desk.at('2:00'), { from });
+  });
+
+  test('misses no series for a pattern that matches nothing', () => {
+    const desk = deskOf(`${FILE}checks: [{name: Privat, series: 'privat.web-*', missing: 1m}]`);
+    return checkExport(desk.push(ALERT).at('3:00'), { from });
+  });
+
+  test('hides the receiver in a check of failed deliveries', () => {
+    const series = 'tocsin.delivery_failures;integration=privat-chat/*';
+    const desk = deskOf(`${FILE}checks: [{name: Privat, series: '${series}', above: 0}]`);
+    desk.answers('privat-chat/webhook[0]', 503, 503, 503, 503, 503, 503, 503, 503);
+    return checkExport(desk.push(ALERT).at('6:00'), { from });
+  });
+
+  test('counts an unanswered call as no failure of the channel', () => {
+    const desk = deskOf(`${FILE}delivery_failures: {receiver: privat-chat, after: 1m}`);
+    desk.answers('privat-chat', 'hangs').push(ALERT).at('0:10');
+    const detail = 'not delivered: Twilio reports no-answer for +4976543210';
+    const ending = { try: 1, result: 'rejected', status: 0, detail, tookMs: 1 } as const;
+    const notification = openAttempts(desk.state)[0]?.id ?? '';
+    desk.append({ kind: 'outcome', notification, ...ending });
+    return checkExport(desk.at('3:00'), { from });
+  });
+
+  test('has a group that outlasts an edit of group_by', () => {
+    const desk = deskOf(FILE);
+    const subscribe = (groupBy: readonly string[]): Desk => {
+      const text = JSON.stringify({
+        receiver: 'privat-chat',
+        matchers: ['host=~".+"'],
+        group_by: groupBy,
+      });
+      const context = { applied: appliedConfigOf(desk.state).command, classicNames: false };
+      const read = readDefinition('subscriptions', 'privat', text, context);
+      if (!read.ok) throw new Error(read.message);
+      const { definition } = read;
+      return desk.append(
+        define({ kind: 'subscriptions', name: 'privat', expected: null, definition }),
+      );
+    };
+    subscribe(['...']).push(ALERT).at('1:00').push(ALERT, { from: '0:00', until: '1:00' });
+    return checkExport(subscribe(['alertname']).at('9:00'), { from });
+  });
+
+  test('leaves out a lost connection to a chat service', () => {
+    const desk = deskOf(FILE).push(ALERT).at('1:00');
+    const lost = { integration: 'privat-chat/webhook[0]', integrations: 1, problem: 'privat' };
+    return checkExport(desk.append({ kind: 'connections', connections: [lost] }), { from });
+  });
+});

@@ -1,0 +1,75 @@
+/** `tocsin export --redact --from` on random histories: it succeeds, decides alike, and hides what it promises to hide. */
+
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { COMMAND_KINDS, type Command } from '../../../src/commands/command.ts';
+import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { decodeBatch } from '../../../src/log/codec.ts';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import * as definitions from '../../projections/definitions/histories.ts';
+import * as outside from '../../support/scenario-histories.ts';
+import { Desk } from '../../support/scenario.ts';
+import { SEED } from '../../support/seed.ts';
+import { thorough } from '../../support/thorough.ts';
+import { companyHistory } from './histories.ts';
+import { checkExport } from './checked-export.ts';
+
+const VERSIONS = [10, REDUCERS_MAX];
+
+/** Exports the log from a random entry on. In half of the cases, a snapshot precedes that entry. */
+function checkRandomExport(desk: Desk, seed: number): Promise<void> {
+  const random = new SeededRandom(seed);
+  const upTo = (most: number): number => Math.ceil(random.next() * most);
+  const from = upTo(10) === 1 ? 1 : upTo(desk.log.length);
+  const snapshotsAt = [[], [], [from - 1], [upTo(from - 1)]][upTo(4) - 1] ?? [];
+  return checkExport(desk, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
+}
+
+const SEEDS = Array.from({ length: thorough(50, 2) }, (_, i) => SEED + i);
+
+test.for(SEEDS)('the history %i of a company', { timeout: 120_000 }, (seed) =>
+  checkRandomExport(companyHistory(seed, VERSIONS[seed % 2] ?? 0), seed),
+);
+
+test('the histories of the company have every kind of command', { timeout: 60_000 }, () => {
+  const missing = new Set(COMMAND_KINDS);
+  for (let seed = 1; seed <= 10 && missing.size > 0; seed++) {
+    for (const entry of companyHistory(seed, REDUCERS_MAX).log)
+      for (const { kind } of decodeBatch(entry).commands) missing.delete(kind);
+  }
+  expect([...missing]).toEqual([]);
+});
+
+/** With too little room, names determine which alerts are deferred. The manual lists that limit. */
+function withEnoughRoom(step: definitions.Step): definitions.Step {
+  if (!('entry' in step)) return step;
+  const entry = step.entry.map((draw) => (desk: Desk): Command => {
+    const command = draw(desk);
+    return command.kind === 'room' ? { ...command, rows: 100_000 } : command;
+  });
+  return { entry };
+}
+
+const version = fc.constantFrom(...VERSIONS);
+const runs = { numRuns: thorough(30, 1), endOnFailure: true };
+
+test('histories in which definitions change among faults', { timeout: 120_000 }, () =>
+  fc.assert(
+    fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
+      const desk = new Desk({ config: definitions.FILE, reducers, skipsInvariants: true });
+      return checkRandomExport(definitions.play(desk, steps.map(withEnoughRoom)), seed);
+    }),
+    runs,
+  ),
+);
+
+test('histories with crashes and races', { timeout: 120_000 }, () => {
+  const { calm, ends, people, races, rules, trouble } = outside;
+  const histories = outside.histories(calm, calm, people, ends, rules, trouble, races(calm));
+  return fc.assert(
+    fc.asyncProperty(histories, version, fc.nat(), (actions, reducers, seed) =>
+      checkRandomExport(outside.play(actions, reducers), seed),
+    ),
+    runs,
+  );
+});
