@@ -15,7 +15,7 @@ import { readInstallation } from '../src/io/sample/installation.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
-import { cpuSeconds, inScratch, pause, percentile } from './cluster/process.ts';
+import { cpuSeconds, inScratch, pause } from './cluster/process.ts';
 import { withNode, type RunningNode } from './history/running-node.ts';
 import { Load } from './soak/load.ts';
 import { folderMb, HEAP_PROBE, usageOf, type Usage } from './soak/usage.ts';
@@ -23,7 +23,10 @@ import { folderMb, HEAP_PROBE, usageOf, type Usage } from './soak/usage.ts';
 const SAMPLES_PER_MINUTE = 20;
 /** A shorter run is not judged, because windows and caches are still filling. */
 const JUDGED_MINUTES_MIN = 30;
-/** A figure has levelled off if it rises by at most this much from the middle third of the run to the last third. */
+/**
+ * A figure has levelled off if its lowest value rises by at most this much from the middle third of the run to the last
+ * third. Only the lowest values are comparable, because minutes can pass between two full garbage collections.
+ */
 const RISES_MAX: Usage = { residentMb: 25, heapMb: 5, buffersMb: 5, descriptors: 2, threads: 1 };
 const FIGURES = Object.keys(RISES_MAX) as (keyof Usage)[];
 const FOLDERS = ['log', 'snapshots', 'journal'];
@@ -95,12 +98,12 @@ async function droppedReadings({ url }: RunningNode): Promise<number> {
 
 function judge(rows: readonly Usage[]): void {
   const third = Math.floor(rows.length / 3);
-  console.log('\nThe medians of the middle third and of the last third:');
+  console.log('\nThe lowest values of the middle third and of the last third:');
   printRow(['', 'middle', 'last', 'may rise by', '']);
   for (const figure of FIGURES) {
     const values = rows.map((row) => row[figure]);
-    const middle = percentile(values.slice(-2 * third, -third), 0.5);
-    const last = percentile(values.slice(-third), 0.5);
+    const middle = Math.min(...values.slice(-2 * third, -third));
+    const last = Math.min(...values.slice(-third));
     const isLevel = last - middle <= RISES_MAX[figure];
     if (!isLevel) process.exitCode = 1;
     printRow([figure, middle, last, RISES_MAX[figure], isLevel ? 'level' : 'GROWS']);
