@@ -2,8 +2,8 @@
  * Encodes and decodes the chunks of a journal file. A chunk is a checksummed header that lists its sections, followed by
  * these sections.
  *
- * A section is text. Its first line has five numbers for each item, and each further line is the JSON of one distinct
- * body. So a decision that a group repeats at every tick costs only its numbers.
+ * A section is text. Its first line has five numbers for each item, and each further line is the JSON of one body. Items
+ * with equal bodies may share a line. So a decision that a group repeats at every tick costs only its numbers.
  */
 
 import { promisify } from 'node:util';
@@ -52,12 +52,30 @@ const QUALITY = 4;
 /** V8 hashes a longer string only by its length, so many such keys would make a Map slow. */
 const SHARED_BODY_MAX = 16_000;
 
+/**
+ * The sections in which equal bodies are not searched for. Most of their bodies have a time of their own and never repeat,
+ * and a storm writes so many that the search would be costly.
+ */
+const UNSHARED_SECTIONS: ReadonlySet<Section> = new Set<Section>([
+  ...(['events.breach', 'base.waiting', 'rows.waiting'] as const),
+  ...(['events.firing', 'base.alerts', 'rows.alerts'] as const),
+]);
+/**
+ * Lines are moved out of the heap once they have this many characters. As strings they would live until the chunk is
+ * sealed, and the garbage collector would copy each of them twice.
+ */
+const PENDING_TEXT_MAX = 32 * 1024;
+
 const compress = promisify(brotliCompress);
 
 interface OpenSection {
   readonly numbers: number[];
-  readonly bodies: string[];
-  readonly ids: Map<string, number>;
+  /** The lines of the older bodies as bytes, and the lines of the newest bodies as text. Each line follows a line break. */
+  readonly encodedLines: Buffer[];
+  pendingLines: string;
+  bodyCount: number;
+  /** The bodies that a later item may share, by their JSON or its checksum. Null if the section shares no bodies. */
+  readonly shared: Map<string, { readonly id: number; readonly json: string }> | null;
   last: EntryPosition;
 }
 
@@ -70,17 +88,18 @@ export class ChunkBuilder {
     const { at, index, json, order, section: name, tickAt } = item;
     let section = this.#sections.get(name);
     if (section === undefined) {
-      section = { numbers: [], bodies: [], ids: new Map(), last: { index: 0, at: 0 } };
+      section = {
+        numbers: [],
+        encodedLines: [],
+        pendingLines: '',
+        bodyCount: 0,
+        shared: UNSHARED_SECTIONS.has(name) ? null : new Map(),
+        last: { index: 0, at: 0 },
+      };
       this.#sections.set(name, section);
     }
-    const { bodies, ids, last, numbers } = section;
-    const key = json.length <= SHARED_BODY_MAX ? json : String(crc32(json));
-    let id = ids.get(key);
-    if (id === undefined || (key !== json && bodies[id] !== json)) {
-      id = bodies.push(json) - 1;
-      ids.set(key, id);
-      this.bytes += json.length;
-    }
+    const { last, numbers } = section;
+    const id = this.#idOfBody(section, json);
     // The index of a file is a set, so it needs no positions.
     if (name === 'labels') return;
     numbers.push(index - last.index, at - last.at, order, id, at - tickAt);
@@ -88,11 +107,31 @@ export class ChunkBuilder {
     this.bytes += ITEM_BYTES;
   }
 
+  /** Returns the number of a body in its section. Adds the body, unless it can share the line of an equal body. */
+  #idOfBody(section: OpenSection, json: string): number {
+    const { bodyCount: id, shared } = section;
+    if (shared !== null) {
+      const key = json.length <= SHARED_BODY_MAX ? json : String(crc32(json));
+      const known = shared.get(key);
+      if (known?.json === json) return known.id;
+      shared.set(key, { id, json });
+    }
+    section.bodyCount++;
+    section.pendingLines += `\n${json}`;
+    if (section.pendingLines.length >= PENDING_TEXT_MAX) {
+      section.encodedLines.push(Buffer.from(section.pendingLines));
+      section.pendingLines = '';
+    }
+    this.bytes += json.length;
+    return id;
+  }
+
   /** Returns the bytes of the chunk. Compression runs outside of the event loop. */
   async encode(reach: Reach, isCompressed: boolean): Promise<Buffer> {
     const stored: StoredSection[] = [];
-    for (const [name, { bodies, numbers }] of this.#sections) {
-      const text = Buffer.from(`${JSON.stringify(numbers)}\n${bodies.join('\n')}`);
+    for (const [name, { encodedLines, numbers, pendingLines }] of this.#sections) {
+      const firstLine = Buffer.from(JSON.stringify(numbers));
+      const text = Buffer.concat([firstLine, ...encodedLines, Buffer.from(pendingLines)]);
       const params = {
         [constants.BROTLI_PARAM_QUALITY]: QUALITY,
         [constants.BROTLI_PARAM_SIZE_HINT]: text.length,
@@ -144,12 +183,12 @@ function textOf({ bytes, textBytes }: StoredSection): string {
   return brotliDecompressSync(bytes, { maxOutputLength: textBytes, chunkSize }).toString();
 }
 
-/** Returns the JSON of each distinct body of a section. */
+/** Returns the JSON of each stored body of a section. */
 export function bodiesOf(section: StoredSection): readonly string[] {
   return textOf(section).split('\n').slice(1);
 }
 
-/** Receives one item of a section. Items with equal bodies get the same object. */
+/** Receives one item of a section. Items that share a body get the same object. */
 export type ItemVisitor<Body> = (
   body: Body,
   index: number,
@@ -158,7 +197,7 @@ export type ItemVisitor<Body> = (
   tickAt: number,
 ) => void;
 
-/** Visits the items of a section in order. `parse` decodes each distinct body once, or returns undefined to skip it. */
+/** Visits the items of a section in order. `parse` decodes each stored body once, or returns undefined to skip it. */
 export function visitItems<Body>(
   section: StoredSection,
   visit: ItemVisitor<Body>,
