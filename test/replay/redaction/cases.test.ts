@@ -73,7 +73,7 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
 
   test('misses no series for a pattern that matches nothing', () => {
     const desk = deskOf(`${FILE}checks: [{name: Privat, series: 'privat.web-*', missing: 1m}]`);
-    return checkExport(desk.push(ALERT).at('3:00'), { from });
+    return checkExport(desk.push(ALERT).at('6:00'), { from });
   });
 
   test('hides the receiver in a check of failed deliveries', () => {
