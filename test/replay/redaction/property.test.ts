@@ -40,14 +40,21 @@ test('the histories of the company have every kind of command', { timeout: 60_00
   expect([...missing]).toEqual([]);
 });
 
-/** With too little room, names determine which alerts are deferred. The manual lists that limit. */
-function withEnoughRoom(step: definitions.Step): definitions.Step {
+/**
+ * Gives each `define` its own request id, as a node does. Also gives enough room, because otherwise names determine which
+ * alerts are deferred. The manual lists that limit.
+ */
+function adapted(command: Command, request: string): Command {
+  if (command.kind === 'define') return { ...command, request };
+  return command.kind === 'room' ? { ...command, rows: 100_000 } : command;
+}
+
+function adaptedStep(step: definitions.Step, position: number): definitions.Step {
+  if ('overtakes' in step) return { overtakes: adapted(step.overtakes, `${position}`) };
   if (!('entry' in step)) return step;
-  const entry = step.entry.map((draw) => (desk: Desk): Command => {
-    const command = draw(desk);
-    return command.kind === 'room' ? { ...command, rows: 100_000 } : command;
-  });
-  return { entry };
+  return {
+    entry: step.entry.map((draw, i) => (desk) => adapted(draw(desk), `${position}-${i}`)),
+  };
 }
 
 const version = fc.constantFrom(...VERSIONS);
@@ -57,7 +64,7 @@ test('histories in which definitions change among faults', { timeout: 120_000 },
   fc.assert(
     fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
       const desk = new Desk({ config: definitions.FILE, reducers, skipsInvariants: true });
-      return checkRandomExport(definitions.play(desk, steps.map(withEnoughRoom)), seed);
+      return checkRandomExport(definitions.play(desk, steps.map(adaptedStep)), seed);
     }),
     runs,
   ),

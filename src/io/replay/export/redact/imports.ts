@@ -13,6 +13,7 @@ export class Imports {
   readonly #names: Pseudonyms;
   /** The labels of all alerts of the range, by fingerprint. The map is complete after the first pass. */
   readonly #alerts: ReadonlyMap<string, Labels>;
+  readonly #files: { original: Config; redact: () => Config; redacted?: Config }[] = [];
   #labelsByHash: ReadonlyMap<string, Labels> | undefined;
   /** For each redacted configuration, the redacted text of each group by its original text. */
   readonly #texts = new WeakMap<Config, ReadonlyMap<string, string>>();
@@ -20,6 +21,11 @@ export class Imports {
   constructor(names: Pseudonyms, alerts: ReadonlyMap<string, Labels>) {
     this.#names = names;
     this.#alerts = alerts;
+  }
+
+  /** Records a configuration file of the range. `redact` is called in the second pass, and only if an import needs it. */
+  learnFile(original: Config, redact: () => Config): void {
+    this.#files.push({ original, redact });
   }
 
   /** Returns the hashes of the redacted labels. An alert that never appears in the range is left out. */
@@ -36,7 +42,13 @@ export class Imports {
   /** Returns the text that a group of the configuration `original` has under the configuration `redacted`. */
   groupText(text: string, original: Config | undefined, redacted: Config | null): string {
     const known = original && redacted && this.#textsOf(original, redacted).get(text);
-    return known ?? this.#names.of('group', text);
+    if (typeof known === 'string') return known;
+    // An import outlasts reloads, so its group may exist only under a later file.
+    for (const file of this.#files) {
+      const later = this.#textsOf(file.original, (file.redacted ??= file.redact())).get(text);
+      if (later !== undefined) return later;
+    }
+    return this.#names.of('group', text);
   }
 
   #textsOf(original: Config, redacted: Config): ReadonlyMap<string, string> {

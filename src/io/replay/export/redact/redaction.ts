@@ -76,7 +76,10 @@ export class Redaction {
     const { patterns } = this.#context;
     for (const command of batch.commands) {
       if (command.kind === 'sender') this.#context.names.learnSenders();
-      if (command.kind === 'config') this.#learnConfig(command.config);
+      if (command.kind === 'config') {
+        this.#learnConfig(command.config);
+        this.#context.imports.learnFile(command.config, () => this.#config(command).config);
+      }
       if (command.kind === 'define') {
         const models = command.changes.flatMap(({ definition }) => definition?.model ?? []);
         this.#learnConfig({
