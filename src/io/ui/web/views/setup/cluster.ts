@@ -137,7 +137,7 @@ export function untestedText(cluster: Cluster, names: readonly string[]): string
     .map(({ name }) => name);
   if (untested.length === 0) return null;
   const whose = `${untested.length === 1 ? 'phone' : 'phones'} of ${namesText(untested)}`;
-  return `No acknowledgement from the ${whose} is on record, so a page may not arrive there.`;
+  return `No acknowledgement from the ${whose} is on record since the last edit, so a page may not arrive there.`;
 }
 
 interface Channel {
