@@ -31,7 +31,7 @@ async function startDemo(folder: string, flags: readonly string[], env = {}) {
     stream.on('data', (chunk) => (printed.text += chunk));
   await until(() => printed.text.includes('its log') || child.exitCode !== null);
   const url = /look +(\S+)/.exec(printed.text)?.[1];
-  const get = async (route: string) => (await fetch(`${url}${route}`)).json() as Promise<any>;
+  const get = async (route: string) => (await fetch(`${url}${route}`)).json();
   return { get, printed, stop };
 }
 
