@@ -1,6 +1,6 @@
 /** LevelDB's own files LOG and MANIFEST grow with every compaction, until the database is opened again. */
 
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { LevelKeyValues } from '../../src/io/snapshots/leveldb/key-values.ts';
@@ -75,5 +75,15 @@ it('does not interrupt a listing of keys', async () => {
   }
 
   expect(listed).toEqual(['a', 'b']);
+  await db.close();
+});
+
+it("gives LevelDB's own reason if the reopening fails, so that the node can heal damage", async () => {
+  const folder = temporaryFolder();
+  const db = await database(folder, 0);
+  writeFileSync(path.join(folder, 'CURRENT'), 'damaged');
+
+  await expect(put(db, 'key', 1)).rejects.toThrow(/^Corruption: /);
+  await expect(db.get('key')).rejects.toThrow(/^Corruption: /);
   await db.close();
 });

@@ -13,7 +13,7 @@ import { readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { syncDirectory } from '../../lib/durable-files.ts';
 import type { KeyRange, KeyValues, KeyValueWrite } from '../key-value.ts';
-import { bytesIn, compactRange, type LevelFolder } from './open.ts';
+import { bytesIn, compactRange, reopen, type LevelFolder } from './open.ts';
 
 const NOTE = 'NEWEST';
 /** The database is reopened when LevelDB's file LOG exceeds this size. MANIFEST grows at about the same rate. */
@@ -72,7 +72,7 @@ export class LevelKeyValues implements KeyValues {
   async #reopenIfDue(): Promise<void> {
     const log = await stat(path.join(this.location, 'LOG')).catch(() => null);
     if (log === null || log.size <= this.#logBytesMax || this.#reads > 0) return;
-    this.#reopened = this.#db.close().then(() => this.#db.open({ createIfMissing: false }));
+    this.#reopened = reopen(this.#db);
     await this.#reopened;
   }
 

@@ -36,6 +36,16 @@ export async function openLevel(folder: string): Promise<OpenedLevel> {
   return open(folder, await holdsNothing(folder));
 }
 
+/** Closes a database and opens it again. Rejects with LevelDB's own message, which tells damage from a full disk. */
+export async function reopen(db: LevelFolder): Promise<void> {
+  try {
+    await db.close();
+    await db.open({ createIfMissing: false });
+  } catch (error) {
+    throw new Error(causeOf(error).message, { cause: error });
+  }
+}
+
 /**
  * Rewrites the tables in a key range without the deleted values. LevelDB does that on its own only after many further
  * writes.
