@@ -76,12 +76,16 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1h}]}]`);
     return checkExport(desk.push(ALERT).at('6:00'), { from });
   });
 
-  test('hides the receiver in a check of failed deliveries', () => {
-    const series = 'tocsin.delivery_failures;integration=privat-chat/*';
-    const desk = deskOf(`${FILE}checks: [{name: Privat, series: '${series}', above: 0}]`);
-    desk.answers('privat-chat/webhook[0]', 503, 503, 503, 503, 503, 503, 503, 503);
-    return checkExport(desk.push(ALERT).at('6:00'), { from });
-  });
+  test.for(['ops/privat-chat/*', '*/privat*', '*/webhook*'])(
+    'hides the receiver in a check of the failed deliveries of %s',
+    (keys) => {
+      const series = `tocsin.delivery_failures;integration=${keys}`;
+      const file = FILE.replaceAll('privat-chat', 'ops/privat-chat');
+      const desk = deskOf(`${file}checks: [{name: Privat, series: '${series}', above: 0}]`);
+      desk.answers('ops/privat-chat/webhook[0]', 503, 503, 503, 503, 503, 503, 503, 503);
+      return checkExport(desk.push(ALERT).at('6:00'), { from });
+    },
+  );
 
   test('counts an unanswered call as no failure of the channel', () => {
     const desk = deskOf(`${FILE}delivery_failures: {receiver: privat-chat, after: 1m}`);

@@ -8,6 +8,7 @@
  * different even if they matched the same values, and the fold still sees the edit from one pattern to the other.
  */
 
+import { channelTraits } from '../../../../commands/config/channel-traits.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import { labelPairs } from '../../../../commands/labels.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
@@ -26,8 +27,8 @@ import { NotExported } from '../not-exported.ts';
 /** A pattern that has only wildcards and operators reveals nothing, and is kept. */
 const PLAIN_EXPRESSION = /^[.*+?|()]*$/;
 const PLAIN_GLOB = /^[*?]+$/;
-/** Matches a pattern for integration keys that names no receiver, such as `*`, `<channel>` or `*\/slack*`. */
-const ANY_RECEIVER = /^(?:\*|<\w+>)(?:\/[^/;]*)?$/;
+/** Matches a pattern for the integration keys of any receiver, such as `*`, `<channel>` or `*\/slack*`. Captures the word after the slash. */
+const ANY_RECEIVER = /^(?:\*|<\w+>)(?:\/(\w*)\*)?$/;
 const WILDCARD = /[*?[\]{}]/;
 
 /**
@@ -154,7 +155,10 @@ export class Patterns {
 
   /** Redacts a pattern for the series of failed deliveries, given its part that selects integration keys. */
   #failuresGlob(keys: string): string {
-    if (ANY_RECEIVER.test(keys)) return FAILURES + keys;
+    const [whole, word = ''] = ANY_RECEIVER.exec(keys) ?? [];
+    // A receiver's name may contain a slash, so the word is kept only if it is a type of channel.
+    if (whole !== undefined && (word === '' || channelTraits(word) !== undefined))
+      return FAILURES + keys;
     const parsed = parseGlob(FAILURES + keys);
     const matched = [...this.#integrations]
       .filter((key) => parsed.ok && globMatches(parsed.glob, FAILURES + key))
