@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir, readFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { command, PROGRAM, scratch, until } from '../program.ts';
@@ -62,6 +62,8 @@ it(
   { timeout: 300_000 },
   async () => {
     const folder = await scratch();
+    // An emptied folder counts as no sample.
+    await mkdir(path.join(folder, '.tocsin/sample'), { recursive: true });
     const real = { TOCSIN_DATA_DIR: 'real', TOCSIN_WEB_CONFIG: 'missing.yml' };
     const first = await startDemo(folder, ['--sample'], real);
     expect(first.printed.text).toContain('runs a sample company');
@@ -89,6 +91,31 @@ it(
       .toHaveProperty('length', 2);
     expect(await readdir(folder)).toEqual(['.tocsin']);
     expect(await readdir(path.join(folder, '.tocsin'))).toEqual(['sample', 'sample.log']);
+  },
+);
+
+it.runIf(process.platform === 'linux')(
+  'the sample starts no node if its terminal closes while it is written',
+  { timeout: 120_000 },
+  async () => {
+    const folder = await scratch();
+    const line = `echo "pid $$"; exec '${PROGRAM.join("' '")}' demo --sample ${FREE_PORTS.join(' ')}`;
+    // `script` runs the line in a terminal, which closes when `script` is killed.
+    const terminal = spawn('script', ['-qc', line, '/dev/null'], {
+      cwd: folder,
+      env: { PATH: process.env['PATH'] },
+    });
+    onTestFinished(() => void terminal.kill('SIGKILL'));
+    let printed = '';
+    terminal.stdout.on('data', (chunk) => (printed += chunk));
+    await until(() => printed.includes('Writing'));
+
+    terminal.kill('SIGKILL');
+
+    // A process that has ended has no command line, even while it is a zombie.
+    const file = `/proc/${/pid (\d+)/.exec(printed)?.[1]}/cmdline`;
+    await expect.poll(() => readFile(file, 'utf8').catch(() => ''), { timeout: 100_000 }).toBe('');
+    expect(await readdir(path.join(folder, '.tocsin'))).not.toContain('sample');
   },
 );
 

@@ -1,6 +1,7 @@
 /** Prepares what `tocsin demo` runs, and tells the user what to try: the plain demo, or the sample company. */
 
 import { existsSync } from 'node:fs';
+import { rmdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { example } from '../programs.ts';
 import type { Terminals } from '../shared/command-io.ts';
@@ -51,6 +52,8 @@ export function areSampleFlags(words: readonly string[], { stderr }: Terminals):
 /** Writes the sample company, unless an earlier run has written it. */
 export async function sampleScene({ stdout }: Terminals): Promise<Scene> {
   const { keepSending, sampleFlags, writeSample } = await import('../../sample/sample.ts');
+  // The user may have emptied the folder to begin anew. `rmdir` removes only an empty folder.
+  await rmdir(SAMPLE).catch(() => undefined);
   if (!existsSync(SAMPLE)) {
     stdout.write(`Writing two weeks of a sample company to ${SAMPLE} …\n`);
     await writeSample(SAMPLE, INBOX_PORT);

@@ -71,6 +71,10 @@ async function demo(flags: readonly string[], isSample: boolean, io: Terminals):
   if (isSample && !areSampleFlags(flags, io)) return EXIT.usage;
   const log = openLog(`${isSample ? SAMPLE : DATA}.log`, io);
   if (log === null) return EXIT.refused;
+  // Writing the sample takes a while. If the terminal closed meanwhile, the node would start with nobody to stop it.
+  replaceSignalHandlers(['SIGHUP'], () => {
+    if (hasTerminalClosed()) process.exit(EXIT.ok);
+  });
   const scene = isSample ? await sampleScene(io) : plainScene();
   const inbox = await openInbox(io);
   // The demo runs beside a browser, so no web page of another origin may read it.
