@@ -130,7 +130,11 @@ const FIND_VIOLATIONS = `(async () => {
     if (app !== null) observer.observe(app, { childList: true, subtree: true });
     // The rule on the size of targets belongs to WCAG 2.2, and axe-core runs it only on request.
     const rules = { 'target-size': { enabled: true } };
+    // A sticky bar covers a part of whatever is scrolled under it, which says nothing about the size of that target.
+    const sticky = [...document.querySelectorAll('*')].filter((each) => getComputedStyle(each).position === 'sticky');
+    for (const each of sticky) each.style.position = 'static';
     const { violations } = await axe.run({ resultTypes: ['violations'], rules });
+    for (const each of sticky) each.style.removeProperty('position');
     observer.disconnect();
     if (violations.length === 0 || !hasChanged) return violations;
   }
