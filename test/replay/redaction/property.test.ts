@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMAND_KINDS, type Command } from '../../../src/commands/command.ts';
 import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
+import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import * as definitions from '../../projections/definitions/histories.ts';
@@ -57,6 +58,23 @@ function adaptedStep(step: definitions.Step, position: number): definitions.Step
   };
 }
 
+/**
+ * Whether an edit merges several firing or pending alerts into one successor. The fold visits these alerts in the order
+ * of their hashes, and the successor takes its value and its first wait from the first alert. The manual lists that limit.
+ */
+function mergesAlerts({ log }: Desk): boolean {
+  const fold = new Fold();
+  return log.some((data, i) => {
+    const transitions =
+      fold.entry({ term: 1, index: i + 1, type: COMMANDS, data })?.transitions ?? [];
+    const replaced = transitions.flatMap((each) =>
+      each.kind === 'resolved' && each.replacedBy ? [each.replacedBy] : [],
+    );
+    const cleared = transitions.filter(({ kind }) => kind === 'alertCleared');
+    return replaced.length > 0 && replaced.length + cleared.length > new Set(replaced.flat()).size;
+  });
+}
+
 const version = fc.constantFrom(...VERSIONS);
 const runs = { numRuns: thorough(30, 1), endOnFailure: true };
 
@@ -64,10 +82,11 @@ test('histories in which definitions change among faults', { timeout: 120_000 },
   fc.assert(
     fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
       const desk = new Desk({ config: definitions.FILE, reducers, skipsInvariants: true });
-      return checkRandomExport(definitions.play(desk, steps.map(adaptedStep)), seed);
+      definitions.play(desk, steps.map(adaptedStep));
+      fc.pre(!mergesAlerts(desk));
+      return checkRandomExport(desk, seed);
     }),
-    // The seed is fixed, because the export still refuses a few of these histories. The seed 5000 gives such a history.
-    { ...runs, seed: 1000 },
+    runs,
   ),
 );
 

@@ -1,6 +1,7 @@
 /**
  * Redacts the notifications that were imported from Alertmanager. An import names a group by its text, and an alert by
- * a hash of its labels. Both are found again among the alerts of the exported range.
+ * a hash of its labels. Both are found again among the alerts of the exported range. So is the text that a group had
+ * before a reload.
  */
 
 import type { Config } from '../../../../commands/config/config.ts';

@@ -149,7 +149,8 @@ const ALERT: Redactors<Alert, RowContext> = {
 const GROUP: Redactors<Group, RowContext> = {
   text: (_, { groups, key }) => groups(key).text,
   pageTo: field.escalation,
-  formerText: field.pseudonym('group'),
+  formerText: (text, { config, imports, state }) =>
+    imports.groupText(text, state.config?.command.config, config),
   receiver: field.receiver,
   labels,
   alerts: fingerprints,
@@ -381,13 +382,17 @@ export type GroupNames = (key: string) => Pick<GroupIdentity, 'key' | 'text'>;
  * Returns the {@link GroupNames} for the groups of `state`. `config` is the redacted form of the configuration of
  * `state`.
  */
-export function groupNames(state: State, config: Config | null, { names }: Context): GroupNames {
+export function groupNames(
+  state: State,
+  config: Config | null,
+  { imports, names }: Context,
+): GroupNames {
   return (key) => {
     const row = get(state.groups, key);
     if (row?.formerIntervalMs !== undefined) {
       // A reload has removed the group's route. Keep the number at the start of the key, which is a position beyond the
-      // route tree.
-      const text = names.of('group', row.text);
+      // route tree. If the route returns, the fold finds the group again by its text.
+      const text = imports.groupText(row.text, state.config?.command.config, config);
       return { key: `${Number.parseInt(key, 10)} ${text}`, text };
     }
     const node =
