@@ -40,11 +40,11 @@ describe.skipIf(CHROMIUM === '')('the manual in the web interface', { timeout: 1
     await page.locator('h2:focus', { hasText: 'Keys' }).waitFor();
     expect(await hashOf(page)).toBe('#/manual/on-call-reference?section=keys');
 
-    const link = page.locator('article a[href="#/manual/api"]').first();
+    const link = page.locator('article a[href="#/manual/history"]').first();
     await link.scrollIntoViewIfNeeded();
     const spot = await page.evaluate<number>('scrollY');
     await link.click();
-    await page.getByRole('heading', { name: 'Past state' }).waitFor();
+    await page.getByRole('heading', { name: 'How far back' }).waitFor();
     expect(await page.evaluate('scrollY')).toBe(0);
     await page.goBack();
     await expect.poll(() => page.evaluate('scrollY')).toBe(spot);

@@ -114,6 +114,7 @@ it.skipIf(CHROMIUM === '')(
     await expectMessage(page, 'The absence is cancelled.');
 
     await open('on-call?show=people&open=ben');
+    await button('Leave').waitFor();
     await expectUsableOnScreens(page);
     await button('Leave').click();
     await dialog.getByLabel('Who is the successor?').selectOption('dan');

@@ -529,13 +529,14 @@ receivers:
     await define('schedules/db-shifts', { rotations });
     const steps = [{ notify: ['db-shifts'], wait: '5m' }];
     await define('escalations/db', { steps });
-    const { button, page, step } = await open('#/setup/alerts');
-    await textOf(step).toContain('The setup has made none of your policies');
-    await visit(page, page.url().replace(/#.*/, '#/setup/team'));
+    const { button, page, step } = await open('#/setup/team');
     await textOf(step).toMatch(/The policy db pages db-shifts.*The setup did not make this policy/);
 
     // Once the policy is plainly for other alerts, the setup offers a rotation of its own.
     await define('subscriptions/db', { matchers: ['team="db"'], escalation: 'db' });
+    await visit(page, page.url().replace(/#.*/, '#/setup/alerts'));
+    await textOf(step).toContain('The setup has made none of your policies');
+    await visit(page, page.url().replace(/#.*/, '#/setup/team'));
     await textOf(step).toContain('Saving creates the policy on-call and the schedule primary.');
     await button('Save the rotation').click();
     await textOf(step).toContain('They will page the policy on-call.');
