@@ -26,14 +26,16 @@ interface SchemaNode {
   readonly named: ReadonlyMap<string, () => SchemaNode>;
 }
 
-let top: SchemaNode | undefined;
+/** The tree takes up to 2 MB, which a small container needs for alerts. So it is built anew after a garbage collection. */
+let cached: WeakRef<SchemaNode> | undefined;
 
 /**
  * Returns whether the value at a path is a secret. The path has only keys, without list indexes, and begins with a
  * section.
  */
 export function isSecret(path: readonly string[]): boolean {
-  top ??= rootNode();
+  let top = cached?.deref();
+  if (top === undefined) cached = new WeakRef((top = rootNode()));
   const keys = path.filter((key) => key !== '<<');
   let [node, lastNamed]: [SchemaNode, SchemaNode] = [top, top];
   let isNamed = false;
@@ -62,11 +64,14 @@ function looksSecret(keys: readonly string[], around: SchemaNode): boolean {
 
 const UNKNOWN: SchemaNode = { isSecret: false, named: new Map() };
 
+/** The schema of a section is built on first use, so that a file pays only for the sections that it has. */
 function rootNode(): SchemaNode {
-  const sections = Object.entries(SECTIONS).map(
-    ([key, each]) => [key, jsonSchemaOf(each)] as const,
-  );
-  return nodeOf([{ properties: Object.fromEntries(sections) }]);
+  const named = Object.entries(SECTIONS).map(([key, each]) => {
+    let node: SchemaNode | undefined;
+    const forms = (): readonly JsonSchema[] => formsBelow([{ items: jsonSchemaOf(each) }], null);
+    return [key, () => (node ??= nodeOf(forms()))] as const;
+  });
+  return { isSecret: false, named: new Map(named) };
 }
 
 /**
