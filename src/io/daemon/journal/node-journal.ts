@@ -22,6 +22,7 @@ import type { EntryPosition } from '../../replay/journal/chunks.ts';
 import { stretchesOf, type Stretch } from '../../replay/journal/stretches.ts';
 import type { ConfigThread } from '../config/config-thread.ts';
 import { REBUILD_PATH } from '../history/protocol.ts';
+import { oldGenerationLimit } from '../process/heap.ts';
 import { memoryShares } from '../process/memory-shares.ts';
 import { JournalFolder } from './folder.ts';
 import { dayBytesOf, journalBytesOf } from './limits.ts';
@@ -107,7 +108,11 @@ export class NodeJournal {
       {
         start,
         recordedIndex: (next?.from ?? 1) - 1,
-        queueBytesMax: Math.min(QUEUE_BYTES_MAX, memoryShares(memoryLimitBytes).journalQueueBytes),
+        queueBytesMax: Math.min(
+          QUEUE_BYTES_MAX,
+          oldGenerationLimit() / 16,
+          memoryShares(memoryLimitBytes).journalQueueBytes,
+        ),
         dataDirectory,
         clusterId: log.identity.clusterId,
         dayBytesMax: dayBytesOf(retentionBytes),

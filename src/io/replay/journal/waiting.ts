@@ -14,6 +14,12 @@ type Changes = Generator<RowBody<WaitingAlert> | undefined>;
 /** The last event of each alert in one entry, by fingerprint. */
 export type LastEvents = Map<string, Pick<TimelineEvent, 'what'> & { readonly labels: Labels }>;
 
+/**
+ * The most waiting alerts that are followed. Each takes about 500 bytes, which no node reserves, and all series can breach
+ * at once. A further alert has its events in the journal, but no row.
+ */
+export const WAITING_ROWS_MAX = 10_000;
+
 export class WaitingRows {
   /** The waiting alerts by fingerprint. */
   readonly rows = new Map<string, WaitingAlert>();
@@ -24,7 +30,7 @@ export class WaitingRows {
     for (const alert of waitingAlertsInSteps(state)) {
       const key = alert && fingerprint(alert.labels);
       yield key === undefined || seen.has(key) ? undefined : this.#set(key, alert);
-      if (key !== undefined) seen.add(key);
+      if (key !== undefined && this.rows.has(key)) seen.add(key);
     }
     for (const key of this.rows.keys()) yield seen.has(key) ? undefined : this.#set(key, undefined);
   }
@@ -38,7 +44,7 @@ export class WaitingRows {
       this.#set(key, waitingAlertOf(view, labels));
     for (const [key, { labels, what }] of lastEvents) {
       if (what === 'recovered') yield this.#set(key, undefined);
-      else if (what === 'breach' || what === 'deferred' || this.rows.has(key))
+      else if (this.rows.has(key) || (!this.#isFull && (what === 'breach' || what === 'deferred')))
         yield lookUp(labels, key);
     }
     const areAllAffected =
@@ -48,7 +54,12 @@ export class WaitingRows {
       yield areAllAffected || kind === 'rule' ? lookUp(labels, key) : undefined;
   }
 
+  get #isFull(): boolean {
+    return this.rows.size >= WAITING_ROWS_MAX;
+  }
+
   #set(key: string, alert: WaitingAlert | undefined): RowBody<WaitingAlert> | undefined {
+    if (this.#isFull && !this.rows.has(key)) return undefined;
     const row = alert && { ...alert, newestValue: 0 };
     if (isSameData(this.rows.get(key), row)) return undefined;
     if (row === undefined) this.rows.delete(key);
