@@ -57,7 +57,10 @@ export async function startStatsd(
   };
   const require = createRequire(import.meta.url);
   const program = require.resolve('statsd/stats.js');
-  started(process.execPath, [program, await written(JSON.stringify(settings))]);
+  // statsd calls `util.log`, which Node.js 24 no longer has.
+  const preload =
+    "--import=data:text/javascript,import util from 'node:util'; util.log = console.log";
+  started(process.execPath, [preload, program, await written(JSON.stringify(settings))]);
   const socket = createSocket('udp4').bind(0, '127.0.0.1');
   onTestFinished(() => void socket.close());
   return (lines) => socket.send(lines.join('\n'), port, '127.0.0.1');
