@@ -19,6 +19,5 @@ it('follows a limited number of pending alerts, and further ones once there is r
 
   desk.points(all('a', WAITING_ROWS_MAX, 1));
   scanned();
-  scanned();
   expect(waiting.rows.size).toBe(5);
 });

@@ -32,7 +32,10 @@ export class WaitingRows {
       yield key === undefined || seen.has(key) ? undefined : this.#set(key, alert);
       if (key !== undefined && this.rows.has(key)) seen.add(key);
     }
+    const wasFull = this.#isFull;
     for (const key of this.rows.keys()) yield seen.has(key) ? undefined : this.#set(key, undefined);
+    // The rows that were just removed may have kept other alerts out.
+    if (wasFull && !this.#isFull) yield* this.scan(state);
   }
 
   /** Follows an entry that has turned `before` into the state of `view`. */
