@@ -40,15 +40,24 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-zoe, privat-ana], wait
     return checkExport(desk, { from });
   });
 
-  test('remembers what a receiver was told before a reload took its route away', () => {
-    const web = `{name: privat-web, webhook_configs: [{url: 'http://127.0.0.1:2/'}]}`;
-    const two = FILE.replace('[{name:', `[${web}, {resolved_contract: always, name:`);
-    const desk = deskOf(two).push(ALERT).at('1:00');
-    desk.config(configOf(two.replace('receiver: privat-chat', 'receiver: privat-web'))).at('2:00');
-    const later = desk.log.length + 1;
-    desk.config(configOf(two)).at('12:00');
-    return checkExport(desk, { from: from === 1 ? from : later });
-  });
+  test.for([0, 70])(
+    'remembers what a receiver was told before a reload took its route away, with %i more labels',
+    (count) => {
+      const web = `{name: privat-web, webhook_configs: [{url: 'http://127.0.0.1:2/'}]}`;
+      const two = FILE.replace('[{name:', `[${web}, {resolved_contract: always, name:`);
+      const file = two.replace('[alertname]', "['...']");
+      const more = Array.from({ length: count }, (_, i) => [`label${i}`, `privat-${i}`]);
+      const desk = deskOf(file)
+        .push({ ...ALERT, ...Object.fromEntries(more) })
+        .at('1:00');
+      desk
+        .config(configOf(file.replace('receiver: privat-chat', 'receiver: privat-web')))
+        .at('2:00');
+      const later = desk.log.length + 1;
+      desk.at('8:00').config(configOf(file)).at('20:00');
+      return checkExport(desk, { from: from === 1 ? from : later });
+    },
+  );
 
   test('bundles calls sooner than text messages', () => {
     const account = `api_url: 'http://127.0.0.1:1/', account_sid: AC${'0'.repeat(32)}, auth_token: privat`;
