@@ -65,7 +65,8 @@ it('holds no more in the last 100 of 400 days than in the 100 days before, and f
 async function* liveThrough(node: AgingNode): AsyncGenerator<number> {
   const endsAt = BEGINS_AT + (DAYS + 0.5) * DAY_MS;
   const never = { slowUntil: endsAt, denseFrom: endsAt, busyFrom: endsAt };
-  const company = { series: 0, stormAlerts: 0, receiverUrl: 'http://127.0.0.1:1' };
+  // The pings of the company's jobs would take most of the test's time. Each project has a heartbeat instead.
+  const company = { series: 0, stormAlerts: 0, jobs: [], receiverUrl: 'http://127.0.0.1:1' };
   const options = { seed: 1, node: 'node-1', beginsAt: BEGINS_AT, endsAt, ...never, ...company };
   const stage = new Stage(options, node);
   stage.send(

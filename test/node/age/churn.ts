@@ -12,7 +12,7 @@ import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
 import { requestOfEvent } from '../../../src/io/pipeline-test/intake-requests.ts';
 import { setUp, startChanges } from '../../../src/io/sample/story/changes.ts';
-import { JOBS, personDraft, type Draft } from '../../../src/io/sample/story/company.ts';
+import { personDraft, type Draft } from '../../../src/io/sample/story/company.ts';
 import { missedIncident } from '../../../src/io/sample/story/incidents.ts';
 import { ping, PushedAlerts } from '../../../src/io/sample/story/senders.ts';
 import type { Script, Stage } from '../../../src/io/sample/story/stage.ts';
@@ -43,10 +43,7 @@ export function startChurn(stage: Stage): void {
   }
   setUp(stage);
   startChanges(stage, []);
-  // The pings of the company's jobs would take most of the test's time. Each project has a heartbeat instead.
-  const jobs = stage.teams.flatMap(({ name }) => JOBS.map(({ job }) => `${name}-${job}`));
   define(stage, [
-    ...jobs.map((name) => ({ kind: 'heartbeats', name, value: null }) as const),
     personDraft(OWNER, stage.options.receiverUrl),
     rotaDraft('shop', OWNER),
     ...pagingDrafts('shop'),
