@@ -6,8 +6,10 @@ import { parse } from 'yaml';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { configOf } from '../../../src/projections/match/routing.ts';
+import { get } from '../../../src/projections/store/table.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { thorough } from '../../support/thorough.ts';
+import { keyOf } from '../life-cycle/desk.ts';
 import { critical, edited, FILE, PAGING_ROUTE, Site } from '../reload/site.ts';
 
 /** The tree of this file sends everything to the chat, and pages nobody. */
@@ -28,6 +30,12 @@ const put = (site: Site, item: string, kind: DefinitionKind = 'subscriptions'): 
   site.append(define(creation(site, kind, item)));
 const fileWith = (base: string, ...items: string[]): string =>
   `${base}subscriptions: [${items.join(', ')}]\n`;
+
+/** Whether a resolved alert has left its group of the tree, but is still in the group of a subscription. */
+function isOnlyInSubscriptions(site: Site, labels: Record<string, string>): boolean {
+  const { groups = [], resolved = false } = get(site.state.alerts, keyOf(labels)) ?? {};
+  return resolved && groups.length > 0 && groups.every((key) => key.includes('{subscription='));
+}
 
 const OWNERS = {
   file: (base: string, ...items: string[]) => new Site(fileWith(base, ...items)),
@@ -166,6 +174,21 @@ describe('while an alert fires', () => {
   );
 });
 
+it('an alert that returns pages and climbs after a reload that found it only in a subscription', () => {
+  const slow = "{name: m, matchers: ['severity=critical'], receiver: mail, group_interval: 5m}";
+  const site = OWNERS.API(FILE, slow).push(critical('A')).at('0:30').resolve(critical('A'));
+  expect(isOnlyInSubscriptions(site.at('2:00'), critical('A'))).toBe(true);
+
+  site.reload(FILE).at('3:00').push(critical('A')).at('14:00');
+
+  expect(site.ledger().filter((line) => line.includes('escalation step'))).toEqual([
+    '0:00 ana-push escalation step: A',
+    '3:00 ana-push escalation step: A',
+    '6:00 ana-call escalation step: A',
+    '13:00 ben-push escalation step: A',
+  ]);
+});
+
 it('no history of subscriptions changes what the receivers of the tree get', () => {
   const matchers = fc.constantFrom('severity=critical', 'alertname=A', 'alertname=~"B|C"');
   const recipients = fc.constantFrom(
@@ -175,12 +198,8 @@ it('no history of subscriptions changes what the receivers of the tree get', () 
   );
   const grouping = fc.constantFrom('', ', group_by: []', ", group_by: ['...'], group_wait: 20s");
   const name = fc.constantFrom('s', 't');
-  const alert = fc.constantFrom(
-    critical('A'),
-    critical('B'),
-    { alertname: 'C' },
-    critical('A', { host: 'b' }),
-  );
+  const paging = [critical('A'), critical('B'), critical('A', { host: 'b' })];
+  const alert = fc.constantFrom(...paging, { alertname: 'C' });
   const step = fc.oneof(
     fc.tuple(fc.constant('put' as const), name, matchers, recipients, grouping),
     fc.tuple(fc.constant('delete' as const), name),
@@ -200,7 +219,11 @@ it('no history of subscriptions changes what the receivers of the tree get', () 
           if (each[0] === 'fire') site.push(each[1]);
           if (each[0] === 'resolve') site.resolve(each[1]);
           if (each[0] === 'wait') site.wait(each[1]);
-          if (each[0] === 'reload') site.reload(file);
+          if (each[0] === 'reload') {
+            // Such a reload ends a paused escalation. The manual lists that limit, and the test above covers it.
+            fc.pre(!paging.some((labels) => isOnlyInSubscriptions(site, labels)));
+            site.reload(file);
+          }
           if (each[0] === 'restart') site.restarts();
           // Within one millisecond, the number of entries decides whether a tick or a step sends a page.
           site.wait('1s');
