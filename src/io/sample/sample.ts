@@ -5,9 +5,11 @@
 
 import { rename, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
+import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { freezeStates } from '../../projections/transaction.ts';
 import { HOUR_MS, SECOND_MS } from '../lib/time/durations.ts';
+import { lockDataDirectory } from '../snapshots/leveldb/lock.ts';
 import { AGED_DEFAULTS, filesOf, writeInstallation, type AgedOptions } from './installation.ts';
 import { foundingTeams } from './story/company.ts';
 import { fleetSeries, queuesOf } from './story/senders.ts';
@@ -31,13 +33,26 @@ const SAMPLE: AgedOptions = {
 const READING_INTERVAL_MS = 10 * SECOND_MS;
 const PING_INTERVAL_MS = HOUR_MS;
 
-/** Writes the sample, whose receivers all send to `port` on 127.0.0.1. The folder appears only when it is complete. */
-export async function writeSample(folder: string, port: number): Promise<void> {
+/**
+ * Writes the sample, whose receivers all send to `port` on 127.0.0.1. The folder appears only when it is complete.
+ * Returns why the sample cannot be written now, or null once it is written.
+ */
+export async function writeSample(folder: string, port: number): Promise<string | null> {
   freezeStates(false);
-  const unfinished = `${folder}-unfinished`;
+  const workFolder = `${folder}-unfinished`;
+  const locked = await lockDataDirectory(workFolder);
+  if (!locked.ok) {
+    return locked.code === 'in-use'
+      ? `another demo is writing ${folder} (hint: use that demo, or stop it first)`
+      : `cannot use ${workFolder} (hint: delete it, or run the demo in another directory)`;
+  }
+  const unfinished = path.join(workFolder, 'sample');
   await rm(unfinished, { recursive: true, force: true });
   await writeInstallation(unfinished, { ...SAMPLE, port });
   await rename(unfinished, folder);
+  await locked.lock.release();
+  await rm(workFolder, { recursive: true, force: true });
+  return null;
 }
 
 /** Returns the flags with which `tocsin start` runs the sample in this folder. */

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -65,7 +66,13 @@ it(
     // An emptied folder counts as no sample.
     await mkdir(path.join(folder, '.tocsin/sample'), { recursive: true });
     const real = { TOCSIN_DATA_DIR: 'real', TOCSIN_WEB_CONFIG: 'missing.yml' };
-    const first = await startDemo(folder, ['--sample'], real);
+    const starting = startDemo(folder, ['--sample'], real);
+    await until(() => existsSync(path.join(folder, '.tocsin/sample-unfinished/sample')));
+    expect(await run(folder, `tocsin demo --sample ${FREE_PORTS.join(' ')}`)).toEqual({
+      code: 1,
+      text: expect.stringMatching(/^error: another demo is writing .*\(hint: /m),
+    });
+    const first = await starting;
     expect(first.printed.text).toContain('runs a sample company');
     // Another program of this machine may have the port of the inbox.
     await expect

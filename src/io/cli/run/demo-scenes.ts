@@ -49,14 +49,18 @@ export function areSampleFlags(words: readonly string[], { stderr }: Terminals):
   return false;
 }
 
-/** Writes the sample company, unless an earlier run has written it. */
-export async function sampleScene({ stdout }: Terminals): Promise<Scene> {
+/** Writes the sample company, unless an earlier run has written it. Returns null after it has printed an error. */
+export async function sampleScene({ stderr, stdout }: Terminals): Promise<Scene | null> {
   const { keepSending, sampleFlags, writeSample } = await import('../../sample/sample.ts');
   // The user may have emptied the folder to begin anew. `rmdir` removes only an empty folder.
   await rmdir(SAMPLE).catch(() => undefined);
   if (!existsSync(SAMPLE)) {
     stdout.write(`Writing two weeks of a sample company to ${SAMPLE} …\n`);
-    await writeSample(SAMPLE, INBOX_PORT);
+    const refusal = await writeSample(SAMPLE, INBOX_PORT);
+    if (refusal !== null) {
+      stderr.write(`error: ${refusal}\n`);
+      return null;
+    }
   }
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('TOCSIN_'));
   return {

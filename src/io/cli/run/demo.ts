@@ -76,6 +76,7 @@ async function demo(flags: readonly string[], isSample: boolean, io: Terminals):
     if (hasTerminalClosed()) process.exit(EXIT.ok);
   });
   const scene = isSample ? await sampleScene(io) : plainScene();
+  if (scene === null) return EXIT.refused;
   const inbox = await openInbox(io);
   // The demo runs beside a browser, so no web page of another origin may read it.
   const args = [MAIN, 'start', ...scene.flags, '--cors-read-origin=', ...flags];
