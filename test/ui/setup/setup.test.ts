@@ -5,8 +5,9 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
+import { DEMO_COMMAND } from '../../../src/io/daemon/process/start-command.ts';
 import { URGENT, WARNINGS } from '../../../src/io/ui/web/views/setup/matchers.ts';
 import { TwilioMock } from '../../answers/phone/twilio-mock.ts';
 import { listenOnNewPort } from '../../support/listen.ts';
@@ -64,6 +65,16 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     const defined = (kind: string): Promise<unknown> => api(`tocsin/v1/definitions/${kind}`);
     return { api, defined, node, ntfy, open };
   }
+
+  it('does not suggest flags that the sample company refuses', async () => {
+    vi.stubEnv(DEMO_COMMAND, '["tocsin","demo","--sample"]');
+    const { open } = await start().finally(() => vi.unstubAllEnvs());
+    const { connectPhone, link, step } = await open('#/setup');
+    await connectPhone('ana');
+    await link('Continue').click();
+    await textOf(step).toContain('Start Tocsin without --sample');
+    await textOf(step).not.toContain('--external-url http:');
+  });
 
   it("warns of a colleague's phone until it has acknowledged a test page", async () => {
     const { ntfy, open } = await start();

@@ -9,14 +9,14 @@ import { useData } from '../core/data.ts';
 import { pastPoint } from '../core/past.ts';
 import { linkTo } from '../core/router.ts';
 import type { SetupProgress } from '../../../api/forms.ts';
-import { setup, showsFirstSteps } from '../core/setup.ts';
+import { isSample, setup, showsFirstSteps } from '../core/setup.ts';
 import { lazy } from './lazy.tsx';
 
 const NobodyBanner = lazy(async () => (await import('./nobody-banner.tsx')).NobodyBanner);
 
 /** Says that the node was started with `tocsin demo --sample`, so that nobody takes its incidents for real. */
 export function SampleBanner() {
-  if (setup.value?.started?.words.includes('--sample') !== true) return null;
+  if (!isSample(setup.value?.started)) return null;
   return (
     <p class="stale lasting tone-info" role="note">
       This is a sample company. Its people and its past are invented.

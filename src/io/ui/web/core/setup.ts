@@ -1,7 +1,7 @@
 /** Tracks how far the cluster is set up, and whether the Alerts view leads to the guided setup. */
 
 import { computed, signal } from '@preact/signals';
-import type { SetupProgress } from '../../../api/forms.ts';
+import type { SetupProgress, StartCommand } from '../../../api/forms.ts';
 import { pastPoint } from './past.ts';
 import { read } from './request.ts';
 import { persistedSignal } from './settings.ts';
@@ -13,6 +13,11 @@ export const setup = signal<SetupProgress | null>(null);
 export async function loadSetup(): Promise<void> {
   if (pastPoint !== null) return;
   setup.value = await read<SetupProgress>('tocsin/v1/setup').catch(() => setup.peek());
+}
+
+/** Whether the node runs the sample company of `tocsin demo --sample`. */
+export function isSample(started: StartCommand | undefined): boolean {
+  return started?.words.includes('--sample') === true;
 }
 
 /** Whether the user has `closed` the card that leads to the guided setup. */

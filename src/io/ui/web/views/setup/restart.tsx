@@ -2,6 +2,7 @@
 
 import type { StartCommand } from '../../../../api/forms.ts';
 import { Command } from '../../components/command.tsx';
+import { isSample } from '../../core/setup.ts';
 import { restartText, type Flags } from './addresses.ts';
 
 interface RestartProps {
@@ -18,6 +19,14 @@ const INSTRUCTIONS = {
 };
 
 export function Restart({ flags, started }: RestartProps) {
+  if (isSample(started)) {
+    return (
+      <p>
+        The sample company is meant for this machine only. Start Tocsin without{' '}
+        <code>--sample</code>, and this step shows the command that opens it to other machines.
+      </p>
+    );
+  }
   const isShell = started?.by === 'shell';
   return (
     <>
