@@ -11,9 +11,9 @@
  */
 
 import type { Config } from '../../commands/config/config.ts';
-import { LIMITS } from '../../commands/limits.ts';
 import { isSameList } from '../store/collections.ts';
 import { joinGroup } from './groups.ts';
+import { formerGroupKey } from '../match/group-identity.ts';
 import { FIRST_DEFINED_ROUTE } from '../match/own-routes.ts';
 import { LargeMap } from '../store/large-map.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
@@ -111,7 +111,7 @@ export function* regroup(
       }
       const running = filterRecord(owed, (_, id) => !replaceNotification(tx, id, RELOAD));
       if (!usesOnCall(configOf(tx).command.config, old)) continue;
-      const key = `${position} ${text}`.slice(0, LIMITS.groupKey).toWellFormed();
+      const key = formerGroupKey(position, text);
       if (yield* keepForResolutions(tx, key, { ...old, owed: running })) position++;
     }
   }

@@ -84,6 +84,14 @@ export function groupKeyOf(node: RouteNode, text: string): string {
 }
 
 /**
+ * Returns the row key of a group whose route a reload has removed. `position` lies beyond all routes, and no other group
+ * has it, so a truncated key is still unique.
+ */
+export function formerGroupKey(position: number, text: string): string {
+  return `${position} ${text}`.slice(0, LIMITS.groupKey).toWellFormed();
+}
+
+/**
  * Truncates a long key, and appends a fingerprint to keep it unique. Labels can be of any length, but the key must fit
  * into a decision.
  */

@@ -43,7 +43,7 @@ import {
   type SortedList,
 } from '../../../../projections/store/sorted-list.ts';
 import type { Track } from '../../../../projections/tables/conditions.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
+import { formerGroupKey } from '../../../../projections/match/group-identity.ts';
 import { openAlertKey } from '../../../../projections/intakes/definitions.ts';
 import { importedKey } from '../../../../projections/notifications/imported.ts';
 import { NotExported } from '../not-exported.ts';
@@ -394,10 +394,7 @@ export function groupNames(
       // A reload has removed the group's route. Keep the number at the start of the key, which is a position beyond the
       // route tree. If the route returns, the fold finds the group again by its text.
       const text = imports.groupText(row.text, state.config?.command.config, config);
-      return {
-        key: `${Number.parseInt(key, 10)} ${text}`.slice(0, LIMITS.groupKey).toWellFormed(),
-        text,
-      };
+      return { key: formerGroupKey(Number.parseInt(key, 10), text), text };
     }
     const node =
       config === null || row === undefined ? undefined : routeAt(routingOf(config), row.route);
