@@ -3,6 +3,7 @@
  * the demo runs.
  */
 
+import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import path from 'node:path';
@@ -46,10 +47,13 @@ export async function writeSample(folder: string, port: number): Promise<string 
       ? `another demo is writing ${folder} (hint: use that demo, or stop it first)`
       : `cannot use ${workFolder} (hint: delete it, or run the demo in another directory)`;
   }
-  const unfinished = path.join(workFolder, 'sample');
-  await rm(unfinished, { recursive: true, force: true });
-  await writeInstallation(unfinished, { ...SAMPLE, port });
-  await rename(unfinished, folder);
+  // Another demo may have finished the sample just before this demo got the lock.
+  if (!existsSync(folder)) {
+    const unfinished = path.join(workFolder, 'sample');
+    await rm(unfinished, { recursive: true, force: true });
+    await writeInstallation(unfinished, { ...SAMPLE, port });
+    await rename(unfinished, folder);
+  }
   await locked.lock.release();
   await rm(workFolder, { recursive: true, force: true });
   return null;

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { writeSample } from '../../../src/io/sample/sample.ts';
 import { command, PROGRAM, scratch, until } from '../program.ts';
 
 const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
@@ -90,6 +91,9 @@ it(
     expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
     expect(first.printed.text).not.toContain('work only on this machine');
     expect(await first.stop()).toBe(0);
+
+    // A demo that gets the lock just after the first demo has finished keeps the finished sample.
+    expect(await writeSample(path.join(folder, '.tocsin/sample'), 1)).toBeNull();
 
     const second = await startDemo(folder, ['--sample']);
     expect(second.printed.text).not.toContain('Writing');
