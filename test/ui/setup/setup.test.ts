@@ -73,7 +73,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await connectPhone('ana');
     await link('Continue').click();
     await textOf(step).toContain('Start Tocsin without --sample');
-    await textOf(step).not.toContain('--external-url http:');
+    await textOf(step).not.toContain('--external-url');
   });
 
   it("warns of a colleague's phone until it has acknowledged a test page", async () => {

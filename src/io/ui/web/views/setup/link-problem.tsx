@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { SetupProgress } from '../../../../api/forms.ts';
 import { Help } from '../../components/help.tsx';
+import { isSample } from '../../core/setup.ts';
 import { openingFlags } from './addresses.ts';
 import { channelsOf } from './cluster.ts';
 import { Note } from '../../components/signs.tsx';
@@ -35,16 +36,28 @@ export function LinkProblem({ person, progress: { reach, started } }: LinkProble
       </Note>
     );
   }
+  const problem = (
+    <p>
+      <strong>A page can arrive, but its Acknowledge button will not work on your phone.</strong>{' '}
+      {reach.linkProblem === 'url' ? (
+        <>It leads to {url}, which on a phone is the phone itself.</>
+      ) : (
+        <>It leads to {url}, but Tocsin accepts connections only from its own machine.</>
+      )}
+    </p>
+  );
+  const restart = <Restart flags={openingFlags(reach, machine)} started={started} />;
+  if (isSample(started)) {
+    return (
+      <Note tone="warn">
+        {problem}
+        {restart}
+      </Note>
+    );
+  }
   return (
     <Note tone="warn">
-      <p>
-        <strong>A page can arrive, but its Acknowledge button will not work on your phone.</strong>{' '}
-        {reach.linkProblem === 'url' ? (
-          <>It leads to {url}, which on a phone is the phone itself.</>
-        ) : (
-          <>It leads to {url}, but Tocsin accepts connections only from its own machine.</>
-        )}
-      </p>
+      {problem}
       {reach.linkProblem === 'url' && reach.machines.length > 1 && (
         <SelectField
           label="The address of this machine that your phone can reach"
@@ -53,7 +66,7 @@ export function LinkProblem({ person, progress: { reach, started } }: LinkProble
           onInput={setMachine}
         />
       )}
-      <Restart started={started} flags={openingFlags(reach, machine)} />
+      {restart}
       <p>
         That works while the phone can open this address, as in the same network or VPN. It also
         opens Tocsin to everybody who can reach this machine, so{' '}
