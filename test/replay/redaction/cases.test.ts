@@ -1,6 +1,6 @@
 /** Histories in which the fold depends on something that pseudonyms could lose. Random histories rarely have them. */
 
-import { describe, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { labelHash } from '../../../src/projections/notifications/label-hash.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
@@ -56,6 +56,25 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-zoe, privat-ana], wait
       const later = desk.log.length + 1;
       desk.at('8:00').config(configOf(file)).at('20:00');
       return checkExport(desk, { from: from === 1 ? from : later });
+    },
+  );
+
+  test.for(['[alertname]', '[]'])(
+    'tells apart two removed groups that owe one receiver the same resolution, grouped by %s',
+    (by) => {
+      const web = `{name: privat-web, resolved_contract: always, webhook_configs: [{url: 'http://127.0.0.1:2/'}]}`;
+      const file = (routes: string) =>
+        `route: {receiver: privat-none, group_by: [alertname], routes: [${routes}]}\nreceivers: [{name: privat-none}, ${web}]`;
+      const desk = deskOf(
+        file(`{receiver: privat-web, continue: true}, {receiver: privat-web, group_by: ${by}}`),
+      );
+      desk
+        .push(ALERT)
+        .at('1:00')
+        .config(configOf(file('')))
+        .at('20:00');
+      expect(desk.notifications).toHaveLength(4);
+      return checkExport(desk, { from });
     },
   );
 

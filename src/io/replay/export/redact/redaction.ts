@@ -15,7 +15,7 @@ import type { LogEntry } from '../../../../log/entry.ts';
 import { wasDefined } from '../../../../projections/definitions/define.ts';
 import { seriesGenerationOf } from '../../../../projections/series/series-ids.ts';
 import { shardOf, shardText } from '../../../../projections/match/ownership.ts';
-import type { Group, State } from '../../../../projections/state.ts';
+import type { State } from '../../../../projections/state.ts';
 import { entries, get } from '../../../../projections/store/table.ts';
 import { rowsOf } from '../../../../projections/store/pages.ts';
 import { INITIAL_STATE } from '../../../../projections/initial.ts';
@@ -27,6 +27,7 @@ import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';
 import { configFileOf, withOwnRoutesOf, withRedactedRules } from './config-file.ts';
 import { isExported } from './definitions.ts';
+import { redactedFormerKeys } from './former-groups.ts';
 import { Imports } from './imports.ts';
 import { NotificationIds } from './notification-ids.ts';
 import { Patterns } from './patterns.ts';
@@ -156,10 +157,15 @@ export class Redaction {
     }
     const { at, commands } = decodeBatch(entry.data);
     const state = this.#before.state ?? INITIAL_STATE;
-    const config = this.#after.state?.config?.command.config ?? null;
+    const redacted = this.#after.state ?? INITIAL_STATE;
+    const config = redacted.config?.command.config ?? null;
     const groups = groupNames(state, config, this.#context);
-    const groupKey = (key: string): string =>
-      this.#formerKey(get(state.groups, key)) ?? groups(key).key;
+    let formerKeys: ReadonlyMap<string, string | undefined> | undefined;
+    const groupKey = (key: string): string => {
+      if (get(state.groups, key)?.formerIntervalMs !== undefined)
+        formerKeys ??= redactedFormerKeys(state, redacted, this.#context.names);
+      return formerKeys?.get(key) ?? groups(key).key;
+    };
     const redactConfig = (command: ConfigCommand): ConfigCommand => this.#config(command);
     const was = this.#before.entry(entry);
     const tookEffect = (command: Define): boolean => wasDefined(was?.after ?? state, command);
@@ -181,28 +187,6 @@ export class Redaction {
       `with other names entry ${entry.index} does something else (${transitionKinds(was)}; now ${transitionKinds(is)}): ` +
         'export without --redact, or report this',
     );
-  }
-
-  /**
-   * Returns the redacted key of a group that a reload has removed, and that only waits to notify resolutions. Returns
-   * undefined for any other group. The key must be looked up in the redacted state, because the reload numbers such
-   * groups in an order that depends on their names.
-   */
-  #formerKey(group: Group | undefined): string | undefined {
-    const { state } = this.#after;
-    if (group?.formerIntervalMs === undefined || state === null) return undefined;
-    const { names } = this.#context;
-    const receiver = names.of('receiver', group.receiver);
-    const departed = (group.departed ?? [])
-      .map((key) => names.fingerprint(key))
-      .sort()
-      .join();
-    const isSame = ([, row]: readonly [string, Group]): boolean =>
-      row.formerIntervalMs !== undefined &&
-      row.receiver === receiver &&
-      row.nextFlush === group.nextFlush &&
-      (row.departed ?? []).toSorted().join() === departed;
-    return [...entries(state.groups)].find(isSame)?.[0];
   }
 
   /** The redacted state after the last entry. */
