@@ -21,7 +21,7 @@ interface ExportSketch {
 }
 
 export async function checkExport(
-  { log }: Desk,
+  { log }: Pick<Desk, 'log'>,
   { from, keepsLabels = false, snapshotsAt = [] }: ExportSketch,
 ): Promise<void> {
   const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];

@@ -7,6 +7,7 @@ import { SeededRandom } from '../../../src/io/lib/seeded-random.ts';
 import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
 import * as definitions from '../../projections/definitions/histories.ts';
 import * as outside from '../../support/scenario-histories.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -19,20 +20,43 @@ const VERSIONS = [10, REDUCERS_MAX];
 
 /** Exports the log from a random entry on. In half of the cases, a snapshot precedes that entry. */
 function checkRandomExport(desk: Desk, seed: number): Promise<void> {
+  const log = beforeRegrouping(desk.log);
   const random = new SeededRandom(seed);
   const upTo = (most: number): number => Math.ceil(random.next() * most);
-  const from = upTo(10) === 1 ? 1 : upTo(desk.log.length);
+  const from = upTo(10) === 1 ? 1 : upTo(log.length);
   const snapshotsAt = [[], [], [from - 1], [upTo(from - 1)]][upTo(4) - 1] ?? [];
-  return checkExport(desk, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
+  return checkExport({ log }, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
+}
+
+/**
+ * Returns the log up to the first edit that splits or merges a group that owes a notification. The order of names
+ * determines which group keeps that notification. The manual lists that limit.
+ */
+function beforeRegrouping(log: Desk['log']): Desk['log'] {
+  const fold = new Fold();
+  const end = log.findIndex((data, i) => {
+    const before = fold.state;
+    const after = fold.entry({ term: 1, index: i + 1, type: COMMANDS, data })?.after;
+    if (!before || !after || before.config === after.config) return false;
+    const created = [...entries(after.groups)].filter(([key]) => !get(before.groups, key));
+    return [...entries(before.groups)].some(([key, { alerts, owed }]) => {
+      if (Object.keys(owed).length === 0 || get(after.groups, key)?.alerts.length) return false;
+      return created.some(([, group]) => {
+        const { length } = group.alerts.filter((each) => alerts.includes(each));
+        return length > 0 && length < Math.max(alerts.length, group.alerts.length);
+      });
+    });
+  });
+  return end < 0 ? log : log.slice(0, end);
 }
 
 const SEEDS = Array.from({ length: thorough(50, 2) }, (_, i) => SEED + i);
 
-test.for(SEEDS)('the history %i of a company', { timeout: 120_000 }, (seed) =>
+test.for(SEEDS)('the history %i of a company', (seed) =>
   checkRandomExport(companyHistory(seed, VERSIONS[seed % 2] ?? 0), seed),
 );
 
-test('the histories of the company have every kind of command', { timeout: 60_000 }, () => {
+test('the histories of the company have every kind of command', () => {
   const missing = new Set(COMMAND_KINDS);
   for (let seed = 1; seed <= 10 && missing.size > 0; seed++) {
     for (const entry of companyHistory(seed, REDUCERS_MAX).log)
@@ -78,7 +102,7 @@ function mergesAlerts({ log }: Desk): boolean {
 const version = fc.constantFrom(...VERSIONS);
 const runs = { numRuns: thorough(30, 1), endOnFailure: true };
 
-test('histories in which definitions change among faults', { timeout: 120_000 }, () =>
+test('histories in which definitions change among faults', () =>
   fc.assert(
     fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
       const desk = new Desk({ config: definitions.FILE, reducers, skipsInvariants: true });
@@ -87,10 +111,9 @@ test('histories in which definitions change among faults', { timeout: 120_000 },
       return checkRandomExport(desk, seed);
     }),
     runs,
-  ),
-);
+  ));
 
-test('histories with crashes and races', { timeout: 120_000 }, () => {
+test('histories with crashes and races', () => {
   const { calm, ends, people, races, rules, trouble } = outside;
   const histories = outside.histories(calm, calm, people, ends, rules, trouble, races(calm));
   return fc.assert(
