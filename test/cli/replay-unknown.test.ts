@@ -259,7 +259,7 @@ describe('the law', () => {
       { numRuns: thorough(12, 3), endOnFailure: true, examples: [[nothingCut]] },
     );
     expect(known).toBeGreaterThan(0);
-  }, 120_000);
+  });
 });
 
 describe('another hole', () => {

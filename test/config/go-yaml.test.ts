@@ -143,7 +143,7 @@ function textAt(root: Value, steps: readonly (string | number)[]): string | null
   return value instanceof Scalar ? value.text : null;
 }
 
-test.each(TOOLS)('what $program reads has the same value here', { timeout: 120_000 }, (tool) => {
+test.each(TOOLS)('what $program reads has the same value here', (tool) => {
   const sources = [...FORMS, ...fc.sample(someForm, thorough(6_000, 0))].map(tool.sourceOf);
   const theirs = valuesByTool(tool, sources);
   const differing = sources.flatMap((source, i) => {

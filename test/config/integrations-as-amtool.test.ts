@@ -100,7 +100,7 @@ test('a password may have braces, and a text for people must be a template', () 
 describe('amtool check-config and this reader agree', () => {
   const types = [...new Set(CASES.map(({ type }) => type))];
 
-  test.each([...types, 'email'])('on %s', { timeout: 120_000 }, (type) => {
+  test.each([...types, 'email'])('on %s', (type) => {
     const items = [
       ...CASES.filter((each) => each.type === type).map(({ item }) => item),
       ...(type === 'email' ? [EMAIL] : []),

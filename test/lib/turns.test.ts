@@ -66,7 +66,7 @@ test('thousands of alerts fire, are decided, regrouped and resolved, and no turn
   expect([before, after]).toEqual([100, 7]);
   expect(world.process.failures).toEqual([]);
   freezeStates(true);
-}, 120_000);
+});
 
 test('thousands of groups of one alert each become 7, and no step of it reads all of them', () => {
   // given
@@ -86,7 +86,7 @@ test('thousands of groups of one alert each become 7, and no step of it reads al
   expect(projection.state.groups.size).toBe(7);
   expect(most).toBeLessThan(10_000);
   freezeStates(true);
-}, 120_000);
+});
 
 test('one entry with thousands of alerts, and all that is folded about their one group, is done in steps', () => {
   // given
@@ -131,7 +131,7 @@ test('one entry with thousands of alerts, and all that is folded about their one
   expect([firing, projection.state.groups.size]).toEqual([ALERTS, 0]);
   expect(Object.entries(most).filter(([, rows]) => rows > 10_000)).toEqual([]);
   freezeStates(true);
-}, 120_000);
+});
 
 test('thousands of series get a `missing` check, keep it, all fall silent and lose it, in steps', () => {
   // given
@@ -159,7 +159,7 @@ test('thousands of series get a `missing` check, keep it, all fall silent and lo
   expect([isSeenKept, firing, projection.state.seen]).toEqual([true, ALERTS, {}]);
   expect(Object.entries(most).filter(([, rows]) => rows > 10_000)).toEqual([]);
   freezeStates(true);
-}, 120_000);
+});
 
 test('thousands of owed notifications are summed in steps', () => {
   // given
@@ -178,7 +178,7 @@ test('thousands of owed notifications are summed in steps', () => {
   expect(most).toBeGreaterThan(0);
   expect(most).toBeLessThan(1_000);
   freezeStates(true);
-}, 120_000);
+});
 
 /** The most rows that one step of the work looks at. */
 function mostRowsOf(steps: Steps<unknown>): number {

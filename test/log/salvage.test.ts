@@ -512,7 +512,7 @@ describe('one bit changes', () => {
     const segmentBytes = bytes.filter(([name]) => segments.has(name)).length;
     expect(counts.salvaged).toBe(bitsOf(0).length * segmentBytes);
     expect(counts.whole).toBeGreaterThan(thorough(1_000, 40));
-  }, 120_000);
+  });
 
   test('in the vote record of a damaged log: the other copy has the vote', async () => {
     for (const [name, offset] of sampled(everyByte(damaged), 3)) {

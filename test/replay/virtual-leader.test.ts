@@ -118,29 +118,25 @@ const outage = fc
  */
 const SYNCS_MS = 6 * COMMIT_MS;
 
-test(
-  'any input gives what a node does, but for syncs of its disk',
-  { timeout: 300_000 },
-  async () => {
-    let count = 0;
-    await fc.assert(
-      fc.asyncProperty(
-        inputs,
-        fc.option(outage, { nil: undefined }),
-        kill,
-        async (given, down, killMs) => {
-          const real = beforeRace(await simulated(given, { down, killMs }));
-          const lines = linesOf(real.entries);
-          expect(apart(lines, replayed(real))).toEqual([]);
-          count += lines.length;
-        },
-      ),
-      // Each run takes half a second: to shrink a counterexample would take minutes.
-      { numRuns: thorough(300, 8), endOnFailure: true },
-    );
-    expect(count).toBeGreaterThan(100);
-  },
-);
+test('any input gives what a node does, but for syncs of its disk', async () => {
+  let count = 0;
+  await fc.assert(
+    fc.asyncProperty(
+      inputs,
+      fc.option(outage, { nil: undefined }),
+      kill,
+      async (given, down, killMs) => {
+        const real = beforeRace(await simulated(given, { down, killMs }));
+        const lines = linesOf(real.entries);
+        expect(apart(lines, replayed(real))).toEqual([]);
+        count += lines.length;
+      },
+    ),
+    // Each run takes half a second: to shrink a counterexample would take minutes.
+    { numRuns: thorough(300, 8), endOnFailure: true },
+  );
+  expect(count).toBeGreaterThan(100);
+});
 
 test('an input that a node has not applied yet counts for a virtual decision only', async () => {
   const given = [

@@ -352,22 +352,18 @@ describe('runs in which members are unfit again and again, and nothing else is w
 
   const coverage = new Coverage();
 
-  test.for([16, 25, ...thorough([10, 34], [])])(
-    'keep the law: seed %i',
-    { timeout: 120_000 },
-    async (seed) => {
-      const run = await runCluster({
-        seed,
-        faultyMs: thorough(240_000, 120_000),
-        kinds: GRAY_ACTIONS,
-        clientPauseMsMax: 1_500,
-      });
-      coverage.add(run.coverage);
-      if (run.problem !== null) {
-        expect.fail(`${run.problem}\n${run.trace.slice(-60).join('\n')}`);
-      }
-    },
-  );
+  test.for([16, 25, ...thorough([10, 34], [])])('keep the law: seed %i', async (seed) => {
+    const run = await runCluster({
+      seed,
+      faultyMs: thorough(240_000, 120_000),
+      kinds: GRAY_ACTIONS,
+      clientPauseMsMax: 1_500,
+    });
+    coverage.add(run.coverage);
+    if (run.problem !== null) {
+      expect.fail(`${run.problem}\n${run.trace.slice(-60).join('\n')}`);
+    }
+  });
 
   test('and find leaders unfit for each of the reasons', () => {
     const found = coverage

@@ -157,7 +157,6 @@ describe('one bit of a file is flipped', () => {
       // The flips must have hit something, or this story proves nothing.
       expect(outcomes.older + outcomes.none + outcomes.refused).toBeGreaterThan(FLIPS / 5);
     },
-    120_000,
   );
 
   it('in CURRENT, or its loss, never makes an empty store of a full one', async () => {

@@ -61,7 +61,7 @@ describe('a database that LevelDB has open', () => {
     );
     expect(kinds.log).toBeGreaterThan(thorough(10, 3));
     expect(kinds.ldb).toBeGreaterThan(thorough(10, 3));
-  }, 120_000);
+  });
 
   it('stays as it was when its files are replaced behind our back', async () => {
     const folder = temporaryFolder();

@@ -96,7 +96,7 @@ describe('law: for any run of commands', () => {
       }),
       { numRuns: thorough(40, 12) },
     );
-  }, 120_000);
+  });
 });
 
 type Step = (desk: Desk) => void;

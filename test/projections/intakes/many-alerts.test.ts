@@ -138,7 +138,7 @@ it.each<[string, readonly Command[], open: number]>([
   ['a removal', [reload('')], 0],
   ['an acknowledgement of all alerts', storm('acknowledge'), ALERTS],
   ['a close of all alerts', storm('close'), 0],
-])('folds %s in steps', { timeout: 120_000 }, (what, commands, open) => {
+])('folds %s in steps', (what, commands, open) => {
   const fold = opened.fork();
   fold.fold(what, ...commands);
   fold.at += GROUP_INTERVAL_MS;
@@ -146,7 +146,7 @@ it.each<[string, readonly Command[], open: number]>([
   expect([fold.state.intakeAlerts.size, fold.stalls()]).toEqual([open, []]);
 });
 
-it('shortens close_after, and lets all alerts expire, in steps', { timeout: 120_000 }, () => {
+it('shortens close_after, and lets all alerts expire, in steps', () => {
   const fold = opened.fork();
   fold.fold('the reload', reload(edited(ZABBIX, ['routes', 'close_after: 1h, routes'])));
   fold.at += HOUR_MS;
@@ -154,7 +154,7 @@ it('shortens close_after, and lets all alerts expire, in steps', { timeout: 120_
   expect([fold.state.intakeAlerts.size, fold.stalls()]).toEqual([0, []]);
 });
 
-it('folds a single event without visiting the other alerts', { timeout: 120_000 }, () => {
+it('folds a single event without visiting the other alerts', () => {
   const fold = opened.fork();
   const commands = {
     'a new alert': request('trigger', [ALERTS]),
@@ -172,7 +172,7 @@ it('folds a single event without visiting the other alerts', { timeout: 120_000 
   expect(rows.filter(([, count]) => count > ALERTS / 10)).toEqual([]);
 });
 
-it('tries deferred alerts again in steps, and in one entry', { timeout: 120_000 }, () => {
+it('tries deferred alerts again in steps, and in one entry', () => {
   const fold = new CountedFold();
   fold.fold('the first reload', reload(ZABBIX, 1));
   fold.fold('a storm', ...storm('trigger'));
