@@ -147,6 +147,11 @@ const subscriptionPreviewSchema = z.object({
     .array(z.object({ name: z.string(), alerts: z.number() }))
     .describe('Who would have been paged first, and for how many alerts.'),
   pagedNow: stringList.describe('Whom the policy would page first now.'),
+  newlyPaging: stringList
+    .optional()
+    .describe(
+      'Up to 20 names of the firing alerts that would page at once after saving. Absent if there are none.',
+    ),
   takenOver: z
     .number()
     .optional()

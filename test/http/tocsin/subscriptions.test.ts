@@ -319,6 +319,33 @@ escalations:
     });
   });
 
+  test('the preview says that an alert will page only if saving begins its escalation', async () => {
+    const { post, put } = await openWithCatchAll();
+    await put(OWN, PAYMENTS);
+    await post('/api/v2/alerts', [
+      { labels: { alertname: 'Paging', severity: 'critical' } },
+      { labels: { alertname: 'Yielded', severity: 'error', team: 'payments' } },
+      { labels: { alertname: 'Silenced', severity: 'error' } },
+      { labels: { alertname: 'New', severity: 'error' } },
+    ]);
+    await post('/api/v2/silences', {
+      matchers: [{ name: 'alertname', value: 'Silenced', isRegex: false }],
+      startsAt: '2020-01-01T00:00:00Z',
+      endsAt: '2100-01-01T00:00:00Z',
+      createdBy: 'fay',
+      comment: 'known',
+    });
+    const preview = async (keys: object) => {
+      const subscription = { ...CRITICAL, name: 'production', otherwise: true, ...keys };
+      return (await post('subscription-preview', { subscription, onlyFiring: true })).json();
+    };
+    expect(await preview({})).not.toHaveProperty('newlyPaging');
+    expect(await preview({ matchers: ['severity=~"critical|error"'] })).toMatchObject({
+      newlyPaging: ['New'],
+    });
+    expect(await preview({ escalation: 'always' })).toMatchObject({ newlyPaging: ['Paging'] });
+  });
+
   test('the warning names a time with nobody on call', async () => {
     const { put } = await openWithCatchAll();
     expect((await put(OWN, { ...PAYMENTS, escalation: 'by-day' })).json()).toMatchObject({

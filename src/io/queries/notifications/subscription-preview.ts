@@ -30,6 +30,7 @@ import { isOfIntake } from '../../lib/text/alert-places.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { isMereSignal } from '../alerts/intended-drops.ts';
 import { lossesWithoutSubscription } from '../dependents.ts';
+import { newlyPagingNames } from './newly-paging-alerts.ts';
 import { countTakenOverAlerts } from './taken-over-alerts.ts';
 
 /** The most alerts that the preview lists. Its counts cover all alerts. */
@@ -103,6 +104,11 @@ export function* previewSubscription(
     alerts.push({ ...about, isFiring: present.has(fingerprint), ...effect });
   }
   const takenOver = yield* countTakenOverAlerts(state, draft, now);
+  const pagedNow = effectAt(now).paged;
+  const newlyPaging =
+    pagedNow.length === 0
+      ? []
+      : yield* newlyPagingNames({ localTimeIn, now, state }, routing, node);
   return {
     matching: latest.size,
     firing: [...present.keys()].filter((each) => latest.has(each)).length,
@@ -110,7 +116,8 @@ export function* previewSubscription(
     ...(takenOver > 0 && { takenOver }),
     alerts,
     paged: mostFirst(paged).map(([each, count]) => ({ name: each, alerts: count })),
-    pagedNow: effectAt(now).paged,
+    pagedNow,
+    ...(newlyPaging.length > 0 && { newlyPaging }),
     losses: [...(yield* lossesWithoutSubscription({ localTimeIn, now, state }, name, draft))],
     alwaysFiring: [...signals].slice(0, LISTED_MAX),
     ownRouted: [...ownRouted].slice(0, LISTED_MAX),

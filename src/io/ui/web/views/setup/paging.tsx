@@ -1,12 +1,9 @@
 /** Lets the user choose which alerts page, and saves the choice as a subscription. */
 
 import { useState } from 'preact/hooks';
-import type { AckAnswer } from '../../../../api/acks.ts';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { withQuery } from '../../core/address.ts';
-import { useData } from '../../core/data.ts';
 import {
   CHOICES,
   matcherLists,
@@ -18,14 +15,12 @@ import {
 } from './choices.ts';
 import type { Cluster } from './cluster.ts';
 import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
+import { FiringNow } from './firing-now.tsx';
 import { useTakeOver } from './new-team/take-over.tsx';
 import { matchersOf } from './own.ts';
 import { useSelector } from './selector-fields.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, ServerWarnings, useAction } from './parts.tsx';
-
-/** The most firing alerts that the setup examines when it lists the alerts that would page at once. */
-const FIRING_MAX = 30;
 
 export function Paging({
   cluster,
@@ -75,6 +70,12 @@ export function Paging({
     (!isEditable || (choice === stored && isSame && selector.isSaved));
   const isReady = !isSaved && drops !== null && selector.isComplete;
   const takeOver = useTakeOver(cluster, isReady ? lists : null, selector.otherTeams);
+  const draft = {
+    ...subscription?.definition,
+    name: subscription?.name,
+    matchers: lists[0],
+    escalation: policy.name,
+  };
   return (
     <fieldset class="flow">
       <legend>
@@ -150,7 +151,7 @@ export function Paging({
         routing !== null &&
         cluster.run === 'first' &&
         !cluster.progress.isDemo && <AlreadyNotified routing={routing} />}
-      {isReady && <FiringNow matchers={lists[0] ?? []} />}
+      {isReady && <FiringNow key={JSON.stringify(draft)} subscription={draft} />}
       <Problem message={problem ?? dropsProblem} />
       {takeOver.notice ?? <ServerWarnings warnings={warnings} />}
       {isSaved ? (
@@ -174,26 +175,5 @@ export function Paging({
         </div>
       )}
     </fieldset>
-  );
-}
-
-/** Names the firing alerts for which a new subscription would page at once. Muted and acknowledged alerts do not page. */
-function FiringNow({ matchers }: { readonly matchers: readonly string[] }) {
-  const query = { first: FIRING_MAX, filter: matchers, silenced: 'false', inhibited: 'false' };
-  const { isOld, value } = useData<readonly Pick<AckAnswer, 'fingerprint' | 'labels'>[]>(
-    withQuery('tocsin/v1/alerts', query),
-    ['alerts'],
-  );
-  const acks = useData<readonly AckAnswer[]>('tocsin/v1/acks', ['acks']).value;
-  const acknowledged = new Set(acks?.map(({ fingerprint }) => fingerprint));
-  const paging = value?.filter(({ fingerprint }) => !acknowledged.has(fingerprint));
-  const names = [...new Set(paging?.map(({ labels }) => labels['alertname'] ?? 'no name'))];
-  const routed = names.filter((name) => name !== 'TocsinPage');
-  if (isOld || routed.length === 0) return null;
-  return (
-    <Note tone="warn">
-      These alerts are firing, and will page at once: <bdi>{routed.slice(0, 5).join(', ')}</bdi>
-      {(routed.length > 5 || value?.length === FIRING_MAX) && ' and more'}.
-    </Note>
   );
 }

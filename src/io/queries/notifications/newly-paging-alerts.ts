@@ -1,0 +1,51 @@
+/** Finds the firing alerts for which saving a subscription would begin an escalation. */
+
+import { labelValue } from '../../../commands/labels.ts';
+import { matchesAll } from '../../../projections/match/matching.ts';
+import {
+  configOf,
+  routesOfAlert,
+  routingOf,
+  type RouteNode,
+  type Routing,
+} from '../../../projections/match/routing.ts';
+import type { Alert } from '../../../projections/state.ts';
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
+import type { Steps } from '../../../projections/store/steps.ts';
+import { entries, get } from '../../../projections/store/table.ts';
+import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
+import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts';
+import { isFiring } from '../../../projections/views.ts';
+
+/** The search ends when it has found this many names. */
+const NAMES_MAX = 20;
+
+/**
+ * Returns the sorted names of these alerts. `after` is the routing with the unsaved subscription, and `draft` is its
+ * route. Silenced, inhibited, acknowledged and reassigned alerts are left out.
+ */
+export function* newlyPagingNames(
+  at: StateAtTime,
+  after: Routing,
+  draft: RouteNode,
+): Steps<string[]> {
+  const { now, state } = at;
+  const before = routingOf(configOf(state).command.config);
+  const countRoutes = (routing: Routing, alert: Alert): number =>
+    routesOfAlert(routing, alert).filter(({ route }) => route.escalation === draft.route.escalation)
+      .length;
+  const suppressions = yield* Suppressions.at(at);
+  const names = new Set<string>();
+  for (const [fingerprint, alert] of entries(state.alerts)) {
+    yield;
+    const { labels } = alert;
+    if (!isFiring(alert, now) || !matchesAll(draft.route.matchers, labels)) continue;
+    if (get(state.acks, fingerprint) !== undefined || alert.reassigned !== undefined) continue;
+    // An escalation follows its alert to another route with the same policy, so only a further route pages.
+    if (countRoutes(after, alert) <= countRoutes(before, alert)) continue;
+    yield* suppressions.lookInto(labels);
+    if (suppressions.inAllOf(fingerprint, labels, []).length > 0) continue;
+    if (names.add(labelValue(labels, 'alertname')).size === NAMES_MAX) break;
+  }
+  return [...names].sort(compareStrings);
+}
