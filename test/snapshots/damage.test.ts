@@ -6,6 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LevelFolder } from '../../src/io/snapshots/leveldb/open.ts';
+import { damageIn, rebuild } from '../../src/io/snapshots/leveldb/rebuild.ts';
 import {
   chunkList,
   encodeManifest,
@@ -137,6 +138,9 @@ describe('one bit of a file is flipped', () => {
         const image = crashImage(folder);
         const { file, bit } = bits(random(i));
         flipBit(path.join(image, file), bit);
+        // A node checks the tables before it opens them, because LevelDB aborts the process if a key is too short.
+        if (file.endsWith('.ldb') && (await damageIn(image)) !== null)
+          await rebuild(image, path.join(temporaryFolder(), 'damaged'));
 
         const opened = await openSnapshotStore({ folder: image });
         if (!opened.ok) {
