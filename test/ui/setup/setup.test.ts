@@ -548,6 +548,7 @@ receivers:
     await visit(page, page.url().replace(/#.*/, '#/setup/alerts'));
     await textOf(step).toContain('The setup has made none of your policies');
     await visit(page, page.url().replace(/#.*/, '#/setup/team'));
+    await textOf(step).toContain('To change a rotation that you already have, open Schedules.');
     await textOf(step).toContain('Saving creates the policy on-call and the schedule primary.');
     await button('Save the rotation').click();
     await textOf(step).toContain('They will page the policy on-call.');

@@ -3,7 +3,7 @@
 import { editLink } from '../definitions/kinds.ts';
 import { linkTo, route, setQuery } from '../../core/router.ts';
 import { useKeysOnce } from '../definitions/intakes/new-keys.ts';
-import { isPaging, type Cluster } from './cluster.ts';
+import { hasOnlyOtherPolicies, isPaging, type Cluster } from './cluster.ts';
 import { Paging } from './paging.tsx';
 import { Note } from '../../components/signs.tsx';
 import { Onward, stepLink } from './parts.tsx';
@@ -59,7 +59,7 @@ export function TeamAlertsStep({ cluster }: { readonly cluster: Cluster }) {
 
 function PagingOnceRotating({ cluster }: { readonly cluster: Cluster }) {
   if (cluster.policy !== undefined) return <Paging cluster={cluster} policy={cluster.policy} />;
-  if (cluster.run === 'first' && cluster.policies.length > 0)
+  if (hasOnlyOtherPolicies(cluster))
     return (
       <Note tone="info">
         The setup has made none of your policies, so it does not change which alerts page. Choose

@@ -125,6 +125,11 @@ export function isTestCurrent({ me, people, progress: { answeredPage } }: Cluste
   return answeredPage !== null && person !== undefined && person.version < answeredPage.index;
 }
 
+/** Whether the first run of the setup finds policies, but none that it has made or could take as its own. */
+export function hasOnlyOtherPolicies({ policies, policy, run }: Cluster): boolean {
+  return policy === undefined && run === 'first' && policies.length > 0;
+}
+
 /** Whether the person has acknowledged a page from its message, and has not changed since. */
 export function isPhoneTested({ progress }: Cluster, { name, version }: DefinitionItem): boolean {
   return progress.answersInMessages.some(({ author, index }) => author === name && index > version);
@@ -137,7 +142,7 @@ export function untestedText(cluster: Cluster, names: readonly string[]): string
     .map(({ name }) => name);
   if (untested.length === 0) return null;
   const whose = `${untested.length === 1 ? 'phone' : 'phones'} of ${namesText(untested)}`;
-  return `No acknowledgement from the ${whose} is on record since the last edit, so a page may not arrive there.`;
+  return `No acknowledgement from the ${whose} is on record since their settings last changed, so a page may not arrive there.`;
 }
 
 interface Channel {

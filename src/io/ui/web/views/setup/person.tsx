@@ -222,7 +222,8 @@ export function PersonPhone({
         >
           <p>
             The old topic gets no more pages. <bdi>{person.name}</bdi> gets no pages by ntfy until
-            the phone has subscribed to the new topic.
+            the phone has subscribed to the new topic. The links in earlier pages can still answer
+            their own alerts.
           </p>
         </Confirm>
       )}

@@ -4,6 +4,7 @@ import { ButtonLink } from '../../components/button.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { linkTo } from '../../core/router.ts';
 import {
+  hasOnlyOtherPolicies,
   isPaging,
   isTestCurrent,
   onCallText,
@@ -37,6 +38,12 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             <a href={stepLink(policy === undefined ? 'team' : 'alerts')}>
               {policy === undefined ? 'Save a rotation' : 'Choose which alerts page'}
             </a>
+            {hasOnlyOtherPolicies(cluster) && (
+              <>
+                , unless your own{' '}
+                <a href={linkTo(['on-call'], { show: 'escalations' })}>policies</a> already page.
+              </>
+            )}
           </Sign>
         ) : (
           <Sign state="done">

@@ -12,7 +12,7 @@ import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { go, linkTo } from '../../core/router.ts';
 import { namesText } from '../definitions/sentences.ts';
-import { onCallText, untestedText, type Cluster } from './cluster.ts';
+import { hasOnlyOtherPolicies, onCallText, untestedText, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
 import { useAbsenceWarnings, useComingShifts } from './on-call-now.ts';
 import { ComingShifts } from './coming-shifts.tsx';
@@ -57,12 +57,20 @@ export function TeamStep({ cluster }: { readonly cluster: Cluster }) {
   if (shown.policy !== undefined && (stored === null || !(isAsked || shown.isSetupPolicy)))
     return <OtherPolicy cluster={cluster} policy={shown.policy} />;
   return (
-    <TeamForm
-      cluster={cluster}
-      stored={stored}
-      names={scheduleNames(shown)}
-      onSaving={() => setBeforeSaving(shown)}
-    />
+    <>
+      {hasOnlyOtherPolicies(shown) && (
+        <Note tone="info">
+          This step makes a new rotation. To change a rotation that you already have, open{' '}
+          <a href={linkTo(['on-call'], { show: 'schedules' })}>Schedules</a>.
+        </Note>
+      )}
+      <TeamForm
+        cluster={cluster}
+        stored={stored}
+        names={scheduleNames(shown)}
+        onSaving={() => setBeforeSaving(shown)}
+      />
+    </>
   );
 }
 
