@@ -1,4 +1,4 @@
-/** Names the firing alerts that will page at once if the user saves a subscription. */
+/** Names the firing alerts that will page if the user saves a subscription. */
 
 import { useState } from 'preact/hooks';
 import type { SubscriptionPreview } from '../../../../api/routing.ts';
@@ -24,7 +24,7 @@ export function FiringNow({ subscription }: { readonly subscription: object }) {
   if (names === undefined) return null;
   return (
     <Note tone="warn">
-      These alerts are firing, and will page at once:{' '}
+      These alerts are firing, and will page after you save:{' '}
       <bdi>{names.slice(0, SHOWN_MAX).join(', ')}</bdi>
       {names.length > SHOWN_MAX && ' and more'}.
     </Note>
