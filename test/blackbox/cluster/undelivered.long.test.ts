@@ -93,7 +93,10 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`,
     expect(await read(`explain?alert=${encodeURIComponent('{alertname="Down"}')}`)).toMatchObject({
       alerts: [{ groups: [{ escalation: onlyTried }] }],
     });
-    for (const text of Object.values(await views('Down'))) {
+    const lost = await views('Down');
+    expect(lost.story).toContain('ana was not reached by SMS');
+    expect(lost.story).not.toMatch(/ana was (paged|notified)/);
+    for (const text of [lost.page, lost.steps]) {
       expect(text).toMatch(/\btried\b/);
       expect(text).not.toMatch(/\breached\b/);
     }
@@ -101,7 +104,10 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`,
     [status, body] = ['delivered', ''];
     await push('Slow');
     await until(async () => (await count('delivered')) === 2);
-    for (const text of Object.values(await views('Slow'))) {
+    const arrived = await views('Slow');
+    expect(arrived.story).toContain('ana was paged by SMS');
+    expect(arrived.story).not.toContain('not reached');
+    for (const text of [arrived.page, arrived.steps]) {
       expect(text).toMatch(/\breached\b/);
       expect(text).not.toMatch(/\btried ana\b/);
     }
