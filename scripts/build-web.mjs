@@ -110,7 +110,8 @@ function compress(file) {
 }
 
 function hashOfSources() {
-  const hash = createHash('sha256');
+  // Another version of Node.js compresses to other bytes, and a release must be reproducible.
+  const hash = createHash('sha256').update(process.version);
   const settings = [import.meta.filename, path.join(root, 'package-lock.json')];
   for (const file of [...[source, ...imported].flatMap(filesIn), ...settings]) {
     hash.update(`${path.relative(root, file)}\0`).update(readFileSync(file));

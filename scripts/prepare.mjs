@@ -44,9 +44,9 @@ export async function ensureInstalled() {
   writeFileSync(installStamp, wanted);
 }
 
-/** Builds dist unless it was built from the sources that are here now. */
+/** Builds dist unless it was built from the sources that are here now, by this version of Node.js. */
 export async function ensureBuilt() {
-  const wanted = hashOf(sourceListing());
+  const wanted = hashOf(`${process.version}\n${sourceListing()}`);
   if (stampOf(buildStamp) === wanted) return writeRevision();
   await announce('building', [process.execPath, path.join(root, 'scripts/build.mjs')]);
   writeFileSync(buildStamp, wanted);
