@@ -23,6 +23,22 @@ const WITH_OWN_FILES = ['etcd3', 'level', 'pino'];
 const LOADED_ON_USE = ['@aws-sdk/credential-providers', 'nodemailer', 'undici'];
 export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE];
 
+/**
+ * V8 keeps the text of every module in memory, at two bytes a character if any character is not ASCII. The minifier
+ * escapes such characters everywhere but in tagged templates, such as html`…`. This plugin escapes the rest.
+ */
+const ASCII_ONLY = {
+  name: 'ascii-only',
+  generateBundle(_options, files) {
+    const escape = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+    for (const file of Object.values(files).filter(({ type }) => type === 'chunk')) {
+      const [raw] = /String\.raw`[^`]*[\u0080-\uffff]/.exec(file.code) ?? [];
+      if (raw) this.error(`${file.fileName}: escaping would change ${raw}; use a plain string`);
+      file.code = file.code.replaceAll(/[\u0080-\uffff]/g, escape);
+    }
+  },
+};
+
 export async function buildProgram() {
   const programs = PROGRAMS.map((name) => [name, path.join(src, `io/cli/${name}.ts`)]);
   const ssr = { noExternal: true, external: UNBUNDLED };
@@ -32,10 +48,13 @@ export async function buildProgram() {
   const minify = {
     mangle: { toplevel: false, keepNames: { function: true, class: true } },
     compress: false,
-    // V8 keeps the text of every module in memory, at two bytes a character if any character is not Latin-1.
     codegen: { removeWhitespace: false, asciiOnly: true },
   };
-  await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments, minify });
+  await bundle(programs, path.join(dist, 'io/bundle'), ssr, {
+    comments,
+    minify,
+    plugins: [ASCII_ONLY],
+  });
   await bundle(modules(), dist, { external: true }, { preserveModules: true });
 }
 
