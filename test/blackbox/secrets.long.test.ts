@@ -214,7 +214,8 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   expect(journal).toContain('"what":"outcome"');
   inspect('the journal', journal);
   expect(leaks).toEqual([]);
-}, 600_000);
+  // This test takes over four minutes, and more than twice as long beside the other tests of its part.
+}, 1_200_000);
 
 function isForward(planted: Planted | undefined): boolean {
   return planted?.path[1] === 'forward_configs';
