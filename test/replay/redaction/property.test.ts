@@ -56,10 +56,10 @@ test.for(SEEDS)('the history %i of a company', (seed) =>
   checkRandomExport(companyHistory(seed, VERSIONS[seed % 2] ?? 0), seed),
 );
 
-test('the histories of the company have every kind of command', () => {
+test('the exported histories of the company have every kind of command', () => {
   const missing = new Set(COMMAND_KINDS);
   for (let seed = 1; seed <= 10 && missing.size > 0; seed++) {
-    for (const entry of companyHistory(seed, REDUCERS_MAX).log)
+    for (const entry of beforeRegrouping(companyHistory(seed, REDUCERS_MAX).log))
       for (const { kind } of decodeBatch(entry).commands) missing.delete(kind);
   }
   expect([...missing]).toEqual([]);
