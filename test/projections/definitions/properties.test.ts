@@ -25,8 +25,6 @@ import { Desk } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 import { calmed, deleteAll, FILE, histories, play, reload, type Step } from './histories.ts';
 
-const TIMEOUT = { timeout: 600_000 };
-
 interface Entry {
   readonly before: State;
   readonly after: State;
@@ -275,7 +273,7 @@ function expectSamePages({ log, state }: Desk): void {
   expect(pageBytes(projection.state)).toEqual(pageBytes(state));
 }
 
-it('a change acts as a reload of its part, ends are told, and members agree', TIMEOUT, () => {
+it('a change acts as a reload of its part, ends are told, and members agree', () => {
   const law = (steps: readonly Step[]): void => {
     const ends = new Ends();
     const desk = watched((entry) => {
@@ -290,13 +288,17 @@ it('a change acts as a reload of its part, ends are told, and members agree', TI
     // A paused escalation keeps its group, and so its route, for half an hour.
     deleteAll(calmed(desk), 'checks', 'heartbeats').wait('45m');
     expect(ends.untold(desk)).toEqual([]);
+    const isTakenOver = desk.firing().some(({ labels }) => labels['alertname'] === 'C');
     deleteAll(desk, 'receivers', 'time_intervals').append(reload(FILE));
+    // The reload ends the alerts of a check that the file had taken over. The route of the deleted definition stays
+    // until it has sent their resolutions, and the next reload removes it.
+    if (isTakenOver) desk.wait('45m').append(reload(FILE));
     expect(configOf(desk.state).command.config).toEqual(FILE);
   };
   fc.assert(fc.property(histories, law), { numRuns: thorough(200, 6) });
 });
 
-it('a file that takes over the export sends nothing', TIMEOUT, () => {
+it('a file that takes over the export sends nothing', () => {
   const law = (steps: readonly Step[]): void => {
     const desk = calmed(play(new Desk({ config: FILE }), steps)).wait('20m');
     const [count, firing] = [desk.notifications.length, desk.firing().length];
