@@ -45,6 +45,40 @@ it('under a memory limit of 100 MiB new alerts are refused, and known ones are s
   expect(metrics).toMatch(/tocsin_state_refused_total\{limit="memory"\} [1-9]/);
 }, 120_000);
 
+it('a memory limit of 100 MiB holds the 2,500 alerts that the manual promises', async () => {
+  // given
+  const receiver = await Receiver.listen();
+  const config = await configFile(
+    await scratch(),
+    `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`,
+  );
+  const env = { TOCSIN_MEMORY_LIMIT: '100Mi' };
+  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
+  await until(() => isReady(daemon));
+  const endsAt = new Date(Date.now() + 3_600_000).toISOString();
+  const alertOf = (n: number) => ({
+    labels: {
+      alertname: `Problem${Math.floor(n / 10)}`,
+      instance: `host-${n}.example.org:9100`,
+      job: 'node',
+      namespace: 'prod',
+      pod: `pod-${n}`,
+      severity: 'warning',
+    },
+    annotations: { description: `${n} ${'text '.repeat(90)}` },
+    endsAt,
+  });
+  // when
+  for (let first = 0; first < 2_500; first += 50) {
+    const alerts = Array.from({ length: 50 }, (_, i) => alertOf(first + i));
+    // The node may refuse a push until its next garbage collection. Prometheus also sends a refused alert again.
+    await until(async () => (await daemon.post('/api/v2/alerts', alerts)).ok);
+  }
+  // then
+  expect(await count(daemon, 'firing')).toBe(2_500);
+  await until(() => receiver.notifications.length >= 250);
+}, 120_000);
+
 it('when more series breach than a heap of 96 MiB has room for alerts, the others wait, also after a restart', async () => {
   // given
   const dataDir = `${await scratch()}/data`;
