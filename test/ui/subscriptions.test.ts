@@ -59,12 +59,27 @@ escalations: [{name: ops, steps: [{notify: [ana]}]}]
     await textOf(preview).toContain('Paged first: ana for 1 alert');
     expect(await field('Value 3').inputValue()).toBe('<img src=x> "a\\b"');
     await page.getByRole('button', { name: /^Remove note/ }).click();
-    await page.getByText('Tocsin pages ana at once').waitFor();
+    await page.getByText('will page ana after you save: Down.').waitFor();
     await expectUsableOnScreens(page);
 
     await button('Save').click();
     await expectMessage(page, 'The subscription prod-critical is saved.');
     await expect.poll(() => channel.ledger, { timeout: 20_000 }).toEqual(['/ana firing Down']);
+
+    // A silenced alert matches, but the form must not promise a page for it.
+    const silence = {
+      matchers: [{ name: 'alertname', value: 'Slow', isRegex: false }],
+      startsAt: new Date().toISOString(),
+      endsAt: new Date(Date.now() + 3_600_000).toISOString(),
+      createdBy: 'ana',
+      comment: 'A load test',
+    };
+    await fetch(`${node.url}/api/v2/silences`, { method: 'POST', body: JSON.stringify(silence) });
+    await visit(page, `${node.url}/#/on-call?edit=subscriptions&escalation=ops`);
+    await button('env=test 1').click();
+    await textOf(preview).toContain('1 alert would have matched, and 1 still fires');
+    await page.locator('[aria-label="Preview"][aria-busy="false"]').waitFor();
+    expect(await page.getByText(/you save/).count()).toBe(0);
   },
   180_000,
 );

@@ -13,6 +13,7 @@ import type { Editing } from '../editor/editing.ts';
 import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer, type Answer } from '../editor/use-answer.ts';
 import { editLink } from '../kinds.ts';
+import { NewlyPaging } from '../newly-paging.tsx';
 import { filtersIn, withFilters } from './subscription-draft.ts';
 import { listOf } from './values.ts';
 import './subscription.css';
@@ -145,7 +146,7 @@ function Found(preview: SubscriptionPreview) {
 /** What the user must know before pressing Save. */
 export function SubscriptionNotices({ editing, preview: { value } }: PanelProps) {
   if (value === null || editing.base?.owner === 'file') return null;
-  const { alsoPaged, alwaysFiring, dropped, firing, losses, pagedNow, warnings } = value;
+  const { alsoPaged, alwaysFiring, dropped, losses, warnings } = value;
   const exclude = (texts: readonly string[]): void =>
     editing.change((draft) => ({ ...draft, matchers: [...listOf(draft['matchers']), ...texts] }));
   const exclusions = dropped.flatMap(({ exclusion }) => exclusion ?? []);
@@ -222,15 +223,7 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
           Warning: {warning.replace(/^\w+: /, '')}
         </p>
       ))}
-      {editing.base === null && firing > 0 && pagedNow.length > 0 && (
-        <p class="notice tone-info">
-          <span>
-            When you save, Tocsin pages <bdi>{pagedNow.join(', ')}</bdi> at once, because{' '}
-            {counted(firing, 'matching alert fires', 'matching alerts fire')} now. Silenced and
-            acknowledged alerts page nobody.
-          </span>
-        </p>
-      )}
+      <NewlyPaging preview={value} />
     </>
   );
 }

@@ -1,0 +1,19 @@
+/** Names the firing alerts that will page if the user saves a subscription. */
+
+import type { SubscriptionPreview } from '../../../../api/routing.ts';
+import { Note } from '../../components/signs.tsx';
+
+const SHOWN_MAX = 5;
+
+/** Shows nothing if no alert will page, or while `preview` is null. */
+export function NewlyPaging({ preview }: { readonly preview: SubscriptionPreview | null }) {
+  if (preview?.newlyPaging === undefined) return null;
+  const names = preview.newlyPaging.map((name) => name || 'no name');
+  return (
+    <Note tone="warn">
+      These alerts are firing, and will page <bdi>{preview.pagedNow.join(', ')}</bdi> after you
+      save: <bdi>{names.slice(0, SHOWN_MAX).join(', ')}</bdi>
+      {names.length > SHOWN_MAX && ' and more'}.
+    </Note>
+  );
+}
