@@ -24,8 +24,8 @@ const LOADED_ON_USE = ['@aws-sdk/credential-providers', 'nodemailer', 'undici'];
 export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE];
 
 /**
- * V8 keeps the text of every module in memory, at two bytes a character if any character is not ASCII. The minifier
- * escapes such characters everywhere but in tagged templates, such as html`…`. This plugin escapes the rest.
+ * V8 keeps the text of every module in memory, at two bytes a character if any character is beyond Latin-1. The minifier
+ * escapes all characters beyond ASCII everywhere but in tagged templates, such as html`…`. This plugin escapes the rest.
  */
 const ASCII_ONLY = {
   name: 'ascii-only',

@@ -178,7 +178,10 @@ export const HTTP_LIMITS = {
    * memory.
    */
   backupPatienceMs: 30_000,
-  /** The maximum number of passwords that wait for bcrypt. At cost 10, that is about 6 s of work. */
+  /**
+   * The maximum number of passwords that wait for bcrypt. At cost 10, that is about 6 s of work, or minutes under a
+   * memory limit that turns off V8's compilers.
+   */
   passwordChecks: 100,
   /** The capacity of each cache of password checks. Right and wrong passwords have separate caches. */
   passwordsRemembered: 1_000,

@@ -11,11 +11,11 @@ const MIB = 1024 * 1024;
 export const MEMORY_LIMIT_MIN = 80 * MIB;
 
 /**
- * Below this limit, V8 only interprets the program. Its compilers save processor time, but the threads and the code of
- * the optimizing compiler take 12 MiB. The baseline compiler, Sparkplug, takes 4 MiB of the heap, and more with each
- * function that runs often, because V8 never frees its machine code. At 100 MiB, that is most of the room for alerts.
+ * Below this limit, two of V8's compilers are turned off, although they save processor time. The threads and the code of
+ * TurboFan take 12 MiB. The code of Sparkplug takes 4 MiB of the heap, and grows, because V8 never frees that code.
+ * Under a limit of 100 MiB, Sparkplug's code would take most of the room for alerts.
  */
-const COMPILING_FROM_BYTES = 160 * MIB;
+const ALL_COMPILERS_FROM_BYTES = 160 * MIB;
 
 export interface MemoryShares {
   /** The limit on live data in the heap. The rest of the memory is for garbage, Node.js itself and the shares below. */
@@ -62,7 +62,7 @@ export function memoryShares(limitBytes: number | null = null): MemoryShares {
  */
 export function tuneHeapFor(limitBytes: number | null): void {
   setFlagsFromString('--semi-space-growth-factor=1');
-  if (limitBytes === null || limitBytes >= COMPILING_FROM_BYTES) return;
+  if (limitBytes === null || limitBytes >= ALL_COMPILERS_FROM_BYTES) return;
   setFlagsFromString('--no-turbofan');
   setFlagsFromString('--max-optimized-bytecode-size=0');
   setFlagsFromString('--no-sparkplug');
