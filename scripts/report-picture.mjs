@@ -1,5 +1,5 @@
 /**
- * `node scripts/report-picture.mjs` writes docs/img/report.png for the README. The picture shows the output of `tocsin
+ * `node scripts/report-picture.mjs` writes docs/img/report.png for the manual. The picture shows the output of `tocsin
  * report` for a fixed incident. Chromium must be on the PATH.
  */
 
