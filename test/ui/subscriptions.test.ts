@@ -59,7 +59,7 @@ escalations: [{name: ops, steps: [{notify: [ana]}]}]
     await textOf(preview).toContain('Paged first: ana for 1 alert');
     expect(await field('Value 3').inputValue()).toBe('<img src=x> "a\\b"');
     await page.getByRole('button', { name: /^Remove note/ }).click();
-    await page.getByText('will page ana after you save: Down.').waitFor();
+    await page.getByText('will page after you save: Down.').waitFor();
     await expectUsableOnScreens(page);
 
     await button('Save').click();

@@ -150,7 +150,7 @@ const subscriptionPreviewSchema = z.object({
   newlyPaging: stringList
     .optional()
     .describe(
-      'Up to 20 names of the firing alerts that will page if you save the subscription. Absent if there are none.',
+      'Up to 20 names of the firing alerts that saving the subscription would send to its policy. Absent if there are none.',
     ),
   takenOver: z
     .number()

@@ -11,8 +11,8 @@ export function NewlyPaging({ preview }: { readonly preview: SubscriptionPreview
   const names = preview.newlyPaging.map((name) => name || 'no name');
   return (
     <Note tone="warn">
-      These alerts are firing, and will page <bdi>{preview.pagedNow.join(', ')}</bdi> after you
-      save: <bdi>{names.slice(0, SHOWN_MAX).join(', ')}</bdi>
+      These alerts are firing, and will page after you save:{' '}
+      <bdi>{names.slice(0, SHOWN_MAX).join(', ')}</bdi>
       {names.length > SHOWN_MAX && ' and more'}.
     </Note>
   );

@@ -223,7 +223,8 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
           Warning: {warning.replace(/^\w+: /, '')}
         </p>
       ))}
-      <NewlyPaging preview={value} />
+      {/* A running escalation keeps its step under another policy, so an edit may page nobody. */}
+      {editing.base === null && <NewlyPaging preview={value} />}
     </>
   );
 }
