@@ -50,7 +50,12 @@ export class RealGraphite {
   /** Waits until Graphite shows all points, also of the series that it finds by their tags. */
   async hasAllPoints(): Promise<void> {
     await until(async () => {
-      const all = await this.render("group(app.*,db.*,web.*.*.*,seriesByTag('name=cpu'))");
+      const target = "group(app.*,db.*,web.*.*.*,seriesByTag('name=cpu'))";
+      const all = await this.render(target).catch((error: Error): Rendered => {
+        // graphite-web fails if it reads a file that carbon is still creating.
+        if (/Unable to read (header|archive)/.test(error.message)) return {};
+        throw error;
+      });
       return (
         Object.values(all)
           .flat()
