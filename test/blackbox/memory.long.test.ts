@@ -11,14 +11,7 @@ checks: [{name: Hi, series: '*', above: 9}]
 `;
 
 it('under a memory limit of 100 MiB new alerts are refused, and known ones are still refreshed and notified', async () => {
-  const receiver = await Receiver.listen();
-  const config = await configFile(
-    await scratch(),
-    `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`,
-  );
-  const env = { TOCSIN_MEMORY_LIMIT: '100Mi' };
-  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
-  await until(() => isReady(daemon));
+  const { daemon, receiver } = await startWith100MiB();
   expect(daemon.log.join('\n')).toContain('"memoryLimitBytes":104857600');
   const pushRound = async (round: number): Promise<number> => {
     const alerts = Array.from({ length: 8 }, (_, i) => ({
@@ -47,14 +40,7 @@ it('under a memory limit of 100 MiB new alerts are refused, and known ones are s
 
 it('a memory limit of 100 MiB holds the 2,500 alerts that the manual promises', async () => {
   // given
-  const receiver = await Receiver.listen();
-  const config = await configFile(
-    await scratch(),
-    `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`,
-  );
-  const env = { TOCSIN_MEMORY_LIMIT: '100Mi' };
-  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
-  await until(() => isReady(daemon));
+  const { daemon, receiver } = await startWith100MiB();
   const endsAt = new Date(Date.now() + 3_600_000).toISOString();
   const alertOf = (n: number) => ({
     labels: {
@@ -209,6 +195,19 @@ it('a reload whose groups do not fit is refused, also at a start, until the heap
   });
   await until(async () => (await metric(larger, 'tocsin_groups')) === '40000');
 }, 120_000);
+
+/** Starts a node under a memory limit of 100 MiB, with a receiver that is notified of each alert name at once. */
+async function startWith100MiB() {
+  const receiver = await Receiver.listen();
+  const config = await configFile(
+    await scratch(),
+    `route: {receiver: r, group_by: [alertname], group_wait: 0s}\nreceivers: [{name: r, webhook_configs: [{url: '${receiver.url}'}]}]`,
+  );
+  const env = { TOCSIN_MEMORY_LIMIT: '100Mi' };
+  const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
+  await until(() => isReady(daemon));
+  return { daemon, receiver };
+}
 
 /** The number of alerts in a state, such as `firing` or `deferred`. */
 async function count(of: Daemon, state: string): Promise<number> {
