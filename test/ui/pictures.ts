@@ -39,7 +39,7 @@ const OF_CROWD: readonly Picture[] = [
     address: '#/on-call?edit=subscriptions&escalation=platform-urgent&matchers={team="data"}',
     screen: { width: 1280, colorScheme: 'light' },
     prepare: async (page) => {
-      await page.getByText('Paged first').waitFor();
+      await page.getByText('Notified first').waitFor();
       await page.getByText('Reading the history').waitFor({ state: 'detached' });
     },
   },

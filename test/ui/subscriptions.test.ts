@@ -18,7 +18,9 @@ it.skipIf(CHROMIUM === '')(
 route: {receiver: team, group_by: [alertname], group_wait: 0s}
 receivers: [{name: team}]
 people: [{name: ana, webhook_configs: [{url: '${channel.url}/ana'}]}]
-escalations: [{name: ops, steps: [{notify: [ana]}]}]
+escalations:
+- {name: ops, steps: [{notify: [ana]}]}
+- {name: can-wait, urgency: low, steps: [{notify: [ana]}]}
 `,
       }),
     ]);
@@ -56,10 +58,10 @@ escalations: [{name: ops, steps: [{notify: [ana]}]}]
     await button('severity=critical 1').click();
     await button('note=<img src=x> "a\\b" 1').click();
     await textOf(preview).toContain('1 alert would have matched, and 1 still fires');
-    await textOf(preview).toContain('Paged first: ana for 1 alert');
+    await textOf(preview).toContain('Notified first: ana for 1 alert');
     expect(await field('Value 3').inputValue()).toBe('<img src=x> "a\\b"');
     await page.getByRole('button', { name: /^Remove note/ }).click();
-    await page.getByText('will page after you save: Down.').waitFor();
+    await page.getByText('will notify people after you save: Down.').waitFor();
     await expectUsableOnScreens(page);
 
     await button('Save').click();
@@ -80,6 +82,13 @@ escalations: [{name: ops, steps: [{notify: [ana]}]}]
     await textOf(preview).toContain('1 alert would have matched, and 1 still fires');
     await page.locator('[aria-label="Preview"][aria-busy="false"]').waitFor();
     expect(await page.getByText(/you save/).count()).toBe(0);
+
+    // A policy of low urgency sends only quiet messages, so the form must not promise a page.
+    const address = `${node.url}/#/on-call?edit=subscriptions&escalation=can-wait`;
+    const { page: quiet } = await openPage(browser, address);
+    await controlsOf(quiet).button('env=prod 2').click();
+    await textOf(quiet.getByText(/after you save/)).toContain('Down');
+    expect(await quiet.getByText(/will page|Paged first/).count()).toBe(0);
   },
   180_000,
 );

@@ -89,7 +89,7 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await fire(n2, 'PayoutsLate', 'payments');
   await expect.poll(() => company.pagedFor('PayoutsLate')).toEqual(['ana']);
   // CardsDeclined is firing too, but it is acknowledged.
-  await textOf(ana.step).toContain('will page after you save: PayoutsLate.');
+  await textOf(ana.step).toContain('will notify people after you save: PayoutsLate.');
   await look('company-team-alerts');
   await button('Turn on paging').click();
   await expect.poll(() => company.pagedFor('PayoutsLate')).toEqual(['ana', 'hugo']);

@@ -1,4 +1,4 @@
-/** Shows which alerts of the last day a subscription would have taken, and who would have been paged. */
+/** Shows which alerts of the last day a subscription would have taken, and who would have been notified. */
 
 import { createContext } from 'preact';
 import type { SubscriptionPreview } from '../../../../../api/routing.ts';
@@ -87,7 +87,7 @@ function Found(preview: SubscriptionPreview) {
       </p>
       {paged.length > 0 && (
         <p>
-          Paged first:{' '}
+          Notified first:{' '}
           {paged.map(({ alerts: count, name }, i) => (
             <span key={name}>
               {i > 0 && ', '}
@@ -199,10 +199,10 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
                 .map(([name, each]) => `${name}=${each}`)
                 .join(', ')}
             </bdi>{' '}
-            also pages the policy <bdi>{other.policy}</bdi>
+            also goes to the policy <bdi>{other.policy}</bdi>
             {alsoPaged.length > 1 &&
-              `, and other alerts page ${counted(alsoPaged.length - 1, 'further policy', 'further policies')}`}
-            . To page only one policy, narrow{' '}
+              `, and other alerts go to ${counted(alsoPaged.length - 1, 'further policy', 'further policies')}`}
+            . To use only one policy, narrow{' '}
             {other.subscription === null ? (
               'the route in the file'
             ) : (
