@@ -282,7 +282,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       matchers: { title: 'Alerts with these labels', type: 'matchers' },
       escalation: {
         title: 'Page through this policy',
-        help: 'The policy pages people until somebody acknowledges.',
+        help: 'The policy pages people until somebody acknowledges, unless its urgency is low.',
       },
       receiver: {
         title: 'Notify this receiver',
