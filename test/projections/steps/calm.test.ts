@@ -28,7 +28,9 @@ const timings = fc.constantFrom<ExpressionSketch>(
   { for: '20s' },
   { for: [2, 3] },
   { keepFiringFor: '30s' },
-  { noData: 'fire', staleAfter: '1m' },
+  // `stale_after` lasts at least two steps here. A test below covers a shorter `stale_after`.
+  { noData: 'fire', staleAfter: '1m', step: '10s' },
+  { noData: 'fire', staleAfter: '3m' },
   { noData: 'resolve' },
   { step: '10s', delay: '20s' },
 );
@@ -66,6 +68,34 @@ it('fires and resolves at the same times with and without the fast path', () => 
   );
   fc.assert(property, { numRuns: thorough(2_000, 150) });
 });
+
+// The fast path keeps the timer that an earlier, delayed point of the same step has set. The manual lists that limit.
+it.for([1, 10, 19])(
+  'fires for no data less than a step late if `stale_after` is one step, and a point was %i s late',
+  (lateness) => {
+    const arrivals = [
+      { series: 'a', value: 10, stamp: 90, at: 90 + lateness },
+      { series: 'a', value: 10, stamp: 110, at: 110 },
+    ];
+    const check: ExpressionSketch = {
+      series: { x: '<host>' },
+      value: '2 * x',
+      above: 100,
+      noData: 'fire',
+      staleAfter: '1m',
+    };
+    const run = { arrivals, end: 900 };
+
+    const [fast, full] = [check, withoutFastPath(check)].map((each) =>
+      pagesOf({ ...run, check: each }),
+    );
+
+    expect(full).toEqual([{ kind: 'firing', at: 180 }]);
+    expect(fast).toEqual([
+      { kind: 'firing', at: expect.toSatisfy((at) => at >= 180 && at <= 180 + lateness) },
+    ]);
+  },
+);
 
 it('fires for a polled breach that is followed by a lost point', () => {
   const arrivals = [
