@@ -8,6 +8,7 @@ import { COMMANDS, Fold } from '../../../src/io/replay/recording/fold.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
+import type { Transition } from '../../../src/projections/transitions.ts';
 import * as definitions from '../../projections/definitions/histories.ts';
 import * as outside from '../../support/scenario-histories.ts';
 import { Desk } from '../../support/scenario.ts';
@@ -29,15 +30,18 @@ function checkRandomExport(desk: Desk, seed: number): Promise<void> {
 }
 
 /**
- * Returns the log up to the first edit that splits or merges a group that owes a notification. The order of names
- * determines which group keeps that notification. The manual lists that limit.
+ * Returns the log up to the first edit that splits or merges a group that owes a notification, or that merges tied
+ * escalations. The order of names determines which group keeps that notification, and which pause continues. The manual
+ * lists these limits.
  */
 function beforeRegrouping(log: Desk['log']): Desk['log'] {
   const fold = new Fold();
   const end = log.findIndex((data, i) => {
     const before = fold.state;
-    const after = fold.entry({ term: 1, index: i + 1, type: COMMANDS, data })?.after;
+    const { after, transitions = [] } =
+      fold.entry({ term: 1, index: i + 1, type: COMMANDS, data }) ?? {};
     if (!before || !after || before.config === after.config) return false;
+    if (mergesTiedPauses(transitions)) return true;
     const created = [...entries(after.groups)].filter(([key]) => !get(before.groups, key));
     return [...entries(before.groups)].some(([key, { alerts, owed }]) => {
       if (Object.keys(owed).length === 0 || get(after.groups, key)?.alerts.length) return false;
@@ -48,6 +52,16 @@ function beforeRegrouping(log: Desk['log']): Desk['log'] {
     });
   });
   return end < 0 ? log : log.slice(0, end);
+}
+
+/** Whether two escalations move into one group, are equally far along, and were paused at different times. */
+function mergesTiedPauses(transitions: readonly Transition[]): boolean {
+  const paused = transitions.flatMap((each) => {
+    if (each.kind !== 'escalationMoved') return [];
+    const { nextAt, pause, round, step } = each.escalation;
+    return pause ? [{ place: `${each.group} ${round} ${step} ${nextAt}`, since: pause.since }] : [];
+  });
+  return paused.some((a) => paused.some((b) => a.place === b.place && a.since !== b.since));
 }
 
 const SEEDS = Array.from({ length: thorough(50, 2) }, (_, i) => SEED + i);
