@@ -1,6 +1,7 @@
 /**
  * The fast path that nearly all readings take. It applies to an instance with one series and no alert, and gives the
- * same result as a full evaluation.
+ * same result as a full evaluation. It keeps the instance's timer, so `no_data` can apply up to a step later if
+ * `stale_after` is shorter than two steps.
  */
 
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
