@@ -115,13 +115,20 @@ it('all checks on all series that a heap of 96 MiB has accepted breach at once, 
   let known = 0;
   while (known < 20_000 && (await read(daemon, known, 250, 1)).status === 200) known += 250;
   // when
-  expect((await read(daemon, 0, known, 10)).status).toBe(200);
+  const answer = await read(daemon, 0, known, 10);
+  // On a busy machine, the request can time out while the node still folds this one entry.
+  expect(`${answer.status} ${await answer.text()}`).toMatch(/^200 |^503 "outcome unknown/);
+  await until(async () => (await count(daemon, 'pending')) === known * checks.length);
+  // The node may refuse input during the storm, but must accept it again afterwards.
+  await until(async () => (await read(daemon, 0, 1, 10)).ok);
   await daemon.kill('SIGKILL');
   const again = await start({ config, dataDir, env });
   await until(() => isReady(again));
   // then
   const metrics = await (await fetch(again.url('/metrics'))).text();
   expect(metrics).toContain(`tocsin_alerts{state="pending"} ${known * checks.length}\n`);
+  await until(async () => (await read(again, 0, 1, 1)).ok);
+  expect(await count(again, 'pending')).toBe((known - 1) * checks.length);
 }, 120_000);
 
 it('of alerts whose texts are larger than the heap, all that fit are notified and the rest is deferred, also after a restart', async () => {

@@ -118,6 +118,25 @@ describe('recording', () => {
     await expectWhole(directory);
   });
 
+  it('leaves an entry to the repair if its events alone exceed the limit of the queue', async () => {
+    const { clock, directory, problems, startAt } = await site({ queueBytesMax: 6e6 });
+    const { entries, fold, live, settle } = startAt(0);
+    const storm = entries.find(({ transitions }) =>
+      transitions.some(({ kind }) => kind === 'firing'),
+    );
+    const transitions = Array(30_000).fill(storm.transitions.find(({ kind }) => kind === 'firing'));
+    await fold(1, storm.index - 1);
+
+    live.folded({ ...storm, transitions }, () => -1);
+    await live.flush();
+    clock.advance(1_000);
+    await fold(storm.index + 1);
+    await settle();
+
+    expect(problems).toEqual(['one entry changes too many alerts to be recorded at once']);
+    await expectWhole(directory);
+  });
+
   it('queues half a million readings of plain checks in 64 MB, and leaves no hole', async () => {
     const { problems, startAt } = await site({ queueBytesMax: 64e6 });
     const { entries, fold, live } = startAt(0);

@@ -168,6 +168,9 @@ export class LiveRecorder implements FoldFollower {
     if (run.isOver) return;
     if (run.queueBytes > this.#options.queueBytesMax)
       return this.interrupt('entries arrive faster than they can be recorded');
+    // Recording such an entry could exhaust the node's heap, and again after each restart. The repair has its own heap.
+    if (RETAINED_BYTES.row * entry.transitions.length > this.#options.queueBytesMax)
+      return this.interrupt('one entry changes too many alerts to be recorded at once');
     const pending = pendingEntryOf(entry, seriesId);
     run.queue.push(pending);
     run.queueBytes += retainedBytesOf(pending);
