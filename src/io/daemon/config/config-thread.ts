@@ -96,7 +96,7 @@ export class ConfigThread {
   #start(program: URL): Worker {
     const thread = new Worker(program, {
       resourceLimits: { maxOldGenerationSizeMb: CONFIG_THREAD_LIMITS.heapMb },
-      // Options of the process, such as a heap limit, must not apply to this thread.
+      // The thread takes no options of the process. V8 still applies `--max-old-space-size` to every thread.
       execArgv: [],
     });
     thread.unref();

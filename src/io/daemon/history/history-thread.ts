@@ -156,7 +156,7 @@ export class HistoryThread implements History {
     const thread = new Worker(this.#file, {
       workerData: this.#settings,
       resourceLimits: { maxOldGenerationSizeMb: heapMb },
-      // Options of the process, such as a heap limit, must not apply to this thread.
+      // The thread takes no options of the process. V8 still applies `--max-old-space-size` to every thread.
       execArgv: [],
     });
     thread.unref();
