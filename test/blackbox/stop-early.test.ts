@@ -18,51 +18,32 @@ checks: [{name: Hi, series: 'a.*', above: 1}]
 const LINES = ['new cluster', 'data opened', '"role":"candidate"', '"role":"leader"', 'listening'];
 const DELAYS_MS = [0, 1, 2, 4, 8, 15, 30, 60, 120, 250];
 const ALL = LINES.flatMap((line) => DELAYS_MS.map((delayMs) => ({ line, delayMs })));
-/** The few have each line once, with delays from short to long. */
+/** The sample has each line once, with delays from short to long. */
 const MOMENTS = thorough(
   ALL,
   ALL.filter((_, i) => i % (DELAYS_MS.length + 2) === 0),
 );
-/** How many run at once; a start uses most of a core. */
-const LANES = 2;
 
-interface Stopped {
-  readonly moment: string;
-  readonly code: number | null;
-  readonly faults: readonly string[];
-}
-
-it(
-  'a new node that is stopped while it starts exits with 0 and logs no error',
-  {
-    timeout: 300_000,
-  },
-  async () => {
+it.each(MOMENTS)(
+  'a new node that is stopped $delayMs ms after it logs $line exits with 0 and logs no error',
+  async ({ line, delayMs }) => {
     const folder = await scratch();
     const config = await configFile(folder, CONFIG);
-    const stopped: Stopped[] = [];
-    const waiting = MOMENTS.entries();
-    const lane = async (): Promise<void> => {
-      for (const [i, { line, delayMs }] of waiting) {
-        const args = ['start', '--config', config, '--data-dir', `${folder}/${i}`, '--name', 'n1'];
-        const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);
-        const [program = '', ...rest] = [...PROGRAM, ...args, ...free];
-        const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
-        onTestFinished(() => void child.kill('SIGKILL'));
-        const closed = once(child, 'close') as Promise<[number | null]>;
-        const log: string[] = [];
-        createInterface({ input: child.stderr }).on('line', (said) => {
-          log.push(said);
-          if (said.includes(line)) void delay(delayMs).then(() => child.kill('SIGTERM'));
-        });
-        const [code] = await closed;
-        const faults = log.filter((said) => !/^\{"level":"(?:debug|info)"/.test(said));
-        stopped.push({ moment: `${delayMs} ms after ${line}`, code, faults });
-      }
-    };
-    await Promise.all(Array.from({ length: LANES }, lane));
+    const args = ['start', '--config', config, '--data-dir', `${folder}/data`, '--name', 'n1'];
+    const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);
+    const [program = '', ...rest] = [...PROGRAM, ...args, ...free];
+    const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    const closed = once(child, 'close') as Promise<[number | null]>;
+    const log: string[] = [];
+    createInterface({ input: child.stderr }).on('line', (said) => {
+      log.push(said);
+      if (said.includes(line)) void delay(delayMs).then(() => child.kill('SIGTERM'));
+    });
 
-    expect(stopped).toHaveLength(MOMENTS.length);
-    expect(stopped.filter(({ code, faults }) => code !== 0 || faults.length > 0)).toEqual([]);
+    const [code] = await closed;
+    const faults = log.filter((said) => !/^\{"level":"(?:debug|info)"/.test(said));
+    expect({ code, faults }).toEqual({ code: 0, faults: [] });
   },
+  120_000,
 );
