@@ -25,6 +25,8 @@ export const PARTS = {
   operator: ['blackbox/operator/'],
   clusters: ['blackbox/cluster/', 'answers/chat/', 'answers/phone/'],
   compatibility: ['blackbox/alertmanager/', 'graphite/'],
+  // Each of these files keeps a core busy for minutes, and nears its time limit beside the files of `program`.
+  security: ['blackbox/hostile-bodies.', 'blackbox/secrets.'],
   program: ['blackbox/'],
   senders: ['intakes/tools/', 'importer/'],
   replay: ['replay/'],
