@@ -227,7 +227,8 @@ export async function refused(options: StartOptions): Promise<Finished> {
   return finished(spawnDaemon(options));
 }
 
-function spawnDaemon(options: StartOptions): ChildProcess {
+/** Starts a daemon, and does not wait until it listens. */
+export function spawnDaemon(options: StartOptions): ChildProcess {
   const { config, dataDir, flags = [], main = MAIN, name: node = 'n1' } = options;
   const { descriptors = null, umask = null } = options;
   const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);

@@ -214,7 +214,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   expect(journal).toContain('"what":"outcome"');
   inspect('the journal', journal);
   expect(leaks).toEqual([]);
-  // This test takes over four minutes, and more than twice as long on a slow machine.
+  // This test takes over four minutes, and more than twice as long on a busy machine.
 }, 1_200_000);
 
 function isForward(planted: Planted | undefined): boolean {

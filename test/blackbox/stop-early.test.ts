@@ -1,12 +1,11 @@
 /** SIGTERM at many points of the start of a new node. */
 
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { thorough } from '../support/thorough.ts';
-import { configFile, PROGRAM, scratch } from './program.ts';
+import { configFile, scratch, spawnDaemon } from './program.ts';
 
 const CONFIG = `
 route: {receiver: x}
@@ -29,14 +28,10 @@ it.each(MOMENTS)(
   async ({ line, delayMs }) => {
     const folder = await scratch();
     const config = await configFile(folder, CONFIG);
-    const args = ['start', '--config', config, '--data-dir', `${folder}/data`, '--name', 'n1'];
-    const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);
-    const [program = '', ...rest] = [...PROGRAM, ...args, ...free];
-    const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
-    onTestFinished(() => void child.kill('SIGKILL'));
+    const child = spawnDaemon({ config, dataDir: `${folder}/data` });
     const closed = once(child, 'close') as Promise<[number | null]>;
     const log: string[] = [];
-    createInterface({ input: child.stderr }).on('line', (said) => {
+    createInterface({ input: child.stderr as NodeJS.ReadableStream }).on('line', (said) => {
       log.push(said);
       if (said.includes(line)) void delay(delayMs).then(() => child.kill('SIGTERM'));
     });
