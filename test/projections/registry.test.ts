@@ -4,6 +4,7 @@ import { describe, expect, it, test } from 'vitest';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { RULES_UP_TO_8 } from '../../src/projections/released-rules/up-to-8.ts';
 import { RULES_OF_10 } from '../../src/projections/released-rules/version-10.ts';
+import { RULES_OF_11 } from '../../src/projections/released-rules/version-11.ts';
 import { RULES_OF_9 } from '../../src/projections/released-rules/version-9.ts';
 import { RULES } from '../../src/projections/rules.ts';
 import { IdSet } from '../../src/projections/store/id-set.ts';
@@ -19,7 +20,9 @@ import { Transaction } from '../../src/projections/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 
 test('no fold rule takes the name of a released rule', () => {
-  const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10].flatMap((each) => Object.entries(each));
+  const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10, RULES_OF_11].flatMap((each) =>
+    Object.entries(each),
+  );
   expect(released.filter(([name, rule]) => RULES[name] !== rule)).toEqual([]);
 });
 
