@@ -74,6 +74,8 @@ class KeepingReceiver implements PeerReceiver {
     this.outdatedBy.push(by);
   }
 
+  onRefused(): void {}
+
   refusalFor(nodeId: string): string | null {
     return this.removed.get(nodeId) ?? null;
   }

@@ -200,6 +200,7 @@ class Daemon {
       addresses: () => this.#addresses.advertised(),
       clusterLabel: this.#options.clusterLabel ?? '',
       refusedPeers: () => peerList.guard.refusals(),
+      isJoining: storage.clusterId === null && !joiner.isAlone,
     });
     const watching = { node: slot, clock: realClock, logger: this.#logger, ...untilEnd };
     const journal = new NodeJournal(this.#options, watching, this.#configThread);

@@ -15,6 +15,7 @@ import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
 import type { NodeStatus, RefusedPeer } from '../ports/status.ts';
+import { LEADERLESS_MS, type Trouble } from '../ports/troubles.ts';
 
 /** What is known about a node that does not belong to a cluster yet. */
 export interface PendingNode {
@@ -28,6 +29,8 @@ export interface PendingNode {
   /** The `--cluster.label`, or empty if there is none. */
   readonly clusterLabel: string;
   readonly refusedPeers: () => readonly RefusedPeer[];
+  /** Whether the node has no data, and must find its cluster. Otherwise it is only loading its data. */
+  readonly isJoining: boolean;
 }
 
 export class NodeProxy implements NodeHandle {
@@ -112,6 +115,10 @@ export class NodeProxy implements NodeHandle {
     return this.#held === null ? this.#node.unreadiness() : 'earlier state is still being imported';
   }
 
+  troubles(): readonly Trouble[] {
+    return this.#node?.troubles() ?? joiningTroubles(this.#pending);
+  }
+
   isServing(): boolean {
     return this.#node?.isServing() ?? false;
   }
@@ -145,6 +152,19 @@ export class NodeProxy implements NodeHandle {
 }
 
 const OUTSIDE = 'node is waiting to join a cluster';
+
+function joiningTroubles({ isJoining, name, now, startedAt }: PendingNode): readonly Trouble[] {
+  if (!isJoining || now() - startedAt < LEADERLESS_MS) return [];
+  return [
+    {
+      kind: 'no-leader',
+      since: startedAt,
+      problem: `${name} has no leader, because it has not joined a cluster yet.`,
+      consequence: 'It cannot evaluate input, and sends no notifications.',
+      remedy: 'Its log has the reason. See "A node does not join" in docs/guides/runbooks.md.',
+    },
+  ];
+}
 
 function pendingStatus({ addresses, name, nodeId, shadow, startedAt }: PendingNode): NodeStatus {
   const { http, peer } = addresses();

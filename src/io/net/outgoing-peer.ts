@@ -25,6 +25,8 @@ export interface OutgoingPeerOptions {
   onUnreachable(): void;
   /** Called when the member has seen a later process of this node. */
   onOutdated(): void;
+  /** Called with the message with which the member has refused this node. */
+  onRefused(message: string): void;
 }
 
 export interface OutgoingPeerModules {
@@ -140,6 +142,7 @@ export class OutgoingPeer {
     }
     this.#log(address, failure);
     if (failure.code === 'outdated') this.#options.onOutdated();
+    if (failure.code === 'refused') this.#options.onRefused(failure.problem);
     const nowMs = this.#modules.clock.monotonicMs();
     if (nowMs - this.#reportedAtMs < UNREACHABLE_EVERY_MS) return;
     this.#reportedAtMs = nowMs;

@@ -355,6 +355,7 @@ class Tcp implements TcpTransport {
         hello: helloFor,
         onUnreachable: () => this.#receiver?.onUnreachable(nodeId),
         onOutdated: () => this.#receiver?.onOutdated(nodeId),
+        onRefused: (message) => this.#receiver?.onRefused(message),
       },
       {
         ...this.#modules,

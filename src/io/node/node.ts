@@ -30,6 +30,7 @@ import type {
 import type { AppliedListener, LogTime, NodeHandle, View } from '../ports/node.ts';
 import type { NodeStatus } from '../ports/status.ts';
 import type { FrameProblem, PeerReceiver } from '../ports/transport.ts';
+import type { Trouble } from '../ports/troubles.ts';
 import { recordAdmin } from './proposals/admin-records.ts';
 import { isShadowCluster, joinProblem } from './cluster/cluster-id.ts';
 import { memberStatuses } from './cluster/member-status.ts';
@@ -188,7 +189,14 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   unreadiness(): string | null {
+    const trouble = this.#parts.isolation.trouble();
+    if (trouble?.kind === 'removed') return `${trouble.problem} ${trouble.remedy}`;
     return this.#parts.readiness.problem(() => lagText(this.status()));
+  }
+
+  troubles(): readonly Trouble[] {
+    const trouble = this.#parts.isolation.trouble();
+    return trouble === null ? [] : [trouble];
   }
 
   isServing(): boolean {
@@ -298,6 +306,10 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.rollbackCheck.outdated(by);
   }
 
+  onRefused(message: string): void {
+    this.#parts.isolation.onRefused(message);
+  }
+
   refusalFor(node: NodeId): string | null {
     return this.#parts.membership.refusalFor(node);
   }
@@ -402,6 +414,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.catchUp.tick(DUTY_TICKS);
     this.#parts.membership.tick(DUTY_TICKS);
     this.#parts.unlisted.tick();
+    this.#parts.isolation.tick();
     this.#parts.logTime.checkClock();
   }
 

@@ -13,6 +13,7 @@ import type { Announcement } from './cluster/announcement.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import type { Departures } from './cluster/departures.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
+import type { Isolation } from './cluster/isolation.ts';
 import type { LostData } from './cluster/lost-data.ts';
 import type { MemberHealth } from './cluster/member-health.ts';
 import type { Membership } from './cluster/membership.ts';
@@ -98,6 +99,7 @@ export interface NodeParts {
   readonly departures: Departures;
   readonly unlisted: UnlistedMembers;
   readonly readiness: Readiness;
+  readonly isolation: Isolation;
   readonly pollers: PollerWatch;
 
   readonly journalFrames: JournalFrames;

@@ -11,6 +11,7 @@ import type { MembershipAnswer, MembershipChange } from './membership.ts';
 import type { SnapshotWritten } from './snapshots.ts';
 import type { NodeStatus, TransferReason } from './status.ts';
 import type { PeerAddress } from './transport.ts';
+import type { Trouble } from './troubles.ts';
 
 /** The state as of one log index. */
 export interface View {
@@ -50,6 +51,11 @@ export interface NodeHandle extends Ingest {
   ready(): boolean;
   /** Returns why `/-/ready` fails, or null if this node is ready and a rolling update may stop the next member. */
   unreadiness(): string | null;
+  /**
+   * Returns the troubles of this node with its cluster. The kinds `no-leader` and `removed` mean that the node has no
+   * way to the log.
+   */
+  troubles(): readonly Trouble[];
   /** Whether this node leads and has applied all entries committed before its term. */
   isServing(): boolean;
   /** Returns the current log time, and its offset from the wall clock that clients use. */

@@ -50,6 +50,8 @@ export interface PeerReceiver {
    * with the same id.
    */
   onOutdated(by: string): void;
+  /** Called with the message of a peer that has refused this node. */
+  onRefused(message: string): void;
   /** Returns a refusal message if `nodeId` was removed from this cluster and must not connect, otherwise null. */
   refusalFor(nodeId: string): string | null;
   /** Called when a node asks to become a member, or when a member announces its address. Never rejects. */

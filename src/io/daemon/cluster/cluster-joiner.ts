@@ -107,12 +107,12 @@ export class ClusterJoiner {
    * Rejects with a {@link StartupError} if the cluster was recovered elsewhere. Otherwise old members that found each
    * other would form a second cluster, which would also send notifications.
    */
-  async rejoin(node: Pick<Node, 'status'>, signal: AbortSignal): Promise<void> {
+  async rejoin(node: Pick<Node, 'onRefused' | 'status'>, signal: AbortSignal): Promise<void> {
     while (node.status().leader === null && !signal.aborted) {
       // The log may have newer addresses than were stored when this process started.
       const logged = node.status().members.map(({ peerAddress }) => peerAddress);
       const targets = await this.#targets(logged);
-      if (targets.length > 0) await this.#askAll(targets);
+      if (targets.length > 0) await this.#askAll(targets, node);
       else if (this.isAlone) return;
       // If the peer list defines the desired membership, a superseded node merges into the recovered cluster instead of
       // exiting.
@@ -166,13 +166,20 @@ export class ClusterJoiner {
       }));
   }
 
-  /** Asks all `targets` to admit this node. Returns the id of the first cluster that does, or null if none does. */
-  async #askAll(targets: readonly Target[]): Promise<string | null> {
+  /**
+   * Asks all `targets` to admit this node, and passes their refusals to `node`. Returns the id of the first cluster
+   * that admits this node, or null if none does.
+   */
+  async #askAll(
+    targets: readonly Target[],
+    node?: Pick<Node, 'onRefused'>,
+  ): Promise<string | null> {
     const { guard } = this.#modules.peerList;
     const asked = targets.map(async ({ address, nodeIds }) => {
       const answer = await guard.askToJoin(address, nodeIds);
       if (answer.ok) return answer.clusterId;
       if (answer.code === 'superseded') this.#superseded = answer.message;
+      if (answer.code === 'refused') node?.onRefused(answer.message);
       this.#logRejection(address, answer.code, answer.message);
       throw new Error(answer.message);
     });

@@ -47,6 +47,10 @@ export class PastNode implements NodeHandle {
     return true;
   }
 
+  troubles(): readonly [] {
+    return [];
+  }
+
   unreadiness(): null {
     return null;
   }

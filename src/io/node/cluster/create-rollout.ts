@@ -4,6 +4,7 @@ import { actorOf } from '../../../commands/actor.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Departures } from './departures.ts';
+import { Isolation } from './isolation.ts';
 import { PollerWatch } from './poller-watch.ts';
 import { Readiness } from './readiness.ts';
 import { UnlistedMembers } from './unlisted-members.ts';
@@ -17,7 +18,7 @@ export function createRollout(
     peers,
     raft,
   }: Pick<NodeParts, 'cluster' | 'health' | 'membership' | 'peers' | 'raft'>,
-): Pick<NodeParts, 'departures' | 'pollers' | 'readiness' | 'unlisted'> {
+): Pick<NodeParts, 'departures' | 'isolation' | 'pollers' | 'readiness' | 'unlisted'> {
   const { clock, peerList, transport } = modules;
   const shared = {
     list: () => peerList?.() ?? null,
@@ -56,6 +57,14 @@ export function createRollout(
     isAwaitingJournal: () => modules.isAwaitingJournal?.() ?? false,
     unlisted: (config) => unlisted.due(config),
   });
+  const isolation = new Isolation(options.name, {
+    ...shared,
+    clock,
+    cluster,
+    state,
+    isHeard: () => health.isHeardByLeader(),
+    heardAtMs: (node) => peers.heardAtMs(node),
+  });
   const pollers = new PollerWatch({
     ...shared,
     state,
@@ -63,5 +72,5 @@ export function createRollout(
     isLeaving: (node) => departures.isLeaving(node),
     propose: proposeOwn,
   });
-  return { departures, pollers, unlisted, readiness };
+  return { departures, isolation, pollers, unlisted, readiness };
 }

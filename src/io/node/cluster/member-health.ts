@@ -84,6 +84,19 @@ export class MemberHealth {
     return { health: isUp ? 'up' : 'unknown', lag, silentMs };
   }
 
+  /**
+   * Whether this node leads, or its leader reports that it is not down. To know a leader is not enough, because a
+   * firewall may let frames through in only one direction.
+   */
+  isHeardByLeader(): boolean {
+    const { framesLevel, raft } = this.#modules;
+    const { id, leader } = raft();
+    if (leader === null) return false;
+    // A leader of an early build sends no reports.
+    if (leader === id || (framesLevel(leader) ?? MEMBERS_LEVEL) < MEMBERS_LEVEL) return true;
+    return (this.contactOf(id).silentMs ?? Infinity) <= DOWN_TICKS * this.#tickMs;
+  }
+
   /** Returns the leader's view of the other members. Empty unless this node leads. */
   #ownView(): readonly Progress[] {
     const { id, lastIndex, leader, peers } = this.#modules.raft();

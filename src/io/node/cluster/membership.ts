@@ -22,6 +22,7 @@ import type { Logger } from '../../ports/system.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 import { recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
+import { removalRefusal } from './isolation.ts';
 
 export interface MembershipModules {
   readonly logger: Logger;
@@ -136,11 +137,7 @@ export class Membership {
   }
 
   refusalFor(node: NodeId): string | null {
-    if (get(this.#modules.state().members, node)?.removed !== true) return null;
-    return (
-      `node ${node} was removed from this cluster. To make it a member again, start it with an ` +
-      'empty data directory and --join.'
-    );
+    return get(this.#modules.state().members, node)?.removed === true ? removalRefusal(node) : null;
   }
 
   /** Updates the transport's peers. Call whenever the Raft configuration or the table of members may have changed. */

@@ -1,0 +1,28 @@
+/** Declares a trouble: a problem of Tocsin itself that keeps a node from hearing, deciding or sending, now or soon. */
+
+/** The values of the label `kind` in the metrics, and of `kind` in the status. */
+export const TROUBLE_KINDS = [
+  'no-leader',
+  'removed',
+  'etcd-unreachable',
+  'etcd-other-cluster',
+  'refused-sender',
+  'secret-file',
+] as const;
+
+export type TroubleKind = (typeof TROUBLE_KINDS)[number];
+
+/** A node that has had no leader for this long has the trouble `no-leader`. An election takes much less. */
+export const LEADERLESS_MS = 10_000;
+
+export interface Trouble {
+  readonly kind: TroubleKind;
+  /** When the trouble began, in epoch milliseconds. */
+  readonly since: number;
+  /** What is wrong, and where. Like the next two fields, it is one or more whole sentences, and has no secret. */
+  readonly problem: string;
+  /** What does not work as a result. */
+  readonly consequence: string;
+  /** What the operator should do. */
+  readonly remedy: string;
+}
