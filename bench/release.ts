@@ -16,7 +16,7 @@ import { measureReadings } from './cluster/readings.ts';
 
 const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
-  '575f8a6d';
+  '044f716f';
 const SERIES = 100_000;
 const MEASURE_MS = 3_000;
 const PAIRS = Number(
@@ -43,7 +43,7 @@ if (!Number.isInteger(PAIRS) || PAIRS < 1) {
 }
 // Builds are cached by this text, so a name such as `main` would give an outdated build.
 if (!/^[0-9a-f]{7,40}$/.test(RELEASE)) {
-  process.stderr.write('--against needs the hash of a commit, such as --against=575f8a6d\n');
+  process.stderr.write('--against needs the hash of a commit, such as --against=044f716f\n');
   process.exit(2);
 }
 const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));

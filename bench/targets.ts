@@ -66,7 +66,7 @@ row(
 row("10,000 groups notified, time to Alertmanager's", groupRatio('ms'), ['≤', 1]);
 row('  the same from the first push', groupRatio('wholeMs'));
 row('  the same in processor time', groupRatio('cpuMs'));
-row('readings a second, to release 575f8a6d', release?.ratio, ['≥', 0.95]);
+row('readings a second, to release 044f716f', release?.ratio, ['≥', 0.95]);
 row('new alerts a second, to that release', release?.freshRatio, ['≥', 0.95]);
 row('refreshed alerts a second, to that release', release?.refreshedRatio, ['≥', 0.95]);
 console.log(JSON.stringify({ bench: 'targets', rows }));

@@ -12,6 +12,7 @@ export const RELEASES = {
   '58267eae': { main: 'dist/io/bundle/main.js', reducers: 8 },
   bbe85f4c: { main: 'dist/io/bundle/main.js', reducers: 9 },
   '575f8a6d': { main: 'dist/io/bundle/main.js', reducers: 10 },
+  '044f716f': { main: 'dist/io/bundle/main.js', reducers: 11 },
 } as const;
 
 export type Release = keyof typeof RELEASES;
