@@ -200,6 +200,7 @@ class Daemon {
       addresses: () => this.#addresses.advertised(),
       clusterLabel: this.#options.clusterLabel ?? '',
       refusedPeers: () => peerList.guard.refusals(),
+      etcdTroubles: () => discovery?.troubles() ?? [],
       isJoining: storage.clusterId === null && !joiner.isAlone,
     });
     const watching = { node: slot, clock: realClock, logger: this.#logger, ...untilEnd };
@@ -231,7 +232,7 @@ class Daemon {
       const node = await this.#startNode(clusterId, config, storage, journal, network);
       slot.fill(node);
       this.#followList(node, peerList, storage);
-      this.#keepFindable(node, joiner, clusterId);
+      this.#keepFindable(node, joiner);
       if (hasPendingImports(storage)) {
         // Hold all proposals until the import is done. An alert that arrived before the silences and sent notifications
         // were imported would be notified again.
@@ -399,17 +400,14 @@ class Daemon {
   }
 
   /** Lets this node and the other members find each other at their current addresses. */
-  #keepFindable(node: Node, joiner: ClusterJoiner, clusterId: string): void {
+  #keepFindable(node: Node, joiner: ClusterJoiner): void {
     const { signal } = this.#ending;
-    const advertised = this.#addresses.advertised();
-    joiner.announce(node, advertised);
-    for (const search of [joiner.register(clusterId, signal), joiner.rejoin(node, signal)]) {
-      search.catch((error: unknown) => {
-        if (error instanceof StartupError) this.#fail(error);
-        else if (!signal.aborted)
-          this.#logger.error('member discovery failed', { error: String(error) });
-      });
-    }
+    joiner.announce(node, this.#addresses.advertised());
+    joiner.rejoin(node, signal).catch((error: unknown) => {
+      if (error instanceof StartupError) this.#fail(error);
+      else if (!signal.aborted)
+        this.#logger.error('member discovery failed', { error: String(error) });
+    });
   }
 
   /**

@@ -29,6 +29,8 @@ export interface PendingNode {
   /** The `--cluster.label`, or empty if there is none. */
   readonly clusterLabel: string;
   readonly refusedPeers: () => readonly RefusedPeer[];
+  /** Returns the troubles with etcd, which a node can have before and after it has joined. */
+  readonly etcdTroubles: () => readonly Trouble[];
   /** Whether the node has no data, and must find its cluster. Otherwise it is only loading its data. */
   readonly isJoining: boolean;
 }
@@ -116,7 +118,8 @@ export class NodeProxy implements NodeHandle {
   }
 
   troubles(): readonly Trouble[] {
-    return this.#node?.troubles() ?? joiningTroubles(this.#pending);
+    const own = this.#node?.troubles() ?? joiningTroubles(this.#pending);
+    return [...own, ...this.#pending.etcdTroubles()];
   }
 
   isServing(): boolean {

@@ -10,12 +10,13 @@
  */
 
 import type { Clock, Logger } from '../ports/system.ts';
+import type { Trouble } from '../ports/troubles.ts';
 import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openEtcdCalls, type AnswerLimits } from './etcd-calls.ts';
 import type { EtcdTlsFiles } from './etcd-connection.ts';
 import { claim, restate, type Claimed, type Restated } from './identity.ts';
-import { outageLog } from './outage.ts';
+import { Outage, type Activity } from './outage.ts';
 import { parseClusterName, parseEtcdUrls } from './settings.ts';
 
 export interface EtcdDiscoveryOptions {
@@ -54,6 +55,8 @@ export interface EtcdDiscovery {
    * unreachable. `listener` must not throw. Returns a function that stops the calls.
    */
   watch(listener: (announced: readonly Announced[]) => void): () => void;
+  /** Returns this node's present troubles with etcd. */
+  troubles(): readonly Trouble[];
   /** Deletes this node's entry. Never rejects, and takes a few seconds at most. */
   withdraw(): Promise<void>;
   /** Withdraws this node, and stops everything else, including running requests. */
@@ -81,7 +84,8 @@ export async function openEtcdDiscovery(
   const { calls } = opened;
   const identityKey = `/tocsin/${cluster}/identity`;
   const prefix = `/tocsin/${cluster}/members/`;
-  const activity = outageLog(hosts, { clock, logger });
+  const outage = new Outage(hosts, { clock, logger });
+  const activity = (): Activity => outage.activity();
   const announcer = createAnnouncer({ prefix, leaseSeconds }, { calls, clock, activity });
   const addresses = addressBook(prefix, { calls, logger });
   const identityModules = { calls, clock, logger, hosts };
@@ -111,6 +115,7 @@ export async function openEtcdDiscovery(
         end();
       };
     },
+    troubles: () => outage.troubles(),
     withdraw: () => announcer.withdraw(),
     async close() {
       closed.abort(new Error('discovery is closed'));

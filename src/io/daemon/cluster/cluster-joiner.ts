@@ -124,7 +124,7 @@ export class ClusterJoiner {
 
   /** Keeps this node registered in etcd, and passes the addresses of the registered nodes to `node` as hints. */
   announce(
-    node: Pick<Node, 'hint'>,
+    node: Pick<Node, 'hint' | 'status'>,
     { http, peer }: { readonly http: string; readonly peer: string },
   ): void {
     const { discovery } = this.#modules;
@@ -134,13 +134,15 @@ export class ClusterJoiner {
     discovery.watch((announced) => {
       for (const each of announced) node.hint(each.nodeId, each.peerAddress);
     });
+    // This rejects only when the discovery is closed.
+    this.#register(node.status().clusterId, new AbortController().signal).catch(() => undefined);
   }
 
   /**
    * Records in etcd that new nodes should join `clusterId`, unless etcd already names a cluster. An older epoch of the
    * same cluster is replaced.
    */
-  async register(clusterId: string, signal: AbortSignal): Promise<void> {
+  async #register(clusterId: string, signal: AbortSignal): Promise<void> {
     const { discovery, logger } = this.#modules;
     if (discovery === null) return;
     const { nodeId } = this.#options.self();
