@@ -137,8 +137,8 @@ describe('the carbon listener', () => {
   });
 
   it.each([
-    ['a byte order mark and CRLF', Buffer.from('\uFEFFx 1\r\nü 23')],
-    ['UTF-16', Buffer.from('\uFEFFx 1\r\nü 23', 'utf16le')],
+    ['a byte order mark and CRLF', Buffer.from('\uFEFFx 1\r\nü 23\r\n')],
+    ['UTF-16', Buffer.from('\uFEFFx 1\r\nü 23\r\n', 'utf16le')],
   ])('reads a file with %s to its end, when the sender closes in order', async (_, bytes) => {
     const { ingest, port } = await listener();
     (await connect(port)).end(bytes);
@@ -147,6 +147,15 @@ describe('the carbon listener', () => {
       ['x', 1],
       ['ü', 23],
     ]);
+  });
+
+  it('drops half a line at an orderly close, but reads a single line without a newline', async () => {
+    const { ingest, ingestCounters, port } = await listener();
+    await once((await connect(port)).end('disk.a.free 310586488\ndisk.b.free 310'), 'close');
+    (await connect(port)).end('disk.c.free 7');
+    await ingest.until(2);
+    expect(ingest.readings().map(([name]) => name)).toEqual(['disk.a.free', 'disk.c.free']);
+    expect(ingestCounters.dropped['cut-off']).toBe(1);
   });
 
   it('closes an idle connection only when no further one would fit', async () => {

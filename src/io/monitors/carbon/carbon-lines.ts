@@ -53,6 +53,8 @@ export class CarbonLines {
   #pendingLength = 0;
   /** True while the rest of an overlong line is being discarded. */
   #skipping = false;
+  /** Whether the stream has had a newline. See {@link end}. */
+  #hasNewline = false;
   /** The number of slow lines in the current chunk. See {@link read}. */
   #slow = 0;
   /** Readings from before this time, in epoch seconds, are late. It is updated for each chunk. */
@@ -79,6 +81,7 @@ export class CarbonLines {
     this.#begin();
     const first = this.#pendingLength > 0 || this.#skipping ? this.#finishLine(chunk) : 0;
     const afterLast = chunk.lastIndexOf(NEWLINE) + 1;
+    if (afterLast > 0) this.#hasNewline = true;
     if (first < afterLast) this.#readLines(bytesOf(chunk), first, afterLast);
     this.#keep(chunk.subarray(Math.max(first, afterLast)));
     return this.#slow;
@@ -128,16 +131,22 @@ export class CarbonLines {
     );
   }
 
-  /** Call it when the sender has closed the stream cleanly. The last line then needs no newline. */
+  /**
+   * Call it when the sender has closed the stream cleanly. That does not prove that the last line is whole, because the
+   * system also closes the connections of a killed process cleanly. So the last line needs a newline, unless it is the
+   * only line, as in `printf 'a 1' | nc`.
+   */
   end(): void {
-    this.read(LINE_END);
+    if (this.#hasNewline) this.abort();
+    else this.read(LINE_END);
   }
 
   /**
    * Call it when the stream has broken. An incomplete last line is dropped, because digits of its value may be missing.
    */
   abort(): void {
-    if (this.#pendingLength > 0) this.#drop('cut-off', this.#pending.bytes, 0, this.#pendingLength);
+    const line = this.#pending.bytes.subarray(0, this.#pendingLength);
+    if (!line.every(isBlank)) this.#drop('cut-off', line, 0, line.length);
     this.#pendingLength = 0;
   }
 
