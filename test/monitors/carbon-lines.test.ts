@@ -186,13 +186,16 @@ describe('a stream of lines', () => {
     ['x 1\ny 12 17000', [['x', 1]], 1],
     ['x 1\n \r', [['x', 1]], 0],
     ['y 12', [['y', 12]], 0],
-  ])('that ends in order with %j needs a last newline only after a first', (text, readings, cut) => {
-    const { read, lines, batch, ingest, ingestCounters } = sender();
-    for (const character of text) read(character);
-    lines.end();
-    batch.flush();
-    expect([ingest.readings(), ingestCounters.dropped['cut-off']]).toEqual([readings, cut]);
-  });
+  ])(
+    'that ends in order with %j needs a last newline only after a first',
+    (text, readings, cut) => {
+      const { read, lines, batch, ingest, ingestCounters } = sender();
+      for (const character of text) read(character);
+      lines.end();
+      batch.flush();
+      expect([ingest.readings(), ingestCounters.dropped['cut-off']]).toEqual([readings, cut]);
+    },
+  );
 
   it('may end a datagram without a newline, because a datagram is complete', () => {
     const { lines, batch, ingest } = sender();

@@ -9,7 +9,9 @@ import {
   type CarbonListener,
   type CarbonOptions,
 } from '../../src/io/monitors/carbon/carbon.ts';
+import { turnAwayInTrouble } from '../../src/io/monitors/carbon/turn-away.ts';
 import { IngestCounters } from '../../src/io/monitors/ingest-counters.ts';
+import { TROUBLE_KINDS, type TroubleKind } from '../../src/io/ports/troubles.ts';
 import { freePort } from '../support/ports.ts';
 import { frameOf, item } from './pickles.ts';
 import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.ts';
@@ -281,6 +283,125 @@ describe('the carbon ports of a node that starts', () => {
     await carbon.stop();
     open.pop();
     expect([looks, ingest.readings()]).toEqual([readyAtLook, [['a', 1]]]);
+  });
+});
+
+describe('the carbon ports of a node in trouble', () => {
+  /** A listener with both ports, whose node has the troubles that the test puts into `kinds`. */
+  async function watched(...args: Parameters<typeof listener>) {
+    const made = await listener(...args);
+    const pickle = await made.carbon.listenPickle({ host: '127.0.0.1', port: 0 });
+    if (!pickle.ok) throw new Error(pickle.message);
+    const kinds = new Set<TroubleKind>();
+    const troubles = () =>
+      [...kinds].map((kind) => ({ kind, since: 0, problem: '', consequence: '', remedy: '' }));
+    const clock = new StandingClock();
+    const endWatch = turnAwayInTrouble(made.carbon, { clock, logger: made.logger, troubles });
+    /** Lets the node look at its troubles once, and waits until it has acted. */
+    const look = async (): Promise<void> => {
+      clock.pass(1_000);
+      await expect.poll(() => clock.waiting, { interval: 5 }).toBe(1);
+    };
+    const picklePort = Number(pickle.address.split(':').at(-1));
+    return { ...made, clock, endWatch, kinds, look, picklePort };
+  }
+
+  it.each(['no-leader', 'removed'] as const)(
+    'refuse TCP but not UDP during %s, and then listen on the same ports',
+    async (kind) => {
+      const { ingest, kinds, logger, look, picklePort, port } = await watched();
+      const senders = [await connect(port), await connect(picklePort)];
+      const closed = Promise.all(senders.map((sender) => once(sender.resume(), 'close')));
+
+      kinds.add(kind);
+      await Promise.all([look().then(look), closed]);
+      await expect(connect(port)).rejects.toThrow('ECONNREFUSED');
+      await expect(connect(picklePort)).rejects.toThrow('ECONNREFUSED');
+      await sendDatagram(port, 'datagram 1');
+      await ingest.until(1);
+
+      kinds.clear();
+      await look().then(look);
+      (await connect(port)).end('line 1\n');
+      (await connect(picklePort)).end(frameOf(item('frame')));
+      await ingest.until(3);
+      expect(logger.lines.filter(({ level }) => level !== 'debug')).toMatchObject([
+        { message: expect.stringContaining('closed') as string, fields: { reason: kind } },
+        { message: 'carbon TCP ports open again' },
+      ]);
+    },
+  );
+
+  it('stay open during all other troubles', async () => {
+    const { ingest, kinds, logger, look, port } = await watched();
+    for (const kind of TROUBLE_KINDS)
+      if (kind !== 'no-leader' && kind !== 'removed') kinds.add(kind);
+    await look();
+    (await connect(port)).end('line 1\n');
+    await ingest.until(1);
+    expect(logger.lines).toEqual([]);
+  });
+
+  it('keep the lines that they hold, and the lines of a paused sender that are still in the kernel', async () => {
+    let isReady = false;
+    const { ingest, kinds, look, port } = await watched({}, realClock, () => isReady);
+    // A sender is paused at 2 MiB, and these lines have 2.5 MB.
+    const line = `${'a'.repeat(247)} 1\n`;
+    const sender = (await connect(port)).on('error', () => undefined);
+    sender.write(line.repeat(10_000));
+
+    kinds.add('no-leader');
+    await look();
+    expect(ingest.offered).toEqual([]);
+    isReady = true;
+    await ingest.until(10_000);
+  });
+
+  it.each(['a 1\nb 12', 'b 12'])('drop the unfinished line of %j when they close', async (text) => {
+    const { carbon, ingest, ingestCounters, kinds, look, port } = await watched();
+    (await connect(port)).resume().write(text);
+    kinds.add('no-leader');
+    await look();
+    open.pop();
+    await carbon.stop();
+    expect(ingest.readings()).not.toContainEqual(['b', 12]);
+    expect(ingestCounters.dropped['cut-off']).toBe(1);
+  });
+
+  it('log once that another process has taken a port, and listen when it is free', async () => {
+    const { ingest, kinds, logger, look, picklePort, port } = await watched();
+    kinds.add('no-leader');
+    await look();
+    const squatter = net.createServer().listen(port, '127.0.0.1');
+    await once(squatter, 'listening');
+
+    kinds.clear();
+    await look().then(look);
+    (await connect(picklePort)).end(frameOf(item('frame')));
+    await once(squatter.close(), 'close');
+    await look();
+    (await connect(port)).end('line 1\n');
+    await ingest.until(2);
+    expect(logger.lines.slice(1)).toMatchObject([
+      {
+        level: 'error',
+        fields: { problems: [expect.stringContaining(`127.0.0.1:${port} (TCP)`)] },
+      },
+      { message: 'carbon TCP ports open again' },
+    ]);
+  });
+
+  it.each(['close', 'open'])('stay closed after a stop that comes as they %s', async (change) => {
+    const { carbon, clock, endWatch, kinds, look, port } = await watched();
+    (await connect(port)).resume();
+    kinds.add('no-leader');
+    if (change === 'open') await look().then(() => kinds.clear());
+    clock.pass(1_000);
+    await endWatch();
+    open.pop();
+    await carbon.stop();
+    expect(clock.waiting).toBe(0);
+    await expect(connect(port)).rejects.toThrow('ECONNREFUSED');
   });
 });
 

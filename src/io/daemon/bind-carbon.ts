@@ -1,14 +1,15 @@
-/** Binds the carbon ports, and closes them with the daemon. */
+/** Binds the carbon ports. Closes them with the daemon, and their TCP side while the node has no way to the log. */
 
 import { shardOf } from '../../projections/match/ownership.ts';
-import { listenCarbon } from '../monitors/carbon/carbon.ts';
+import { listenCarbon, type CarbonListener } from '../monitors/carbon/carbon.ts';
+import { turnAwayInTrouble } from '../monitors/carbon/turn-away.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { Logger } from '../ports/system.ts';
 import type { ConfigFile } from './config/config-file.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { addressTaken } from './process/failure.ts';
-import type { DaemonOptions } from './options.ts';
+import type { DaemonOptions, HostPort } from './options.ts';
 import { connectionShares } from './process/connection-shares.ts';
 import { senderClock } from './sender-clock.ts';
 import { memoryShares } from './process/memory-shares.ts';
@@ -55,8 +56,14 @@ export async function bindCarbon(
   );
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());
-  if (pickle === undefined) return { carbon: started.listener.address };
-  const second = await started.listener.listenPickle(pickle);
-  if (!second.ok) throw new StartupError(addressTaken('--pickle', pickle, second.message));
-  return { carbon: started.listener.address, pickle: second.address };
+  const second = pickle === undefined ? {} : { pickle: await bindPickle(started.listener, pickle) };
+  const watching = { clock: realClock, logger, troubles: () => node.troubles() };
+  cleanups.add('turning senders away', turnAwayInTrouble(started.listener, watching));
+  return { carbon: started.listener.address, ...second };
+}
+
+async function bindPickle(listener: CarbonListener, at: HostPort): Promise<string> {
+  const started = await listener.listenPickle(at);
+  if (!started.ok) throw new StartupError(addressTaken('--pickle', at, started.message));
+  return started.address;
 }

@@ -6,6 +6,7 @@
  * - One sender cannot use more than a few megabytes, or lock other senders out by holding idle connections.
  * - Senders get no reply. Readings that the node cannot accept are dropped and counted.
  * - Input is held while the node starts, and a shutdown first reads what has already arrived.
+ * - The TCP ports can close for a while, and what has arrived is kept. See turn-away.ts.
  */
 
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
@@ -66,6 +67,10 @@ export interface CarbonListener {
   readonly address: string;
   /** Starts to listen for the pickle protocol too, within the same limits. Call it at most once. */
   listenPickle(at: Pick<CarbonOptions, 'host' | 'port'>): Promise<PickleStarted>;
+  /** Closes the TCP ports, and closes their connections after reading what has arrived. UDP stays open. */
+  closeTcp(): Promise<void>;
+  /** Listens again on each closed TCP port. Returns a message for each port that stays closed. */
+  reopenTcp(): Promise<readonly string[]>;
   /** Reads what has arrived, closes all sockets, and passes the remaining readings to the node. */
   stop(): Promise<void>;
 }
@@ -102,7 +107,7 @@ export async function listenCarbon(
   if (!bound.ok) return bound;
   const { server, udp } = bound;
   const { accept, connections } = senders(options, readers, modules);
-  const servers = [server];
+  const ports: TcpPort[] = [{ server, at: boundTo(server), protocol: 'TCP' }];
   const arrived = { connections: 0, datagrams: 0 };
   server.on('connection', () => arrived.connections++);
   udp.on('message', () => arrived.datagrams++);
@@ -110,26 +115,38 @@ export async function listenCarbon(
   const listenPickle: CarbonListener['listenPickle'] = async ({ host, port }) => {
     const pickle = net.createServer(SERVER_OPTIONS);
     try {
-      await listening(pickle, () =>
-        pickle.listen({ host, port, backlog: BACKLOG, exclusive: true }),
-      );
+      await listenTcp(pickle, host, port);
     } catch (error) {
       return refusalOf(host, port, 'pickle', error);
     }
     const work = new PickleWork();
-    servers.push(pickle.on('connection', () => arrived.connections++));
+    ports.push({ server: pickle, at: boundTo(pickle), protocol: 'pickle' });
+    pickle.on('connection', () => arrived.connections++);
     accept(pickle, (socket) => framesOf(socket, options, readers, work));
     return { ok: true, address: addressText(pickle) };
   };
   readDatagrams(udp, options, readers, modules);
-  const stop = async (): Promise<void> => {
-    await untilNothingArrives(() => arrived.datagrams, AbortSignal.timeout(STOP_MS_MAX.datagrams));
+  /** Closes the TCP ports, once the connections that wait in the kernel are accepted. */
+  const stopAccepting = async (): Promise<void> => {
     await untilNothingArrives(
       () => arrived.connections,
       AbortSignal.timeout(STOP_MS_MAX.accepting),
     );
-    const closed = Promise.all([...servers, udp].map((each) => once(each, 'close')));
-    for (const each of [...servers, udp]) each.close();
+    for (const port of ports) port.server.close();
+  };
+  const closeTcp = async (): Promise<void> => {
+    await stopAccepting();
+    await turns.whileDraining(() => closeWhenRead(connections, AbortSignal.timeout(DRAIN_MS_MAX)));
+  };
+  const reopenTcp = async (): Promise<readonly string[]> => {
+    const refusals = await Promise.all(ports.map(listenAgain));
+    return refusals.flatMap((refusal) => refusal?.message ?? []);
+  };
+  const stop = async (): Promise<void> => {
+    await untilNothingArrives(() => arrived.datagrams, AbortSignal.timeout(STOP_MS_MAX.datagrams));
+    await stopAccepting();
+    const closed = once(udp, 'close');
+    udp.close();
     const timeout = AbortSignal.timeout(STOP_MS_MAX.reading);
     await closeWhenRead(connections, timeout);
     await closed;
@@ -137,8 +154,15 @@ export async function listenCarbon(
     turns.finish();
     readers.batch.flush();
   };
-  return { ok: true, listener: { address: addressText(server), listenPickle, stop } };
+  const address = addressText(server);
+  return { ok: true, listener: { address, listenPickle, closeTcp, reopenTcp, stop } };
 }
+
+/**
+ * How long `closeTcp` reads from a sender that keeps sending. That is enough to empty the kernel's buffers, and every
+ * further line would be better off at another member.
+ */
+const DRAIN_MS_MAX = 1_000;
 
 /**
  * The time limits of the phases of a shutdown: receiving the datagrams that wait in the kernel, accepting the
@@ -182,9 +206,7 @@ async function bindBoth({ host, port }: CarbonOptions): Promise<Bound> {
   for (let tries = 0; tries < (port === 0 ? PORT_TRIES_MAX : 1); tries++) {
     const server = net.createServer(SERVER_OPTIONS);
     try {
-      await listening(server, () =>
-        server.listen({ host, port, backlog: BACKLOG, exclusive: true }),
-      );
+      await listenTcp(server, host, port);
     } catch (error) {
       return refusalOf(host, port, 'TCP', error);
     }
@@ -200,6 +222,27 @@ async function bindBoth({ host, port }: CarbonOptions): Promise<Bound> {
     }
   }
   return refusal;
+}
+
+interface TcpPort {
+  readonly server: Server;
+  /** The address that was bound first. Senders know it, also if the system has chosen the port. */
+  readonly at: net.AddressInfo;
+  readonly protocol: 'TCP' | 'pickle';
+}
+
+/** Returns null if the port is open now. */
+async function listenAgain({ at, protocol, server }: TcpPort): Promise<Refusal | null> {
+  try {
+    if (!server.listening) await listenTcp(server, at.address, at.port);
+    return null;
+  } catch (error) {
+    return refusalOf(at.address, at.port, protocol, error);
+  }
+}
+
+function listenTcp(server: Server, host: string, port: number): Promise<void> {
+  return listening(server, () => server.listen({ host, port, backlog: BACKLOG, exclusive: true }));
 }
 
 /** Resolves when the socket listens; rejects with the system's error when it cannot. */
@@ -301,8 +344,8 @@ function senders(
       turns.add(stream, piecesOf(decode(chunk)), read);
     });
     // Probe whether the close was clean. Node.js reports a reset that arrives together with data as a normal end, but
-    // an empty write then fails. The write also fails during this node's shutdown, when the sender may have closed in
-    // the middle of a line.
+    // an empty write then fails. The write also fails if this node has closed first, because the sender may then have
+    // closed in the middle of a line.
     socket.on('end', () => socket.write(''));
     // Many senders end their connection with a reset, so this is logged only at debug level. `close` always follows.
     socket.on('error', ({ message }) => logger.debug('carbon connection broke', { message }));
@@ -314,7 +357,10 @@ function senders(
     });
   };
   const accept: Senders['accept'] = (server, senderOf) => {
-    server.on('error', ({ message }) => logger.warn('carbon TCP socket failed', { message }));
+    server.on('error', ({ message }) => {
+      // The caller of `reopenTcp` logs a failure to listen.
+      if (server.listening) logger.warn('carbon TCP socket failed', { message });
+    });
     server.on('connection', (socket) => {
       if (connections.size >= connectionsMax) refuse(socket);
       else serve(socket, senderOf(socket));

@@ -31,7 +31,6 @@ export class CarbonStream {
   backlog: Backlog | null = null;
   bytes = 0;
   isNew = true;
-  isPaused = false;
   onEnd: (() => void) | null = null;
 
   constructor(host: string, socket: CarbonStream['socket'], reader = { isUnfinished: false }) {
@@ -53,6 +52,8 @@ const SLOW_LINE_COST = TURN_COST / 256;
  * the kernel, where their order across connections is lost.
  */
 const WAITING_BYTES = { each: 2 * 1024 * 1024, all: 16 * 1024 * 1024 } as const;
+/** While connections are drained, the limit for all streams is this many times as high, and no other limit applies. */
+const DRAINING_FACTOR = 2;
 /**
  * The maximum number of ended streams with queued pieces. Beyond it, when another stream ends, {@link PIECES_OF_PAUSED}
  * pieces are parsed at once, which is as much as a paused stream can add.
@@ -101,7 +102,9 @@ export class ReadingTurns {
   readonly #short: Queue = { backlogs: new Set(), cost: 0 };
   readonly #long: Queue = { backlogs: new Set(), cost: 0 };
   readonly #byHost = new Map<string, Set<Backlog>>();
+  readonly #paused = new Set<CarbonStream>();
   readonly #bytesMax: number;
+  #isDraining = false;
   #bytes = 0;
   #endedCount = 0;
   #isTurnScheduled = false;
@@ -143,15 +146,26 @@ export class ReadingTurns {
       this.#long.backlogs.add(backlog);
     }
     this.#work();
-    const isFull = stream.bytes >= WAITING_BYTES.each || this.#bytes >= this.#bytesMax;
-    if (!isFull || stream.bytes === 0 || stream.isPaused) return;
-    stream.isPaused = true;
+    if (!this.#isFull(stream) || stream.bytes === 0 || this.#paused.has(stream)) return;
+    this.#paused.add(stream);
     stream.socket.pause();
+  }
+
+  /**
+   * Runs `closeConnections` with higher limits. The kernel holds further bytes for a paused stream, and would discard
+   * them when its connection closes.
+   */
+  async whileDraining(closeConnections: () => Promise<void>): Promise<void> {
+    this.#isDraining = true;
+    for (const stream of this.#paused) if (!this.#isFull(stream)) this.#resume(stream);
+    await closeConnections();
+    this.#isDraining = false;
   }
 
   /** Marks the stream as ended. `onEnd` is called once its last piece has been parsed. */
   end(stream: CarbonStream, onEnd: () => void): void {
     const { backlog } = stream;
+    this.#paused.delete(stream);
     if (backlog === null) return onEnd();
     stream.onEnd = onEnd;
     if (++this.#endedCount <= ENDED_MAX) return;
@@ -163,6 +177,15 @@ export class ReadingTurns {
     for (const backlog of [...this.#short.backlogs, ...this.#long.backlogs]) {
       while (backlog.pieces.length > 0) this.#read(backlog);
     }
+  }
+
+  #isFull(stream: CarbonStream): boolean {
+    if (this.#isDraining) return this.#bytes >= DRAINING_FACTOR * this.#bytesMax;
+    return stream.bytes >= WAITING_BYTES.each || this.#bytes >= this.#bytesMax;
+  }
+
+  #resume(stream: CarbonStream): void {
+    if (this.#paused.delete(stream)) stream.socket.resume();
   }
 
   #newBacklog(host: string): Backlog {
@@ -241,9 +264,8 @@ export class ReadingTurns {
     if (stream.onEnd !== null) {
       this.#endedCount--;
       stream.onEnd();
-    } else if (stream.isPaused) {
-      stream.isPaused = false;
-      stream.socket.resume();
+    } else {
+      this.#resume(stream);
     }
   }
 }
