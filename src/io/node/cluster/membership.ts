@@ -23,6 +23,7 @@ import type { PeerAddress } from '../../ports/transport.ts';
 import { recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
 import { removalRefusal } from './isolation.ts';
+import { findReplaced, SILENT_TICKS } from './replaced.ts';
 
 export interface MembershipModules {
   readonly logger: Logger;
@@ -74,14 +75,10 @@ const REFS_PER_PROCESS = 2 ** 10;
 const ASK_TICKS = 80;
 /** The most address hints that are kept. No cluster has this many members. */
 const HINTS_MAX = 256;
-/** A member that has sent no frame for this long may be replaced by a node with the same name. */
-const SILENT_TICKS = 50;
 /** Replaces {@link SILENT_TICKS} for a member that has announced that it is stopping. */
 const LEFT_TICKS = 5;
 /** A member that has sent no frame for this long does not count as alive when another member is removed. */
 const MISSED_TICKS = 10;
-/** A voter that has sent no frame for this long is removed once a new voter has made the number of voters even. */
-const DEAD_TICKS = 600;
 /** How often the leader runs maintenance. */
 const ROUND_TICKS = 10;
 
@@ -434,42 +431,15 @@ export class Membership {
   }
 
   #dropReplaced(): Promise<unknown> | null {
-    const node = this.#findReplacedMember() ?? this.#findReplacedVoter();
-    return node === null ? null : this.#removeDead(node, REPLACED, actorOf('node', this.#name));
-  }
-
-  /** Returns an unreachable member whose name a live voter now has, or null. */
-  #findReplacedMember(): NodeId | null {
     const { raft, state } = this.#modules;
-    const { confState } = raft().config;
-    const rows = [...entries(state().members)].filter(([id, row]) => {
-      return !row.removed && members(confState).includes(id);
+    const node = findReplaced({
+      config: raft().config.confState,
+      rows: new Map(entries(state().members)),
+      silentTicks: (each) => this.#silentTicks(each),
+      isGone: (each) => this.#isGone(each),
+      mayRemove: (each) => this.#problemOfRemoving(each) === null,
     });
-    for (const [id, row] of rows) {
-      if (!this.#isGone(id)) continue;
-      const hasSuccessor = rows.some(([other, { name }]) => {
-        const isThere = !this.#isGone(other);
-        return other !== id && name === row.name && confState.voters.includes(other) && isThere;
-      });
-      if (hasSuccessor && this.#problemOfRemoving(id) === null) return id;
-    }
-    return null;
-  }
-
-  /**
-   * Returns a voter that has long been unreachable, if a new voter has made the number of voters even. Otherwise null.
-   */
-  #findReplacedVoter(): NodeId | null {
-    const { voters } = this.#modules.raft().config.confState;
-    if (voters.length < 4 || voters.length % 2 !== 0) return null;
-    const dead = voters.filter((voter) => this.#silentTicks(voter) >= DEAD_TICKS);
-    const [node] = dead;
-    return node !== undefined && this.#othersAreThere(node) ? node : null;
-  }
-
-  #othersAreThere(node: NodeId): boolean {
-    const { voters } = this.#modules.raft().config.confState;
-    return voters.every((voter) => voter === node || this.#silentTicks(voter) < SILENT_TICKS);
+    return node === null ? null : this.#removeDead(node, REPLACED, actorOf('node', this.#name));
   }
 }
 
