@@ -208,7 +208,7 @@ export class SimulatedCluster {
     const command = this.#configCommand();
     // Make the number as large as on real nodes, whose incarnations start at the wall-clock time.
     const incarnation = EPOCH_MS + ++host.starts;
-    const snapshots = await openSnapshots(host.snapshots, clock, build);
+    const snapshots = await openSnapshots(host.snapshots, clock, build, host.program);
     return startProcess(
       {
         name,
@@ -265,6 +265,7 @@ export class SimulatedCluster {
         },
         onFailure: (error) => witness.failed(host, error),
       },
+      host.program,
     );
   }
 

@@ -168,7 +168,10 @@ export class SimulatedNetwork {
     // The receiver owns the bytes, so a duplicated frame is a copy.
     const copy = frame.slice();
     endpoint.clock.whenAwake(delayMs, () => {
-      if (this.#admits(endpoint, sender)) endpoint.receiver?.onFrame(nodeId, copy, incarnation);
+      const refusal = endpoint.receiver?.refusalFor(nodeId) ?? null;
+      if (refusal !== null) this.#refuseRemoved(sender, refusal);
+      else if (this.#admits(endpoint, sender))
+        endpoint.receiver?.onFrame(nodeId, copy, incarnation);
       else this.#refuse(sender, to);
     });
   }
@@ -184,6 +187,11 @@ export class SimulatedNetwork {
     const isLater = last === undefined || incarnation > last.incarnation;
     if (isLater) seen.set(nodeId, sender);
     return isLater || last.endpoint === endpoint;
+  }
+
+  /** A member closes its connections to a removed node, and tells it the reason. Releases only log that reason. */
+  #refuseRemoved({ endpoint }: Sender, message: string): void {
+    endpoint.clock.whenAwake(0, () => endpoint.receiver?.onRefused?.(message));
   }
 
   #refuse({ endpoint }: Sender, by: string): void {

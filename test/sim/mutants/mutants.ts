@@ -7,8 +7,8 @@ import type { Edit } from '../../support/broken-copy.ts';
 
 export interface Mutant {
   readonly name: string;
-  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations or edits do. */
-  readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits';
+  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations, edits or new machines do. */
+  readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits' | 'turnover';
   /**
    * The seed at which the search begins; the default is 1. Set it if `node scripts/mutants.mjs` shows that only a late
    * seed catches the mutant. If that seed no longer catches it, the search goes on with the next seeds.
@@ -20,6 +20,7 @@ export interface Mutant {
 import { FRAME_MUTANTS } from './frame-mutants.ts';
 import { LIFE_CYCLE_MUTANTS } from './life-cycle-mutants.ts';
 import { ON_CALL_MUTANTS } from './on-call-mutants.ts';
+import { TURNOVER_MUTANTS } from './turnover-mutants.ts';
 
 const ANNOUNCEMENT = 'src/io/node/cluster/announcement.ts';
 const DRIVER = 'src/io/node/consensus/raft-driver.ts';
@@ -32,6 +33,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...FRAME_MUTANTS,
   ...ON_CALL_MUTANTS,
   ...LIFE_CYCLE_MUTANTS,
+  ...TURNOVER_MUTANTS,
   {
     name: 'a follower is ready at its own commit index',
     edits: [

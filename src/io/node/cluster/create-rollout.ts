@@ -33,7 +33,8 @@ export function createRollout(
     handsVoteBack: () => {
       const view = shared.list();
       // An outranked cluster should lose its majority, so its stopping members keep their votes.
-      return view !== null && view.isWanted && !view.isOutranked;
+      if (view?.isWanted === true) return !view.isOutranked;
+      return cluster.voters().length === 2;
     },
     isLeading: () => parts().leadership.isLeading(),
     isHalted: lifecycle.isHalted,

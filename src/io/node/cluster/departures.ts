@@ -1,9 +1,9 @@
 /**
  * Coordinates members that are stopping, so that the cluster keeps a majority (ADR 29).
  *
- * A stopping member sends a notice to all other members on each tick. If a peer list defines the membership, the member
- * also waits until the leader releases it, so that one node decides about all overlapping stops. To "hand a vote back"
- * means to be demoted to a learner before stopping.
+ * A stopping member sends a notice to all other members on each tick. If a peer list defines the membership, or if there
+ * are only two voters, the member also waits until the leader releases it, so that one node decides about all
+ * overlapping stops. To "hand a vote back" means to be demoted to a learner before stopping.
  *
  * The leader releases a voter only if a majority stays, if no voter stays, or after demoting it to a learner. The wait
  * is bounded. These frames are not sent to members whose build cannot read them.

@@ -97,6 +97,16 @@ export class MemberHealth {
     return (this.contactOf(id).silentMs ?? Infinity) <= DOWN_TICKS * this.#tickMs;
   }
 
+  /**
+   * On the leader: returns for how many milliseconds `node` has been silent. Unlike Raft, this also counts the time
+   * before the election, as far back as the start of this process.
+   */
+  longestSilenceMs(node: NodeId): number {
+    const { heardAtMs, raft } = this.#modules;
+    const ticks = raft().peers[node]?.ticksSinceContact ?? 0;
+    return Math.max(ticks * this.#tickMs, this.#sinceMs(heardAtMs(node) ?? this.#startedAtMs));
+  }
+
   /** Returns the leader's view of the other members. Empty unless this node leads. */
   #ownView(): readonly Progress[] {
     const { id, lastIndex, leader, peers } = this.#modules.raft();

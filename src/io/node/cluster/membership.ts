@@ -44,6 +44,8 @@ export interface MembershipModules {
   readonly isLeaving: (node: NodeId) => boolean;
   /** Whether this node has a peer list that defines the desired membership. */
   readonly hasList: () => boolean;
+  /** On the leader: returns the log time at which the silence of `node` began. */
+  readonly silentSince: (node: NodeId) => number;
 }
 
 interface Self {
@@ -238,6 +240,10 @@ export class Membership {
     const { config, configCommitted } = this.#modules.raft();
     if (!members(config.confState).includes(nodeId)) {
       if (!configCommitted) return retry('another membership change is in progress');
+      // Only a member gets a row, so this node was removed just now, and its row is not marked yet.
+      if (get(this.#modules.state().members, nodeId) !== undefined) {
+        return { code: 'refused', message: removalRefusal(nodeId) };
+      }
       const detail = `${name} at ${peerAddress}`;
       // The joining node is the actor. The peer port has authenticated it.
       const actor = actorOf('node', name);
@@ -431,11 +437,13 @@ export class Membership {
   }
 
   #dropReplaced(): Promise<unknown> | null {
-    const { raft, state } = this.#modules;
+    const { hasList, raft, silentSince, state } = this.#modules;
     const node = findReplaced({
       config: raft().config.confState,
       rows: new Map(entries(state().members)),
       silentTicks: (each) => this.#silentTicks(each),
+      silentSince,
+      hasList: hasList(),
       isGone: (each) => this.#isGone(each),
       mayRemove: (each) => this.#problemOfRemoving(each) === null,
     });

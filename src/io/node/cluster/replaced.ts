@@ -11,6 +11,10 @@ export interface Roster {
   readonly rows: ReadonlyMap<NodeId, Member>;
   /** Returns the ticks since this leader last heard from `node`, or since its election if that is shorter. */
   readonly silentTicks: (node: NodeId) => number;
+  /** Returns the log time at which the silence of `node` began. It may be before the election of this leader. */
+  readonly silentSince: (node: NodeId) => number;
+  /** Whether a list of peers defines the membership. The list then says which members have left. */
+  readonly hasList: boolean;
   /** Whether `node` has been silent for long enough that a node with the same name may replace it. */
   readonly isGone: (node: NodeId) => boolean;
   /** Whether a majority of the remaining voters would be reachable without `node`. */
@@ -19,12 +23,19 @@ export interface Roster {
 
 /** A member that has sent no frame for this long may be replaced by a node with the same name. */
 export const SILENT_TICKS = 50;
-/** A voter that has sent no frame for this long is removed once a new voter has made the number of voters even. */
+/** A member that has sent no frame for this long is removed once a new voter has replaced it. */
 const DEAD_TICKS = 600;
+/**
+ * A voter that joined up to `aheadMs` before a member fell silent may be its successor too. But the cluster may also
+ * have grown just before a reboot, so the member must then be silent for `deadTicks`, which is longer than a reboot.
+ */
+const EARLY_SUCCESSOR = { aheadMs: 600_000, deadTicks: 6_000 } as const;
+/** A successor replaces a member only if this many voters remain, because fewer voters survive no failure. */
+const VOTERS_MIN = 3;
 
 /** Returns a member that should be removed, or null if there is none. */
 export function findReplaced(roster: Roster): NodeId | null {
-  return replacedByName(roster) ?? replacedByParity(roster);
+  return replacedByName(roster) ?? replacedBySuccessor(roster) ?? replacedByParity(roster);
 }
 
 /** Returns an unreachable member whose name a live voter now has, or null. */
@@ -38,6 +49,37 @@ function replacedByName({ config, isGone, mayRemove, rows: all }: Roster): NodeI
     if (hasSuccessor && mayRemove(id)) return id;
   }
   return null;
+}
+
+/** Returns a member that has long been silent and has a successor, or null. */
+function replacedBySuccessor(roster: Roster): NodeId | null {
+  const { config, hasList, mayRemove, silentSince, silentTicks } = roster;
+  if (hasList) return null;
+  const isReplaced = (node: NodeId): boolean => {
+    if (silentTicks(node) < DEAD_TICKS) return false;
+    if (config.voters.filter((voter) => voter !== node).length < VOTERS_MIN) return false;
+    const aheadMs = silentTicks(node) >= EARLY_SUCCESSOR.deadTicks ? EARLY_SUCCESSOR.aheadMs : 0;
+    return freeSuccessors(roster, silentSince(node) - aheadMs) > 0 && mayRemove(node);
+  };
+  // Voters come first, because a silent voter counts against the majority, and a silent learner does not.
+  return [...config.voters, ...config.learners].find(isReplaced) ?? null;
+}
+
+/**
+ * Returns how many running voters have joined since the log time `from`, and have replaced nobody yet. Each removal, for
+ * whatever reason, uses up one earlier join. The count comes from the log alone, so every leader gets the same count.
+ */
+function freeSuccessors({ config, rows, silentTicks }: Roster, from: number): number {
+  const changes: { readonly at: number; readonly by: 1 | -1 }[] = [];
+  for (const [node, { removed, removedAt, since }] of rows) {
+    const isRunningVoter = config.voters.includes(node) && silentTicks(node) < SILENT_TICKS;
+    if (isRunningVoter || removed) changes.push({ at: since, by: 1 });
+    if (removed) changes.push({ at: removedAt, by: -1 });
+  }
+  return changes
+    .filter(({ at }) => at >= from)
+    .sort((a, b) => a.at - b.at || b.by - a.by)
+    .reduce((free, { by }) => Math.max(0, free + by), 0);
 }
 
 /** Returns a voter that has long been unreachable, if the number of voters is even and all other voters run. */
