@@ -11,6 +11,12 @@ tests:
       - {series: 'up{job="tocsin", instance="b"}', values: '1x30'}
       - {series: 'up{job="tocsin", instance="c"}', values: '1x30'}
       - {series: 'tocsin_members{job="tocsin", instance="a"}', values: '3x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="no-leader"}', values: '0x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="removed"}', values: '0x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="etcd-unreachable"}', values: '0x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="etcd-other-cluster"}', values: '0x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="refused-sender"}', values: '0x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="secret-file"}', values: '0x30'}
       - {series: 'tocsin_ready{job="tocsin", instance="a"}', values: '1x30'}
       - {series: 'tocsin_raft_role{job="tocsin", instance="a", role="leader"}', values: '1x30'}
       - {series: 'tocsin_raft_role{job="tocsin", instance="b", role="leader"}', values: '0x30'}
@@ -194,3 +200,94 @@ tests:
           - {labels: '{alertname="TocsinAlertsDeferred"}', value: 1}
           - {labels: '{alertname="TocsinIntegrationUnsupported"}', value: 1}
           - {labels: '{alertname="TocsinAlertsOmitted"}', value: 1}
+
+  - name: the majority is lost
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="no-leader"}', values: '1x30'}
+      - {series: 'tocsin_ready{job="tocsin", instance="a"}', values: '0x30'}
+      - {series: 'tocsin_raft_role{job="tocsin", instance="b", role="leader"}', values: '0x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinNoLeader"}', value: 1}]
+
+  - name: one member is cut off
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="no-leader"}', values: '1x30'}
+      - {series: 'tocsin_ready{job="tocsin", instance="a"}', values: '0x30'}
+      - {series: 'tocsin_raft_role{job="tocsin", instance="b", role="leader"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinMemberCutOff"}', value: 1}]
+
+  - name: a removed member still runs
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="removed"}', values: '1x30'}
+      - {series: 'tocsin_ready{job="tocsin", instance="a"}', values: '0x30'}
+      - {series: 'tocsin_raft_role{job="tocsin", instance="b", role="leader"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinMemberRemoved"}', value: 1}]
+
+  - name: two members cannot use etcd
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="etcd-unreachable"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="b", kind="etcd-unreachable"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinEtcdUnreachable"}', value: 1}]
+
+  - name: etcd names another cluster
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="etcd-other-cluster"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="b", kind="etcd-other-cluster"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinEtcdNamesOtherCluster"}', value: 1}]
+
+  - name: the file of a secret is empty on two members
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="secret-file"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="b", kind="secret-file"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinSecretFileUnusable"}', value: 1}]
+
+  - name: two members refuse a sender
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="refused-sender"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="b", kind="refused-sender"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinSenderRefused"}', value: 1}]
+
+  - name: the refused sender is this Prometheus
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="refused-sender"}', values: '1x30'}
+      - {series: 'prometheus_notifications_errors_total{job="prometheus", instance="p", alertmanager="a"}', values: '0+1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="PrometheusCannotReachTocsin"}', value: 1}]

@@ -34,7 +34,7 @@ groups:
           summary: The members of Tocsin have no leader
           description: >-
             Tocsin decides nothing and sends no notifications until a majority of the members runs and can reach each other.
-            `tocsin status` shows who answers.
+            `tocsin status` shows who answers. See "The majority is lost" in docs/guides/runbooks.md.
 
       # A new leader decides nothing during its start delay. If that delay is over 60 seconds, raise the threshold.
       - alert: TocsinDecidesNothing
@@ -110,6 +110,17 @@ groups:
           description: >-
             While this member leads, those integrations are not notified, with the reason "this build has no such integration". Upgrade this member.
 
+      # The file may be needed only by the next page. Once a notification fails, TocsinCannotNotify fires.
+      - alert: TocsinSecretFileUnusable
+        expr: count by (job) (tocsin_trouble{job="tocsin", kind="secret-file"} == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The file of a secret is unusable on {{ $value }} members of Tocsin'
+          description: >-
+            The notifications and polls that need the file fail. `tocsin status` names the key, the file and the members.
+            Repair the file; no reload is needed.
+
       - alert: TocsinAlertsOmitted
         expr: sum by (job, limit) (increase(tocsin_notification_alerts_omitted_total{job="tocsin"}[1h])) > 0
         labels: {severity: warning}
@@ -164,6 +175,20 @@ groups:
           summary: 'Alerts of {{ $labels.instance }} are not accepted'
           description: The log of that Prometheus names the address and the answer.
 
+      # Anybody who reaches the port can cause this trouble, so this alert must never page. If the sender is a Prometheus
+      # that scrapes itself, PrometheusCannotReachTocsin pages in its place.
+      - alert: TocsinSenderRefused
+        expr: >-
+          count by (job) (tocsin_trouble{job="tocsin", kind="refused-sender"} == 1)
+          unless on () rate(prometheus_notifications_errors_total[5m]) > 0
+        for: 1m
+        labels: {severity: info}
+        annotations:
+          summary: Tocsin refuses a sender for its credentials
+          description: >-
+            Nobody is notified of what it sends. `tocsin status` has its address. If the sender is yours, correct its
+            credentials.
+
       # --- One more fault stops all notifications --------------------------------------------------
       - alert: TocsinMemberMissing
         expr: count by (job) (up{job="tocsin"} == 1) < max by (job) (tocsin_members{job="tocsin"})
@@ -175,8 +200,50 @@ groups:
             {{- range query `up{job="tocsin"} == 0` }}; {{ .Labels.instance }} is down{{ end }}
           description: A cluster needs a majority of its members. `tocsin status` shows each member.
 
+      # If no member leads, TocsinNoLeader fires instead.
+      - alert: TocsinMemberCutOff
+        expr: >-
+          tocsin_trouble{job="tocsin", kind="no-leader"} == 1
+          and on (job) tocsin_raft_role{job="tocsin", role="leader"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach the leader of its cluster'
+          description: >-
+            It cannot evaluate input, and does not count towards the majority. Check the network between the peer ports.
+
+      - alert: TocsinMemberRemoved
+        expr: tocsin_trouble{job="tocsin", kind="removed"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} was removed from its cluster, but still runs'
+          description: >-
+            It takes no input and sends no notifications. Stop it, or start it with an empty data directory to let it
+            join again.
+
+      - alert: TocsinEtcdUnreachable
+        expr: count by (job) (tocsin_trouble{job="tocsin", kind="etcd-unreachable"} == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} members of Tocsin cannot use etcd'
+          description: The cluster keeps working, but new machines may not find it. `tocsin status` has the error.
+
+      - alert: TocsinEtcdNamesOtherCluster
+        expr: count by (job) (tocsin_trouble{job="tocsin", kind="etcd-other-cluster"} == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'etcd names another cluster than the cluster of {{ $value }} members of Tocsin'
+          description: >-
+            New machines join the other cluster, and both clusters may send notifications. `tocsin status` has the remedy.
+
+      # A member that has no leader, or was removed, raises TocsinNoLeader, TocsinMemberCutOff or TocsinMemberRemoved instead.
       - alert: TocsinNotReady
-        expr: tocsin_ready{job="tocsin"} == 0
+        expr: >-
+          tocsin_ready{job="tocsin"} == 0
+          unless on (job, instance) tocsin_trouble{job="tocsin", kind=~"no-leader|removed"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

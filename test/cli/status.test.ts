@@ -71,6 +71,8 @@ describe('status', () => {
     expect(lines.map((line) => line.split(/ {2,}/))).toEqual([
       TITLES,
       'node-1|leader|node-1|yes|3|42|41|-|40|1.2 MB|0 ms|7|1|0'.split('|'),
+      [''],
+      ['node-1 works alone. If it fails, nobody is notified: start two more with --join.'],
     ]);
     expect(talk).toBe('');
     expect(code).toBe(0);
@@ -96,7 +98,7 @@ describe('status', () => {
 
     const { code, lines } = await asked(await node(answering({ ...NODE, members })));
 
-    expect(lines.map((line) => line.split(/ {2,}/))).toEqual([
+    expect(lines.slice(0, 4).map((line) => line.split(/ {2,}/))).toEqual([
       TITLES,
       'node-1|leader|node-1|yes|3|42|41|-|40|1.2 MB|0 ms|7|1|0'.split('|'),
       'node-2|follower|node-1|yes|3|42|30|12|40|1.2 MB|+12 ms|7|1|0'.split('|'),
@@ -157,8 +159,83 @@ describe('status', () => {
     const { code, lines, talk } = await asked(await node(answering(alone)));
 
     expect(lines[1]).toMatch(/^node-1 {2}candidate {2}- +no /);
-    expect(talk).toBe('error: node-1 knows no leader\n');
+    expect(talk).toMatch(/^error: node-1 knows no leader\n/);
     expect(code).toBe(4);
+  });
+
+  test('without a majority, says at once how many members answer, and names the runbook', async () => {
+    const members = [1, 2, 3].map((n) => memberRow(`node-${n}`, `a${n}`, '127.0.0.1:1'));
+
+    const { code, talk } = await asked(
+      await node(answering({ ...NODE, role: 'candidate', leader: null, members })),
+    );
+
+    expect(talk).toMatch(
+      /1 of 3 voting members answers, and a leader needs 2\. Nobody is notified.*\n.*"The majority is lost"/,
+    );
+    expect(code).toBe(4);
+  });
+
+  test('does not say that nobody is notified if another member leads', async () => {
+    const second = await node(answering({ ...NODE, name: 'node-2', nodeId: 'a2' }));
+    const members = [memberRow('node-2', 'a2', new URL(second).host)];
+
+    const { talk } = await asked(
+      await node(answering({ ...NODE, role: 'candidate', leader: null, members })),
+    );
+
+    expect(talk).toBe('error: node-1 knows no leader\n  node-2 leads the cluster without it.\n');
+  });
+
+  test('begins with the troubles of all members, and says a shared cause once', async () => {
+    const trouble = (member: string, problem: string) => ({
+      kind: 'a-later-kind',
+      member,
+      since: `2026-01-05T00:00:0${member.at(-1)}.000Z`,
+      problem,
+      consequence: 'Pages are lost.',
+      remedy: 'Mend it.',
+    });
+    const troubles = [trouble('node-2', 'node-2 is deaf.'), trouble('node-2', 'A \u001b[2J file.')];
+    const second = await node(
+      answering({ ...NODE, name: 'node-2', nodeId: 'a2', role: 'follower', troubles }),
+    );
+    const members = [memberRow('node-2', 'a2', new URL(second).host)];
+
+    const { code, lines } = await asked(
+      await node(answering({ ...NODE, members, troubles: [trouble('node-1', 'node-1 is deaf.')] })),
+    );
+
+    expect(lines.slice(0, 5)).toEqual([
+      'node-1 is deaf.',
+      '  Pages are lost.',
+      '  Mend it.',
+      '  on node-1, node-2 since 2026-01-05T00:00:01.000Z',
+      '',
+    ]);
+    expect(lines[5]).toMatch(/^A \\\w+\[2J file\.$/);
+    expect(lines[8]).toMatch(/^ {2}on node-2 since/);
+    expect(code).toBe(0);
+  });
+
+  test.each([
+    ['up', 'node-1 works alone. If it fails, nobody is notified'],
+    ['up up', '2 of 2 voting members are up. No more members may fail'],
+    ['up up up learner', '3 of 3 voting members are up. 1 more member may fail'],
+    ['up up unknown', '2 of 3 voting members are up. No more members may fail'],
+    ['up up up up down', '4 of 5 voting members are up. 1 more member may fail'],
+    ['up up up up up', '5 of 5 voting members are up. 2 more members may fail'],
+  ])('says how many more members may fail: %s', async (states, sentence) => {
+    const members = states.split(' ').map((state, i) => ({
+      ...memberRow(`node-${i + 1}`, `a${i + 1}`, '127.0.0.1:1'),
+      ...(state === 'learner'
+        ? { role: state, health: 'up' }
+        : { role: 'follower', health: state }),
+    }));
+
+    const { lines } = await asked(await node(answering({ ...NODE, members })));
+
+    expect(lines.at(-1)).toContain(sentence);
   });
 
   test('exits with 4 and the cause when the connection is refused', async () => {

@@ -132,6 +132,7 @@ export async function openDesk(
     connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
   });
   metrics.watch(node);
+  metrics.watchTroubles(() => node.troubles());
   const logged: string[] = [];
   const logLines: string[] = [];
   const modules = modulesOf(options.classicNames ?? false, {
@@ -249,6 +250,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     }),
     reload: (actor) => Promise.resolve(parts.reload(actor)),
     failedReloads: parts.failedReloads,
+    troubles: () => node.troubles(),
     history: parts.history,
     callKeys: notifiers.get('twilio')?.interactive?.keys,
     testReceiver: (draft, labels, how) => {

@@ -15,7 +15,15 @@ interface Family {
 }
 
 /** Labels that have a fixed set of values from the first scrape on. */
-const ENUMERATED = new Set(['limit', 'outcome', 'percentile', 'reason', 'result', 'status']);
+const ENUMERATED = new Set([
+  'kind',
+  'limit',
+  'outcome',
+  'percentile',
+  'reason',
+  'result',
+  'status',
+]);
 
 export async function metricsPage(): Promise<string> {
   const registry = new Registry();

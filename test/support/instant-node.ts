@@ -14,6 +14,7 @@ import type { OnReadingsLost, Proposed } from '../../src/io/ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '../../src/io/ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, View } from '../../src/io/ports/node.ts';
 import type { FitnessReport, NodeStatus } from '../../src/io/ports/status.ts';
+import type { Trouble } from '../../src/io/ports/troubles.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { decide } from '../../src/projections/decide.ts';
 import { runToCompletion } from '../../src/projections/store/steps.ts';
@@ -36,6 +37,8 @@ export class InstantNode implements NodeHandle {
   /** While this is set, the node refuses every proposal with it and folds nothing. */
   refusal: Extract<Proposed, { readonly ok: false }> | null = null;
   isReady = true;
+  /** What `troubles` returns. */
+  ownTroubles: readonly Trouble[] = [];
   isLeading = true;
   /** The membership changes that were requested, and the answer to them. */
   readonly changes: MembershipChange[] = [];
@@ -181,6 +184,10 @@ export class InstantNode implements NodeHandle {
 
   unreadiness(): string | null {
     return this.isReady ? null : lagText(this.status());
+  }
+
+  troubles(): readonly Trouble[] {
+    return this.ownTroubles;
   }
 
   isServing(): boolean {

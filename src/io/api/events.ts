@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { stringList, trueOrAbsent } from './common-schemas.ts';
 import { AT_ANY_TIME, inHeader, inQuery, type Operations } from './operation.ts';
+import { troublesSchema } from './status.ts';
 
 const changedKeys = (what: string) =>
   stringList
@@ -49,6 +50,7 @@ export const appliedEventSchema = z
       .nullable()
       .describe('The name of the leader. Null while no leader is known.'),
     down: stringList.describe('Names of the members that are down.'),
+    troubles: troublesSchema,
     alerts: z
       .number()
       .describe(

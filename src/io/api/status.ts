@@ -136,7 +136,31 @@ const unknownIntakeKeysSchema = z.object({
 
 export type UnknownIntakeKeys = z.infer<typeof unknownIntakeKeysSchema>;
 
+const troubleSchema = z.object({
+  kind: z
+    .string()
+    .describe(
+      'One of the values of the label `kind` of the metric `tocsin_trouble`, such as `no-leader`. A later release may add kinds.',
+    ),
+  member: z.string().describe('The name of the member that has the trouble.'),
+  since: z.string().describe('When the trouble began.'),
+  problem: z.string().describe('What is wrong, and where.'),
+  consequence: z.string().describe('What does not work as a result.'),
+  remedy: z.string().describe('What the operator should do.'),
+});
+
+export type TroubleAnswer = z.infer<typeof troubleSchema>;
+
+export const troublesSchema = z
+  .array(troubleSchema)
+  .readonly()
+  .optional()
+  .describe(
+    'The problems of Tocsin itself that keep this member from hearing, deciding or sending, the worst first. Absent if there are none.',
+  );
+
 export const attentionSchema = z.object({
+  troubles: troublesSchema,
   failedReloads: z
     .number()
     .optional()
@@ -343,6 +367,13 @@ export const nodeStatusSchema = z.object({
   term: z.number(),
   leader: z.string().nullable().describe("The leader's name; null when none is known."),
   ready: z.boolean(),
+  troubles: troublesSchema,
+  failureTolerance: z
+    .number()
+    .nullable()
+    .describe(
+      'How many more voting members may fail before the majority is lost. A member whose health is unknown counts as failed. Null while no leader is known.',
+    ),
   firstIndex: z.number(),
   lastIndex: z.number(),
   commitIndex: z.number(),

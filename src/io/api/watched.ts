@@ -68,7 +68,7 @@ export const WATCHED_OPERATIONS = {
     path: '/attention',
     scope: 'read',
     summary:
-      'The channels, monitors and rules that fail, the intakes that refuse requests, and the checks that match nothing or have no value.',
+      'The troubles of this member, the channels, monitors and rules that fail, the intakes that refuse requests, and the checks that match nothing or have no value.',
     answer: json(attentionSchema),
   },
   instances: {

@@ -6,8 +6,7 @@
 import { hostname } from 'node:os';
 import path from 'node:path';
 import type { Actor } from '../../commands/actor.ts';
-import type { History } from '../http/history-port.ts';
-import { clientTime, type BackupKey, type FailedReload, type Reloaded } from '../http/modules.ts';
+import { clientTime, type FailedReload, type HttpModules, type Reloaded } from '../http/modules.ts';
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import { providerFetch } from '../http-client/provider-fetch.ts';
 import type { Metrics } from '../metrics/metrics.ts';
@@ -20,6 +19,7 @@ import type { Definitions } from '../ports/definitions.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Logger } from '../ports/system.ts';
+import type { Trouble } from '../ports/troubles.ts';
 import { readWebApp } from '../ui/web-files.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import type { ConfigThread } from './config/config-thread.ts';
@@ -41,6 +41,7 @@ import { realClock, realRandom } from './process/system-ports.ts';
 import type { SnapshotStore } from '../ports/snapshots.ts';
 import type { Reach } from '../api/forms.ts';
 import { writeBackupKey } from './data/backup-key.ts';
+import { logTroubles } from './troubles/trouble-log.ts';
 import { startCommand } from './process/start-command.ts';
 
 /**
@@ -81,7 +82,12 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   cleanups.add('history', () => history.close());
   cleanups.add('journal repair', () => journal.stopRepair());
   modules.metrics.watchJournal(() => journal.status());
-  const shared = { ...modules, backupKey, history: journal.attach(history) };
+  const shared = {
+    ...modules,
+    ...watchTroubles(modules),
+    backupKey,
+    history: journal.attach(history),
+  };
   const first = await listen(options, options.http, shared);
   onAddress(first.address);
   const servers = [first];
@@ -95,10 +101,23 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   });
 }
 
+/** Collects the troubles of all sources, and reports them in the log and the metrics. */
+function watchTroubles({
+  cleanups,
+  logger,
+  metrics,
+  node,
+}: HttpPortModules): Pick<HttpModules, 'troubles'> {
+  const troubles = (): readonly Trouble[] => node.troubles();
+  metrics.watchTroubles(troubles);
+  cleanups.add('log of troubles', logTroubles({ troubles, clock: realClock, logger }));
+  return { troubles };
+}
+
 async function listen(
   options: DaemonOptions,
   http: HostPort,
-  modules: HttpPortModules & { readonly backupKey: BackupKey; readonly history: History },
+  modules: HttpPortModules & Pick<HttpModules, 'backupKey' | 'history' | 'troubles'>,
 ): Promise<HttpServer> {
   const {
     backupKey,
@@ -152,6 +171,7 @@ async function listen(
       backupKey,
       reload,
       failedReloads: modules.failedReloads,
+      troubles: modules.troubles,
       externalUrl: modules.externalUrl,
       reach: modules.reach,
       started: startCommand(process),

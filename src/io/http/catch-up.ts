@@ -4,7 +4,8 @@
  *
  * Every route other than GET and HEAD validates its request against a state that includes all earlier commits, or else
  * responds with 503 and `Retry-After`. New routes are covered automatically; the exceptions are marked in
- * route-table.ts. Reads are served from the local state without waiting.
+ * route-table.ts. Reads are served from the local state without waiting. A removed member refuses input and changes
+ * at once, and says why.
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
@@ -12,9 +13,10 @@ import { matchedRoutes } from 'hono/route';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import { stateLimitsOf } from '../../projections/state-limits.ts';
 import type { NodeHandle } from '../ports/node.ts';
-import { refusalResponse, type RefusedProposal } from './body/answers.ts';
+import { problem, refusalResponse, type RefusedProposal } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
+import { removalText } from './require-ready.ts';
 import { routeKey, ROUTES } from './route-table.ts';
 
 /** The statuses with which a route rejects a request for something that the state lacks. */
@@ -26,11 +28,15 @@ export function catchUpBeforeChanges(
   { node }: HttpModules,
 ): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
-    if (c.req.method === 'GET' || c.req.method === 'HEAD') return next();
+    const isRead = c.req.method === 'GET' || c.req.method === 'HEAD';
+    const removal = removalText(node);
+    if (isRead && removal === null) return next();
     const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
     if (route === undefined) return next();
     const row = ROUTES[routeKey(prefix, route.method, route.path)];
-    if (row?.carriesAlerts === true || row?.catchUp === 'by-route') return next();
+    const needsLog = row?.carriesAlerts === true || (!isRead && row?.catchUp === undefined);
+    if (removal !== null && needsLog) return problem(c, 503, removal);
+    if (isRead || row?.carriesAlerts === true || row?.catchUp === 'by-route') return next();
     const behind = await node.linearizableRead();
     if (behind === null) return next();
     if (row?.catchUp !== 'if-possible') return refusalResponse(c, behind);

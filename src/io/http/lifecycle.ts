@@ -7,13 +7,18 @@ import { noStore, onlyMethods } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { sameSiteChanges } from './auth/origins.ts';
+import { removalText } from './require-ready.ts';
 import type { ReadLimit } from './server/read-limit.ts';
 
 export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<HttpEnv> {
   const { node, metrics } = modules;
   const app = new Hono<HttpEnv>();
   app.use(noStore);
-  app.get('/-/healthy', (c) => c.text('OK\n'));
+  // A node without a leader stays healthy. Otherwise liveness probes would restart all members during an outage.
+  app.get('/-/healthy', (c) => {
+    const removal = removalText(node);
+    return removal === null ? c.text('OK\n') : c.text(`${removal}\n`, 503);
+  });
   app.get('/-/ready', (c) => {
     const problem = node.unreadiness();
     return problem === null ? c.text('OK\n') : c.text(`not ready: ${problem}\n`, 503);

@@ -29,7 +29,10 @@ export function pageHeaders(policy: string): MiddlewareHandler<HttpEnv> {
   };
 }
 
-export function pageRoutes({ node, monitors, page }: HttpModules, reads: ReadLimit): Hono<HttpEnv> {
+export function pageRoutes(
+  { node, monitors, page, troubles }: HttpModules,
+  reads: ReadLimit,
+): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
   app.use('/status', pageHeaders(POLICY));
   app.use('/assets/*', pageHeaders(POLICY));
@@ -40,6 +43,7 @@ export function pageRoutes({ node, monitors, page }: HttpModules, reads: ReadLim
       view,
       status: node.status(),
       isReady: node.ready(),
+      troubles: troubles(),
       monitors: monitors(),
       now: logTimeNow(node),
       refreshes: c.req.query('refresh') !== 'off',

@@ -3,33 +3,48 @@
  * with fewer alerts. Writes wait for the leader instead; see catch-up.ts.
  */
 
-import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
+import type { NodeHandle } from '../ports/node.ts';
 import { problem } from './body/answers.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 
 type Middleware = ReturnType<typeof createMiddleware<HttpEnv>>;
 
-export function requireReady({ node }: HttpModules): Middleware {
-  return refuseUnless((method) => (method !== 'GET' && method !== 'HEAD') || node.ready());
+type Modules = Pick<HttpModules, 'node'>;
+
+export function requireReady({ node }: Modules): Middleware {
+  return refuseUnless(node, (method) => (method !== 'GET' && method !== 'HEAD') || node.ready());
 }
 
 /**
  * Returns middleware for lookups that work without a leader, but need some state. A member has no state while it joins
  * or installs a snapshot, and must not claim then that a silence or a receiver does not exist.
  */
-export function requireState({ node }: HttpModules): Middleware {
-  return refuseUnless(() => node.ready() || node.view().state.config !== null);
+export function requireState({ node }: Modules): Middleware {
+  return refuseUnless(node, () => node.ready() || node.view().state.config !== null);
 }
 
-function notReady(c: Context<HttpEnv>): Response {
-  c.header('Retry-After', '1');
-  return problem(c, 503, 'this node is not ready: it is replaying its log or has no leader');
+/** Returns the sentences with which a removed member refuses requests, or null if this node was not removed. */
+export function removalText(node: Pick<NodeHandle, 'troubles'>): string | null {
+  const removed = node.troubles().find(({ kind }) => kind === 'removed');
+  return removed === undefined
+    ? null
+    : `${removed.problem} ${removed.consequence} ${removed.remedy}`;
 }
 
-function refuseUnless(mayAnswer: (method: string) => boolean): Middleware {
-  return createMiddleware<HttpEnv>(async (c, next) =>
-    mayAnswer(c.req.method) ? next() : notReady(c),
-  );
+function whyNotReady(node: NodeHandle): string {
+  if (node.status().leader !== null) return node.unreadiness() ?? 'it is replaying its log';
+  const trouble = node.troubles().find(({ kind }) => kind === 'no-leader');
+  const reason =
+    trouble === undefined ? 'it has no leader.' : `${trouble.problem} ${trouble.consequence}`;
+  return `${reason} \`tocsin status\` says what to do. For the last known alerts and silences, run \`tocsin snapshot show now\` on its machine.`;
+}
+
+function refuseUnless(node: NodeHandle, mayAnswer: (method: string) => boolean): Middleware {
+  return createMiddleware<HttpEnv>(async (c, next) => {
+    if (mayAnswer(c.req.method)) return next();
+    c.header('Retry-After', '1');
+    return problem(c, 503, `this node is not ready: ${removalText(node) ?? whyNotReady(node)}`);
+  });
 }

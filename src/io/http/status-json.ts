@@ -4,14 +4,16 @@ import type { MonitorReport } from '../ports/status.ts';
 import { FINALIZE_COMMAND } from '../../projections/rules.ts';
 import { seriesTotal } from '../../projections/series/series-ids.ts';
 import type { DeliveryView } from '../../projections/notifications/deliveries.ts';
+import type { Trouble } from '../ports/troubles.ts';
 import type { FailedReload, HttpModules } from './modules.ts';
 import type { NodeStatusAnswer } from '../api/status.ts';
 import { replacedDefinitions } from '../queries/replaced-definitions.ts';
 import { senderRows } from '../queries/shards/senders.ts';
-import { timeOrNull } from '../lib/time/time-text.ts';
+import { failureTolerance } from '../lib/text/failure-tolerance.ts';
+import { timeOrNull, timeText } from '../lib/time/time-text.ts';
 
 export function statusJson(
-  { historyReach, monitors, node }: HttpModules,
+  { historyReach, monitors, node, troubles }: HttpModules,
   views: readonly DeliveryView[],
 ): Omit<NodeStatusAnswer, 'active' | 'disk' | 'failedReload' | 'failedReloads'> {
   const { failedAnnouncements = [], startedAt, upgrade, ...status } = node.status();
@@ -24,6 +26,8 @@ export function statusJson(
   return {
     ...status,
     ready: node.ready(),
+    ...troublesJson(troubles(), status.name),
+    failureTolerance: status.leader === null ? null : failureTolerance(status.members),
     startedAt: timeOrNull(startedAt),
     appliedAt: timeOrNull(at),
     history: historyReach?.(),
@@ -47,6 +51,15 @@ export function statusJson(
       notifications: state.notifications.size,
     },
   };
+}
+
+/** Returns the key `troubles` of an answer, or no key if there are no troubles. */
+export function troublesJson(
+  troubles: readonly Trouble[],
+  member: string,
+): Pick<NodeStatusAnswer, 'troubles'> {
+  if (troubles.length === 0) return {};
+  return { troubles: troubles.map((each) => ({ ...each, member, since: timeText(each.since) })) };
 }
 
 /**

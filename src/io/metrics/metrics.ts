@@ -17,6 +17,7 @@ import { localTimeIn } from '../lib/time/zone.ts';
 import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '../ports/node.ts';
 import type { TransferReason, MonitorReport } from '../ports/status.ts';
 import type { SnapshotWritten } from '../ports/snapshots.ts';
+import { TROUBLE_KINDS, type Trouble } from '../ports/troubles.ts';
 import { alertsReachingNobody } from '../queries/alerts/reach.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
 import {
@@ -84,6 +85,8 @@ export interface Metrics extends NodeObserver {
   watchMonitors(read: () => readonly MonitorReport[]): void;
   /** Sets the source of the journal's metrics. Each scrape calls `read`. */
   watchJournal(read: () => JournalFigures): void;
+  /** Sets the source of `tocsin_trouble`. Each scrape calls `read`. */
+  watchTroubles(read: () => readonly Trouble[]): void;
   readingsDropped(reason: string, count: number): void;
   alertsReceived(count: number, resolvedCount: number): void;
   alertsInvalid(count: number): void;
@@ -114,6 +117,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
   memoryGauges(options.memory, metrics);
   let readJournal = (): JournalFigures | null => null;
   journalGauges(() => readJournal(), metrics);
+  const watchTroubles = troubleGauge(metrics);
   const counts = counters(options, metrics);
   const drops: (() => Readonly<Record<string, number>>)[] = [];
   droppedReadings(options, counts.dropped, drops, metrics);
@@ -158,6 +162,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       onCallGauges(node, () => escalations, metrics);
     },
     watchJournal: (read) => void (readJournal = read),
+    watchTroubles,
     watchDrops: (read) => void drops.push(read),
     watchMonitors: (read) => {
       monitorCounters(read, metrics.registers);
@@ -199,6 +204,17 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
     transferring: (reason) => counts.transfers.inc({ reason }),
     snapshotTaken: ({ tookMs }: SnapshotWritten) => counts.snapshot.observe(tookMs / 1000),
   };
+}
+
+function troubleGauge(metrics: MetricSet): Metrics['watchTroubles'] {
+  let read = (): readonly Trouble[] => [];
+  const help =
+    'Whether this node has a trouble of this kind. tocsin status shows its consequence and its remedy.';
+  metrics.readGauge('tocsin_trouble', help, ['kind'], () => {
+    const present = new Set(read().map(({ kind }) => kind));
+    return TROUBLE_KINDS.map((kind) => [{ kind }, present.has(kind) ? 1 : 0]);
+  });
+  return (source) => void (read = source);
 }
 
 function* countReachingNobody(node: NodeHandle): Steps<number> {

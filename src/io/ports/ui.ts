@@ -3,12 +3,14 @@
 import type { Steps } from '../../projections/store/steps.ts';
 import type { View } from './node.ts';
 import type { MonitorReport, NodeStatus } from './status.ts';
+import type { Trouble } from './troubles.ts';
 
 /** The data of the status page. */
 export interface PageFacts {
   readonly view: View;
   readonly status: NodeStatus;
   readonly isReady: boolean;
+  readonly troubles: readonly Trouble[];
   readonly monitors: readonly MonitorReport[];
   /** The current time in epoch milliseconds. */
   readonly now: number;

@@ -6,9 +6,9 @@ import { cellText } from '../shared/render-table.ts';
 type Health = NodeStatusAnswer['members'][number]['health'];
 
 /** A member as a node describes it. Nodes of earlier builds omit `health`. */
-interface Reported {
+export interface Reported {
   readonly name: string;
-  readonly role?: string;
+  readonly role?: string | undefined;
   readonly health?: Health | undefined;
   readonly silentMs?: number | null | undefined;
 }

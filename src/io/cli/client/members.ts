@@ -15,9 +15,16 @@ import { CLIENT_EXIT_CODES, call, nodeSubcommands, type Call } from '../shared/c
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, healthOf } from './member-health.ts';
 import { removalWarnings } from './member-history.ts';
+import { removalOf } from './member-troubles.ts';
 import { fetchStatus } from './status.ts';
 import { Output } from '../shared/render-output.ts';
-import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import {
+  cellText,
+  listLines,
+  outputOption,
+  type Column,
+  type Format,
+} from '../shared/render-table.ts';
 import { fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
 
 interface Flags extends NodeFlags {
@@ -116,8 +123,17 @@ async function listMembers(flags: Flags, io: Terminals): Promise<ExitCode> {
   await new Output(io.stdout).lines(
     listLines('members', COLUMNS, members, flags.output ?? 'table'),
   );
-  await new Output(io.stderr).lines(downWarnings(members));
+  // A removed member hears no leader. It has only the list of members from the time of its removal.
+  const removal = leader === undefined ? await removalWarning(flags) : [];
+  await new Output(io.stderr).lines([...removal, ...downWarnings(members)]);
   return EXIT.ok;
+}
+
+async function removalWarning(flags: Flags): Promise<readonly string[]> {
+  const asked = await fetchStatus(flags);
+  const removal = asked.ok ? removalOf(asked.value) : undefined;
+  if (removal === undefined) return [];
+  return [cellText(`warning: ${removal.problem} ${removal.consequence} ${removal.remedy}`)];
 }
 
 /** Returns a warning if only the member `node` has a part of the history. A member that is down cannot be asked. */

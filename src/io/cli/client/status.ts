@@ -19,6 +19,7 @@ import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
 import { historyLines, holeWarnings } from './member-history.ts';
+import { leaderlessLines, toleranceLines, troubleLines } from './member-troubles.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
 import { Output } from '../shared/render-output.ts';
@@ -45,7 +46,10 @@ export function statusCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The output begins with what needs attention: alerts that reach nobody, alerts for which nobody is on
+The output begins with the troubles of Tocsin itself on each member that answers, such as a lost
+majority, a refused sender or an unusable file of a secret, each with its consequence and remedy.
+
+Then comes what else needs attention: alerts that reach nobody, alerts for which nobody is on
 call, intakes at max_open, channels whose notifications fail or whose answers cannot arrive, members
 whose last reload failed, and the most urgent alerts that fire and are not muted. Warnings follow on
 stderr: members that are down, refused peers, checks that match no series, intakes that have refused
@@ -59,6 +63,8 @@ The table has one row for each member. Some of its columns:
   CLOCK     how far the member's clock is ahead of the leader's clock
   ALERTS    the number of firing alerts
   SILENCES  the number of active silences
+
+Below the table, a line says how many more members may fail.
 
 A second table says how far back each member's log and journal reach. HOLES counts the ranges that
 are missing within the journal, and a warning gives their times.
@@ -92,9 +98,9 @@ export async function status(
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   // What needs attention comes first, and the worst of it at the top: notifications that cannot be sent outrank a
   // warning about a check.
-  if (node.leader === null) await diagnostics.lines([`error: ${node.name} knows no leader`]);
+  if (node.leader === null) await diagnostics.lines(leaderlessLines(node, answers));
   if (format === 'table') {
-    await out.lines(troubleLines(seen, answers));
+    await out.lines([...troubleLines(answers.toSorted(byName)), ...attentionLines(seen, answers)]);
     if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
   }
   await diagnostics.lines([
@@ -125,6 +131,7 @@ export async function status(
     ];
     await out.lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
+      ...toleranceLines(seen),
       ...historyLines(answers.toSorted(byName)),
       ...(seen.shard === undefined ? [] : ['', `shard ${shardText(seen.shard)}`]),
       ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),
@@ -139,7 +146,7 @@ export async function status(
  * Returns the paragraphs about alerts that reach nobody, policies in which nobody is on call, failing integrations and
  * failed reloads. Each paragraph ends with an empty line.
  */
-function troubleLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): readonly string[] {
+function attentionLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): readonly string[] {
   const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
   return [
     ...unstaffedLines(seen),
@@ -172,6 +179,7 @@ const nodeSchema = nodeStatusSchema
     term: true,
     leader: true,
     ready: true,
+    troubles: true,
     commitIndex: true,
     appliedIndex: true,
     snapshotIndex: true,
@@ -208,12 +216,13 @@ const nodeSchema = nodeStatusSchema
             name: true,
             nodeId: true,
             httpAddress: true,
+            role: true,
             lag: true,
             clockOffsetMs: true,
             silentMs: true,
             health: true,
           })
-          .partial({ health: true, silentMs: true }),
+          .partial({ health: true, role: true, silentMs: true }),
       )
       .default([]),
   });

@@ -35,6 +35,7 @@ export function pastRoutesOf(
       providers: () => Promise.resolve(NO_PROVIDERS),
     },
     failedReloads: () => [],
+    troubles: () => [],
     testReceiver: () => Promise.resolve(null),
     externalUrl,
     previewMessage: (state, id) =>

@@ -13,6 +13,8 @@ import { deferredAlerts } from '../../../projections/sources/registry.ts';
 import { failingCount } from '../../../projections/notifications/deliveries.ts';
 import { detailText, eventsOf, whoText } from '../../replay/timeline/timeline-event.ts';
 import { HTTP_LIMITS } from '../limits.ts';
+import type { HttpModules } from '../modules.ts';
+import { troublesJson } from '../status-json.ts';
 import { bothChanges, isNothing, stateChanges } from './state-changes.ts';
 import { forwardingShardOf } from '../../queries/shards/shard-writes.ts';
 
@@ -36,7 +38,7 @@ const NO_CHANGE: Changed = {
   config: false,
 };
 
-type Modules = {
+type Modules = Pick<HttpModules, 'troubles'> & {
   readonly node: Pick<NodeHandle, 'onApplied' | 'status' | 'view'>;
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>;
 };
@@ -235,6 +237,7 @@ export class EventFeed {
       clusterId,
       leader,
       down: members.filter(({ health }) => health === 'down').map((member) => member.name),
+      ...troublesJson(this.#modules.troubles(), name),
       alerts: state.alerts.size,
       groups: state.groups.size,
       silences: state.silences.size,

@@ -19,6 +19,7 @@ import { monitorStatus } from '../../queries/sources/monitors.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
+import { troublesJson } from '../status-json.ts';
 import { unreachableOf } from './schedules.ts';
 import { downConnections } from '../../../projections/answers/connections.ts';
 import { hasObstacle } from '../../../projections/notifications/obstacles.ts';
@@ -89,6 +90,7 @@ export function* attention(
   const failedReloads = modules.failedReloads().length;
   const unknownIntakeKeys = unknownKeys.recent();
   return {
+    ...troublesJson(modules.troubles(), modules.node.status().name),
     ...(failedReloads > 0 && { failedReloads }),
     ...(reachingNobody !== null && { reachingNobody }),
     ...(unstaffed.length > 0 && { unstaffedPolicies: unstaffed }),

@@ -103,6 +103,7 @@ function* document(facts: PageFacts, { version, localTimeIn }: PageOptions): Ste
 function titleOf(counts: Counts, facts: PageFacts): string {
   const { firing } = counts;
   if (facts.status.leader === null) return 'No leader · Tocsin';
+  if (facts.troubles.length > 0) return `Trouble · ${firing} firing · Tocsin`;
   if (downNames(facts).length > 0) return `Member down · ${firing} firing · Tocsin`;
   return firing + counts.unknownChecks + counts.expired === 0
     ? 'All quiet · Tocsin'

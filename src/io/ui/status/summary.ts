@@ -3,6 +3,7 @@
 import { deferredAlerts } from '../../../projections/sources/registry.ts';
 import { counted } from '../../lib/text/counted.ts';
 import type { PageFacts } from '../../ports/ui.ts';
+import type { Trouble } from '../../ports/troubles.ts';
 import { html, type Markup, type Part } from '../../template/markup.ts';
 import { untrusted } from './words.ts';
 
@@ -26,7 +27,7 @@ export interface Counts {
 export function summary(counts: Counts, facts: PageFacts): Markup {
   return html`<section class="summary" role="status" aria-label="Summary">
     <p class="verdict">${verdict(counts, facts)}</p>
-    ${reachWarning(counts)} ${downWarning(facts)}
+    ${facts.troubles.map(troubleWarning)} ${reachWarning(counts)} ${downWarning(facts)}
     <dl>
       ${tile('Firing', counts.firing, counts.firing > 0 ? 'bad' : 'good')}
       ${tile('Pending', counts.pending, counts.pending > 0 ? 'warn' : 'calm')}
@@ -39,6 +40,11 @@ export function summary(counts: Counts, facts: PageFacts): Markup {
 /** The names of the members that are down. */
 export function downNames({ status }: PageFacts): readonly string[] {
   return status.members.filter(({ health }) => health === 'down').map(({ name }) => name);
+}
+
+function troubleWarning({ consequence, problem, remedy }: Trouble): Markup {
+  return html`<p class="verdict">✗ <bdi>${problem}</bdi></p>
+    <p>${consequence} ${remedy}</p>`;
 }
 
 function reachWarning({ reachingNobody }: Counts): Part {
@@ -75,5 +81,7 @@ function verdict({ expired, firing, pending, unknownChecks }: Counts, facts: Pag
     return `○ No alert is firing, but ${counted(expired, 'alert is', 'alerts are')} no longer reported, and the problem may remain.`;
   if (unknownChecks > 0)
     return `○ No alert is firing, but values are unknown in ${counted(unknownChecks, 'check')}.`;
-  return downNames(facts).length === 0 ? '✓ All quiet.' : '○ No alert is firing.';
+  return downNames(facts).length + facts.troubles.length === 0
+    ? '✓ All quiet.'
+    : '○ No alert is firing.';
 }

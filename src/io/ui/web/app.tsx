@@ -5,7 +5,6 @@
 
 import type { ComponentType } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { AppliedEvent } from '../../api/events.ts';
 import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.tsx';
 import { Button, ButtonLink } from './components/button.tsx';
 import { Icon } from './components/icon.tsx';
@@ -13,6 +12,7 @@ import { lazy } from './components/lazy.tsx';
 import { SampleBanner, SetupBanner } from './components/setup-banner.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
+import { TroubleBanners } from './components/trouble-banners.tsx';
 import { TroubleCount } from './components/trouble-count.tsx';
 import { access } from './core/access.ts';
 import { combineTroubles, failedReloads, troubles, useAttention } from './core/attention.ts';
@@ -182,40 +182,12 @@ function ConnectionStatus() {
  */
 function StaleBanner() {
   if (credentials.value !== 'good') return <SignedOutBanner />;
-  if (connection.value !== 'broken') return <ClusterBanner />;
+  if (connection.value !== 'broken') return <TroubleBanners />;
   const heard = lastHeard.value;
   const age = heard === 0 ? '' : ` What you see is ${spanText(now.value - heard)} old.`;
   return (
     <p class="stale" role="alert">
       The server does not answer.{age} This page connects again by itself.
-    </p>
-  );
-}
-
-/**
- * The banner for a cluster without a leader or with members that are down. Without it, all views would look normal even
- * if nothing is being sent.
- */
-function ClusterBanner() {
-  if (applied.value === null) return null;
-  // A member of an earlier build may answer at the same address, and it does not send `down`.
-  const { down = [], leader, member } = applied.value as Partial<AppliedEvent>;
-  if (leader !== null && down.length === 0) return null;
-  const isOne = down.length === 1;
-  return (
-    <p class={leader === null ? 'stale' : 'stale lasting'} role="alert">
-      {leader === null &&
-        `${member} is not part of a working cluster. Either it is cut off and what you see is old, or nobody is notified until most members work together again. `}
-      {down.length > 0 && (
-        <>
-          {isOne ? 'Member' : 'Members'} <bdi>{down.join(', ')}</bdi>{' '}
-          {leader === null
-            ? `${isOne ? 'does' : 'do'} not answer it`
-            : `${isOne ? 'is' : 'are'} down`}
-          .{' '}
-        </>
-      )}
-      <a href={linkTo(['cluster'])}>Show the members</a>
     </p>
   );
 }

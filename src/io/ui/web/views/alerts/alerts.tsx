@@ -285,8 +285,10 @@ function Nothing({
 }) {
   if (!isFiltered) {
     // Say "All quiet" only if it is certain. Without a leader nothing can fire, a deferred alert should be firing, and
-    // a check without data might be in breach. The problem of an expired alert may remain.
-    const isWell = applied.value?.leader !== null && !applied.value?.deferred;
+    // a check without data might be in breach. The problem of an expired alert may remain, and a refused sender
+    // may have alerts.
+    const { deferred, leader, troubles: own } = applied.value ?? {};
+    const isWell = leader !== null && !deferred && own === undefined;
     const isTroubled =
       troubles.value.length > 0 || (failingIntegrations.value ?? expiredAlerts.value) !== undefined;
     const isQuiet = pastPoint !== null || (isWell && !isTroubled);

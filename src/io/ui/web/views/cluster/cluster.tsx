@@ -4,6 +4,7 @@
  */
 
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
+import { toleranceSentence, votersOf } from '../../../../lib/text/failure-tolerance.ts';
 import { Button } from '../../components/button.tsx';
 import { Fact } from '../../components/fact.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -55,13 +56,13 @@ export function Cluster({ path, query }: Route) {
 }
 
 /** Summarizes whether the cluster works, and how many more members may fail. */
-function Health({ leader, members, ready, role, shadow }: NodeStatusAnswer) {
-  const voters = members.filter((member) => member.role !== 'learner');
+function Health({ leader, members, ready, role, shadow, troubles }: NodeStatusAnswer) {
+  const { voters } = votersOf(members);
   const answering = voters.filter(({ health }) => health === 'up').length;
   const unknown = voters.filter(({ health }) => health !== 'up' && health !== 'down');
-  const needed = Math.floor(voters.length / 2) + 1;
   const isBad = leader === null || !ready;
   const isWeak = members.some(({ health }) => health === 'down');
+  const removal = troubles?.find(({ kind }) => kind === 'removed')?.problem;
   const hasUnknownHealth = unknown.length > 0;
   const tone = isBad
     ? 'bad'
@@ -77,13 +78,15 @@ function Health({ leader, members, ready, role, shadow }: NodeStatusAnswer) {
         {!isBad && hasUnknownHealth ? (
           <>
             <strong>{leader} leads.</strong> The health of{' '}
-            {unknown.map(({ name }) => name).join(', ')} is unknown.{' '}
+            {unknown.map(({ name }) => name).join(', ')} is unknown. {toleranceSentence(members)}{' '}
             {role !== 'leader' && <LeaderLink members={members} />}
           </>
         ) : (
           <>
-            <strong>{sentenceOf({ leader, isBad, answering, voters: voters.length })}</strong>{' '}
-            {!isBad && spareText(answering - needed, voters.length)}
+            <strong>
+              {removal ?? sentenceOf({ leader, isBad, answering, voters: voters.length })}
+            </strong>{' '}
+            {!isBad && toleranceSentence(members)}
           </>
         )}
         {shadow && ' This cluster is a shadow: it decides everything and notifies nobody.'}
@@ -116,12 +119,6 @@ function sentenceOf({ answering, isBad, leader, voters }: HealthFacts): string {
   if (isBad) return `${leader} leads, and this member has not caught up yet.`;
   if (answering < voters) return `${answering} of ${voters} members answer. ${leader} leads.`;
   return voters === 1 ? `${leader} works alone.` : `All ${voters} members answer. ${leader} leads.`;
-}
-
-function spareText(spare: number, voters: number): string {
-  if (voters === 1) return 'If it fails, nobody is notified: start two more with --join.';
-  if (spare <= 0) return 'If one more fails, nobody is notified.';
-  return `${spare === 1 ? 'One of them' : `${spare} of them`} may fail, and everybody is still notified.`;
 }
 
 /** Renders details of the member that serves this page. */

@@ -1,0 +1,79 @@
+/** Words the troubles of members, and the state of the majority, for `tocsin status` and `tocsin members list`. */
+
+import type { NodeStatusAnswer, TroubleAnswer } from '../../api/status.ts';
+import { toleranceSentence, votersOf } from '../../lib/text/failure-tolerance.ts';
+import { cellText } from '../shared/render-table.ts';
+import { healthOf, type Reported } from './member-health.ts';
+
+interface Status extends Pick<
+  NodeStatusAnswer,
+  'leader' | 'name' | 'nodeId' | 'role' | 'troubles'
+> {
+  readonly members: readonly (Reported & { readonly nodeId: string })[];
+}
+
+/** Returns a paragraph for each trouble of `nodes`. Members whose troubles differ only in their own name share one. */
+export function troubleLines(nodes: readonly Pick<Status, 'troubles'>[]): readonly string[] {
+  const causes = new Map<string, readonly [TroubleAnswer, ...TroubleAnswer[]]>();
+  for (const trouble of nodes.flatMap(({ troubles = [] }) => troubles)) {
+    const words = trouble.problem.split(' ').filter((word) => word !== trouble.member);
+    const cause = [trouble.kind, ...words].join(' ');
+    const earlier = causes.get(cause);
+    causes.set(cause, earlier === undefined ? [trouble] : [...earlier, trouble]);
+  }
+  return [...causes.values()].flatMap((shared) => {
+    const [{ consequence, problem, remedy }] = shared;
+    const [since] = shared.map((each) => each.since).toSorted();
+    const where = `on ${shared.map(({ member }) => member).join(', ')} since ${since}`;
+    return [
+      cellText(problem),
+      ...[consequence, remedy, where].map((line) => `  ${cellText(line)}`),
+      '',
+    ];
+  });
+}
+
+/** Returns the trouble `removed` of `node`, or undefined if the node was not removed. */
+export function removalOf({ troubles }: Pick<Status, 'troubles'>): TroubleAnswer | undefined {
+  return troubles?.find(({ kind }) => kind === 'removed');
+}
+
+/**
+ * Returns the error for a `node` that knows no leader. `answers` has the status of each member that has answered this
+ * command, so the error can tell a lost majority from a member that is only cut off.
+ */
+export function leaderlessLines(node: Status, answers: readonly Status[]): readonly string[] {
+  const error = `error: ${node.name} knows no leader`;
+  if (removalOf(node) !== undefined) return [`${error}, because it was removed from the cluster`];
+  const leader = answers.find(({ role }) => role === 'leader');
+  if (leader !== undefined)
+    return [error, `  ${cellText(leader.name)} leads the cluster without it.`];
+  const { majority, voters } = votersOf(node.members);
+  if (voters.length === 0) return [error];
+  const running = voters.filter(({ nodeId }) =>
+    answers.some((each) => each.nodeId === nodeId),
+  ).length;
+  const count = `${running} of ${voters.length} voting members ${running === 1 ? 'answers' : 'answer'}`;
+  const remedy =
+    running < majority
+      ? 'Start the missing members. If they are lost for good, see "The majority is lost" in docs/guides/runbooks.md.'
+      : 'An election takes a few seconds. If no leader follows, check the network between the peer ports.';
+  return [
+    error,
+    `  ${count}, and a leader needs ${majority}. Nobody is notified until there is a leader.`,
+    `  ${remedy}`,
+  ];
+}
+
+/** Returns the paragraph that says how many more members may fail. It is empty without a leader. */
+export function toleranceLines({ leader, members }: Status): readonly string[] {
+  if (leader === null || members.length === 0) return [];
+  const known = members.map((member) => ({ ...member, health: healthOf(member) }));
+  const { voters } = votersOf(known);
+  const up = voters.filter(({ health }) => health === 'up').length;
+  const count =
+    members.length === 1
+      ? `${cellText(leader)} works alone.`
+      : `${up} of ${voters.length} voting members ${up === 1 ? 'is' : 'are'} up.`;
+  return ['', `${count} ${toleranceSentence(known)}`];
+}

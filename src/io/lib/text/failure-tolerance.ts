@@ -1,0 +1,28 @@
+/** Says how many more members of a cluster may fail, in the same words in `tocsin status` and in the web interface. */
+
+interface Member {
+  readonly role?: string | undefined;
+  readonly health?: string | undefined;
+}
+
+/** Counts the voting members, and how many of them a leader needs. */
+export function votersOf<M extends Member>(
+  members: readonly M[],
+): { readonly voters: readonly M[]; readonly majority: number } {
+  const voters = members.filter(({ role }) => role !== 'learner');
+  return { voters, majority: Math.floor(voters.length / 2) + 1 };
+}
+
+/** Returns how many more voting members may fail. A member whose health is unknown counts as failed. */
+export function failureTolerance(members: readonly Member[]): number {
+  const { majority, voters } = votersOf(members);
+  return Math.max(0, voters.filter(({ health }) => health === 'up').length - majority);
+}
+
+/** Returns {@link failureTolerance} as a sentence, for a cluster that has a leader. */
+export function toleranceSentence(members: readonly Member[]): string {
+  if (members.length === 1) return 'If it fails, nobody is notified: start two more with --join.';
+  const spare = failureTolerance(members);
+  if (spare === 0) return 'No more members may fail: without a majority, nobody is notified.';
+  return `${spare} more ${spare === 1 ? 'member' : 'members'} may fail, and everybody is still notified.`;
+}
