@@ -44,9 +44,11 @@ export class JournalFrames implements JournalPeers {
 
   members(): readonly NodeId[] {
     const { cluster, raft } = this.#modules;
-    const { leader } = raft.status();
+    const { config, leader } = raft.status();
     const rankOf = (node: NodeId): number => (this.#canRead(node) ? Number(node === leader) : 2);
-    return cluster.others().toSorted((a, b) => rankOf(a) - rankOf(b));
+    // A node that is still catching up may not know this node yet. It would drop each request, and this node would wait.
+    const caughtUp = cluster.others().filter((node) => !config.confState.promote.includes(node));
+    return caughtUp.toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 
   async ask(member: NodeId, request: JournalRequest): Promise<JournalPiece | null> {
