@@ -53,6 +53,8 @@ export class OutgoingPeer {
   readonly #links: Readonly<Record<Channel, Link>>;
   #reportedAtMs = -Infinity;
   #lastProblem = '';
+  /** The member's name, once it has accepted a connection. */
+  #name: string | undefined;
   #wasControlOpen = false;
   #hasBroken = false;
 
@@ -126,6 +128,7 @@ export class OutgoingPeer {
 
   #opened(channel: Channel, address: string, name: string): void {
     this.#lastProblem = '';
+    this.#name = name;
     if (channel !== 'control') return;
     this.#wasControlOpen = true;
     // Redial the bulk connection now. Entries need it, and its backoff may last two more seconds.
@@ -155,7 +158,7 @@ export class OutgoingPeer {
    */
   #log(address: string, { code, problem }: Failure): void {
     const peer = this.#options.nodeId;
-    const fields = { peer, address, problem };
+    const fields = { peer, name: this.#name, address, problem };
     if (code === 'refused' || code === 'outdated') {
       this.#modules.limitedLog.warn('rejected by peer', fields, `${peer} ${problem}`);
     } else if (code === 'retry') {
