@@ -34,6 +34,27 @@ it('a list that is changed to name only the node recovers it, once and with a re
   expect(metrics).toMatch(/^tocsin_cluster_last_recovery_timestamp_seconds [1-9]/m);
 });
 
+it('after --standalone the survivor is ready with its usual list, also once the flag is gone', async () => {
+  const folder = await scratch();
+  const config = await configFile(folder, CONFIG);
+  const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const run = (i: number, ...more: readonly string[]) => {
+    const flags = ['--peer', peers[i], '--peers', peers.join(), ...more];
+    return start({ config, dataDir: `${folder}/n${i}`, name: `n${i}`, flags });
+  };
+  // Two of the three listed nodes are enough to create the cluster.
+  const pair = await Promise.all([run(0), run(1)]);
+  await together(pair);
+  await Promise.all(pair.map((node) => node.kill('SIGKILL')));
+
+  const survivor = await run(0, '--standalone');
+  await until(() => isReady(survivor));
+  await survivor.kill('SIGTERM');
+
+  const again = await run(0);
+  await until(() => isReady(again));
+}, 180_000);
+
 it('--peers is refused beside another way to find members', async () => {
   const folder = await scratch();
   const flags = ['--peers', '127.0.0.1:1', '--join', '127.0.0.1:1', '--bootstrap-expect', '3'];

@@ -47,7 +47,10 @@ export function nodesToJoin({ others }: Survey): readonly ListedNode[] {
   return nodes.filter(({ answer }) => answer.clusterId === best?.clusterId);
 }
 
-export function viewOf(survey: Survey, local: LocalNode): Omit<PeerListView, 'contenders'> {
+export function viewOf(
+  survey: Survey,
+  local: LocalNode,
+): Omit<PeerListView, 'contenders' | 'isStandalone'> {
   const { isElastic, others } = survey;
   const ids = others.map(({ answer }) => answer?.nodeId ?? '');
   const { own, rivals } = localAndRivals(survey, local);

@@ -31,6 +31,8 @@ export interface PeerListFacts {
   readonly bootstrap?: BootstrapRecord | undefined;
   /** The latest peer list that named other nodes. Emptied once it can no longer cause a forced recovery. */
   readonly wantedList?: readonly string[] | undefined;
+  /** The latest recovery that this node began. `reason` is empty for `--standalone`. */
+  readonly recovery?: { readonly from: string; readonly reason: string } | undefined;
 }
 
 export interface PeerListModules {

@@ -6,6 +6,7 @@
  * acts on its verdicts.
  */
 
+import { isLaterEpoch } from '../../../log/epoch.ts';
 import { pause } from '../../lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../../ports/membership.ts';
 import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '../../ports/peer-list.ts';
@@ -132,7 +133,10 @@ export class PeerList implements Respondent {
     const noticing = local.self.hasLeader ? others : [];
     this.#contestedSinceMs = new Map(noticing.map((listed) => [listed, sinceMs(listed)]));
     const contenders = others.filter((listed) => nowMs - sinceMs(listed) < NOTICED_MS);
-    this.#view = { ...viewOf(survey, local), contenders };
+    const { recovery } = this.#modules.store.facts;
+    const isStandalone =
+      recovery?.reason === '' && isLaterEpoch(local.self.clusterId, recovery.from);
+    this.#view = { ...viewOf(survey, local), isStandalone, contenders };
   }
 
   async #survey(): Promise<Survey> {
