@@ -16,6 +16,7 @@ import {
   type EtcdDiscovery,
   type EtcdDiscoveryOptions,
 } from '../../src/io/discovery/etcd-discovery.ts';
+import type { Standing } from '../../src/io/discovery/identity.ts';
 import type { Clock } from '../../src/io/ports/system.ts';
 import { KeepingLogger, realClock } from '../monitors/world.ts';
 import { freePort } from '../support/ports.ts';
@@ -31,11 +32,13 @@ export interface EtcdFiles {
 export class Etcd {
   readonly url: string;
   readonly #args: readonly string[];
+  readonly #folder: string;
   #process: ChildProcess | null = null;
   #client: Etcd3 | null = null;
 
-  private constructor(url: string, args: readonly string[]) {
+  private constructor(url: string, args: readonly string[], folder: string) {
     this.url = url;
+    this.#folder = folder;
     this.#args = args;
   }
 
@@ -69,7 +72,7 @@ export class Etcd {
       ...(tls === undefined ? {} : { 'cert-file': tls.certificate, 'key-file': tls.key }),
     };
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-    const etcd = new Etcd(url, args);
+    const etcd = new Etcd(url, args, folder);
     onTestFinished(async () => {
       await etcd.kill();
       etcd.#client?.close();
@@ -99,6 +102,14 @@ export class Etcd {
     const exit = once(child, 'exit');
     child.kill('SIGKILL');
     await exit;
+  }
+
+  /** Kills it and empties its disk. */
+  async wipe(): Promise<void> {
+    await this.kill();
+    this.#client?.close();
+    this.#client = null;
+    await rm(this.#folder, { recursive: true });
   }
 
   /** SIGSTOP: connections stay, nothing answers. SIGCONT ends it. */
@@ -132,15 +143,20 @@ export interface Seeker {
   readonly logger: KeepingLogger;
   /** Messages of at least `info`. */
   readonly said: () => readonly string[];
+  /** The kinds of its present troubles, separated by commas. */
+  readonly troubled: () => string;
 }
 
 /** A lease and time limits that no pause of a busy machine reaches. */
 export const PATIENT = { leaseSeconds: 600, answerLimits: { firstMs: 60_000, slowMs: 60_000 } };
 
-/** The pause between two renewals of that lease is short all the same. */
+/** The pause between two renewals of that lease, and the time that a new node gives members to restore the identity. */
+export const [RENEWAL_MS, RESTORE_MS] = [200_000, 300_000];
+
+/** Makes both pauses short all the same. */
 export const briskClock: Clock = {
   ...realClock,
-  after: (ms, task) => realClock.after(ms === (PATIENT.leaseSeconds * 1_000) / 3 ? 200 : ms, task),
+  after: (ms, task) => realClock.after(ms === RENEWAL_MS || ms === RESTORE_MS ? 200 : ms, task),
 };
 
 /** For tests that wait until a call has failed. */
@@ -153,18 +169,28 @@ export async function seeker(
 ): Promise<Seeker> {
   const logger = new KeepingLogger();
   const opened = await openEtcdDiscovery(
-    { urls, cluster: 'tocsin', ...PATIENT, ...options },
+    { urls, cluster: 'tocsin', troubleAfterMs: 0, ...PATIENT, ...options },
     { clock, logger },
   );
   if (!opened.ok) throw new Error(opened.message);
   const { discovery } = opened;
   onTestFinished(() => discovery.close());
   const said = () => logger.lines.map(({ message }) => message);
-  return { discovery, logger, said };
+  const troubled = () =>
+    discovery
+      .troubles()
+      .map(({ kind }) => kind)
+      .join();
+  return { discovery, logger, said, troubled };
 }
 
 /** Has no time limit. */
 export const patience = (): AbortSignal => new AbortController().signal;
+
+/** The standing of a member of the cluster `clusterId`, by default with a leader. */
+export function memberOf(clusterId: string, changes: Partial<Standing> = {}): () => Standing {
+  return () => ({ clusterId, hasLeader: true, isRemoved: false, ...changes });
+}
 
 export function node(number: number, changes: Partial<Announced> = {}): Announced {
   return {

@@ -6,10 +6,25 @@
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Standing } from '../../src/io/discovery/identity.ts';
+import type { Clock } from '../../src/io/ports/system.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { freePort } from '../support/ports.ts';
-import { Etcd, hasEtcd, HASTY, node, patience, seeker, until } from './etcd.ts';
+import {
+  Etcd,
+  hasEtcd,
+  HASTY,
+  memberOf,
+  node,
+  patience,
+  briskClock,
+  RESTORE_MS,
+  seeker,
+  until,
+  type Seeker,
+} from './etcd.ts';
 
+const KEY = '/tocsin/tocsin/identity';
 const [ann, bob] = [node(1).nodeId, node(2).nodeId];
 
 describe.skipIf(!hasEtcd)('creating a cluster', () => {
@@ -23,12 +38,11 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
         discovery.claim(node(number).nodeId, `cluster-of-${number}`, patience()),
       ),
     );
-    const founders = claims.filter(({ founder }) => founder);
+    const founders = claims.filter((claimed) => claimed?.founder);
     expect(founders).toHaveLength(1);
-    expect(new Set(claims.map(({ clusterId }) => clusterId))).toEqual(
+    expect(new Set(claims.map((claimed) => claimed?.clusterId))).toEqual(
       new Set([founders[0]?.clusterId]),
     );
-    expect(new Set(claims.map(({ founderId }) => founderId)).size).toBe(1);
   });
 
   it('a node that crashed before it created the cluster is chosen again, for the same cluster', async () => {
@@ -40,12 +54,10 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
     expect(await again.claim(ann, 'second', patience())).toEqual({
       founder: true,
       clusterId: 'first',
-      founderId: ann,
     });
     expect(await again.claim(bob, 'third', patience())).toEqual({
       founder: false,
       clusterId: 'first',
-      founderId: ann,
     });
   });
 
@@ -77,6 +89,9 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
     const { discovery, logger, said } = await seeker(etcd.url);
     const claimed = discovery.claim(ann, 'first', patience());
     await until(() => said().length > 0);
+    expect(discovery.troubles()).toMatchObject([
+      { kind: 'etcd-unreachable', consequence: 'This node cannot join or create a cluster.' },
+    ]);
     expect(logger.lines[0]).toMatchObject({
       level: 'warn',
       message: 'waiting for etcd',
@@ -88,21 +103,55 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
     await etcd.start();
     expect(await claimed).toMatchObject({ founder: true, clusterId: 'first' });
     expect(said()).toEqual(['waiting for etcd', 'connected to etcd']);
+    expect(discovery.troubles()).toEqual([]);
   });
 
-  it('an unreadable identity is not replaced, and the error names its key', async () => {
+  it('an unreadable identity is not replaced, and the trouble names its key', async () => {
     const etcd = await Etcd.start();
-    await etcd.client.put('/tocsin/tocsin/identity').value('{"clusterId": 7');
-    const { discovery, logger, said } = await seeker(etcd.url);
-    const claimed = discovery.claim(ann, 'first', patience());
-    await until(() => said().length > 0);
-    const error = logger.lines[0]?.fields['error'];
-    expect(error).toMatch(/^\/tocsin\/tocsin\/identity in etcd contains "\{\\"clusterId\\": 7"/);
-    expect(await etcd.client.get('/tocsin/tocsin/identity')).toBe('{"clusterId": 7');
-    await etcd.client.delete().key('/tocsin/tocsin/identity');
-    expect(await claimed).toMatchObject({ founder: true });
+    await etcd.client.put(KEY).value('{"clusterId": 7');
+    const [fresh, member] = [await seeker(etcd.url), await seeker(etcd.url)];
+    expect(await fresh.discovery.claim(ann, 'first', patience())).toBeNull();
+    await announceOnce(member, memberOf('c'));
+    for (const { discovery } of [fresh, member]) {
+      expect(discovery.troubles()[0]?.problem).toContain(
+        `${KEY} in etcd contains "{\\"clusterId\\": 7"`,
+      );
+    }
+    expect(await etcd.client.get(KEY)).toBe('{"clusterId": 7');
+    await member.discovery.withdraw();
+    await etcd.client.delete().key(KEY);
+    expect(await fresh.discovery.claim(ann, 'first', patience())).toMatchObject({ founder: true });
+    expect(fresh.troubled()).toBe('');
+  });
+
+  it('a new node reports a cluster without members, and creates a cluster once the key is deleted', async () => {
+    const etcd = await Etcd.start();
+    const [lost, fresh] = [await seeker(etcd.url), await seeker(etcd.url)];
+    await announceOnce(lost, memberOf('c'));
+    await fresh.discovery.claim(bob, 'new', patience());
+    expect(fresh.troubled()).toBe('');
+    await lost.discovery.close();
+    expect(await fresh.discovery.claim(bob, 'new', patience())).toMatchObject({ founder: false });
+    expect(fresh.discovery.troubles()).toMatchObject([
+      {
+        kind: 'etcd-other-cluster',
+        remedy: expect.stringContaining(`etcdctl --endpoints ${etcd.url} del ${KEY}`) as string,
+      },
+    ]);
+    await etcd.client.delete().key(KEY);
+    expect(await fresh.discovery.claim(bob, 'new', patience())).toEqual({
+      founder: true,
+      clusterId: 'new',
+    });
+    expect(fresh.troubled()).toBe('');
   });
 });
+
+/** Announces the node `ann`, and waits for the end of its first round. */
+async function announceOnce({ discovery }: Seeker, standing: () => Standing): Promise<void> {
+  discovery.announce(node(1), standing);
+  await until(async () => (await discovery.addresses()).some(({ nodeId }) => nodeId === ann));
+}
 
 async function silentServer(): Promise<string> {
   const server = createServer((socket) => socket.on('error', () => undefined).resume());
@@ -113,24 +162,6 @@ async function silentServer(): Promise<string> {
 }
 
 describe('an unreachable etcd', () => {
-  it('is logged at first and then every 30 seconds, however often the node tries', async () => {
-    const clock = new HandClock(0);
-    const { discovery, logger } = await seeker(`http://127.0.0.1:${await freePort()}`, { clock });
-    const stop = new AbortController();
-    const claimed = discovery.claim(ann, 'first', stop.signal);
-    const ended = claimed.catch((error: unknown) => error);
-    await until(() => logger.lines.length === 1);
-    await until(() => {
-      clock.advance(500);
-      return logger.lines.length === 2;
-    });
-    stop.abort(new Error('told to stop'));
-    expect(await ended).toEqual(new Error('told to stop'));
-    const [first, second] = logger.lines.map(({ fields }) => fields['waitedMs']);
-    expect(first).toBe(0);
-    expect(second).toBeGreaterThanOrEqual(30_000);
-  });
-
   it('may accept the connection and send nothing: the wait ends with the signal', async () => {
     // This clock stands, so that only the deadlines of gRPC end a call.
     const options = { ...HASTY, clock: new HandClock(0) };
@@ -157,70 +188,107 @@ describe('an unreachable etcd', () => {
 
   it('does not delay a node that stops', async () => {
     const { discovery } = await seeker(`http://127.0.0.1:${await freePort()}`);
-    const claimed = discovery.claim(ann, 'first', patience());
-    discovery.announce(node(1));
+    const stop = new AbortController();
+    const claimed = discovery.claim(ann, 'first', stop.signal);
+    discovery.announce(node(1), memberOf('c'));
     discovery.watch(() => undefined);
     const ended = claimed.catch((error: unknown) => error);
+    stop.abort(new Error('told to stop'));
     await discovery.close();
-    expect(await ended).toEqual(new Error('discovery is closed'));
+    expect(await ended).toEqual(new Error('told to stop'));
   });
 });
 
-describe.skipIf(!hasEtcd)('after a recovery', () => {
-  it('new nodes are sent to the node that was recovered', async () => {
-    const etcd = await Etcd.start();
-    const { discovery } = await seeker(etcd.url);
-    await discovery.claim(ann, 'c', patience());
-    const recovered = { nodeId: bob, clusterId: 'c~1' };
-    expect(await discovery.restate(recovered, patience())).toEqual({ ok: true });
-    expect(await discovery.restate(recovered, patience())).toEqual({ ok: true });
-    expect(await discovery.claim(ann, 'other', patience())).toEqual({
-      founder: false,
-      clusterId: 'c~1',
-      founderId: bob,
-    });
-    expect(await discovery.restate({ nodeId: ann, clusterId: 'c~2' }, patience())).toEqual({
-      ok: true,
-    });
-  });
-
-  it('an etcd that has lost everything gets the entry again', async () => {
-    const etcd = await Etcd.start();
-    const { discovery } = await seeker(etcd.url);
-    expect(await discovery.restate({ nodeId: bob, clusterId: 'c~1' }, patience())).toEqual({
-      ok: true,
-    });
-    expect(await discovery.claim(bob, 'other', patience())).toMatchObject({
-      founder: true,
-      clusterId: 'c~1',
-    });
-  });
-
+describe.skipIf(!hasEtcd)('an etcd that has lost the identity', () => {
   it.each([
-    ['two nodes were recovered at the same time', 'c~1'],
-    ['it was recovered again later', 'c~2'],
-    ['the name belongs to another cluster', 'd'],
-  ])('when %s the second is refused and nothing changes', async (_, there) => {
+    ['its disk', (etcd: Etcd) => etcd.wipe().then(() => etcd.start())],
+    ['only that key', (etcd: Etcd) => etcd.client.delete().key(KEY).exec()],
+  ])('with %s gets it from a member, and no node creates the cluster again', async (_, lose) => {
     const etcd = await Etcd.start();
+    const member = await seeker(etcd.url);
+    await member.discovery.claim(ann, 'c', patience());
+    await announceOnce(member, memberOf('c'));
+    await lose(etcd);
+    await until(async () => (await etcd.client.get(KEY)) !== null);
+    await member.discovery.close();
     const { discovery } = await seeker(etcd.url);
-    await discovery.claim(ann, there, patience());
-    const answer = await discovery.restate({ nodeId: bob, clusterId: 'c~1' }, patience());
-    expect(answer).toMatchObject({
-      ok: false,
-      message: expect.stringContaining(`names cluster ${there} of node ${ann}`) as string,
-    });
-    expect(await discovery.claim(bob, 'x', patience())).toMatchObject({ clusterId: there });
+    for (const nodeId of [ann, bob]) {
+      expect(await discovery.claim(nodeId, 'new', patience())).toEqual({
+        founder: false,
+        clusterId: 'c',
+      });
+    }
   });
 
-  it('of two nodes that rewrite the entry at the same time only one succeeds', async () => {
+  it('does not get it from a member without a leader, but a new node creates no cluster beside that member', async () => {
+    const etcd = await Etcd.start();
+    const [member, { discovery }] = [await seeker(etcd.url), await seeker(etcd.url)];
+    await announceOnce(member, memberOf('c', { hasLeader: false }));
+    expect(await discovery.claim(bob, 'new', patience())).toBeNull();
+    expect(await etcd.client.get(KEY)).toBeNull();
+    await member.discovery.close();
+    expect(await discovery.claim(bob, 'new', patience())).toMatchObject({ founder: true });
+  });
+
+  it('does not get it from a removed member', async () => {
     const etcd = await Etcd.start();
     const { discovery } = await seeker(etcd.url);
-    const { discovery: other } = await seeker(etcd.url);
-    await discovery.claim(ann, 'c', patience());
-    const answers = await Promise.all([
-      discovery.restate({ nodeId: ann, clusterId: 'c~1' }, patience()),
-      other.restate({ nodeId: bob, clusterId: 'c~1' }, patience()),
-    ]);
-    expect(answers.filter(({ ok }) => ok)).toHaveLength(1);
+    let rounds = 0;
+    discovery.announce(node(1), () => {
+      rounds++;
+      return memberOf('c', { isRemoved: true })();
+    });
+    await until(() => rounds > 1);
+    expect(await etcd.client.getAll().keys()).toEqual([]);
+  });
+
+  it('makes a node that has waited for etcd wait for the members too', async () => {
+    const etcd = await Etcd.unstarted();
+    const held: (() => void)[] = [];
+    const clock: Clock = {
+      ...briskClock,
+      after(ms, task) {
+        if (ms !== RESTORE_MS) return briskClock.after(ms, task);
+        held.push(task);
+        return () => undefined;
+      },
+    };
+    const fresh = await seeker(etcd.url, { clock });
+    const claimed = fresh.discovery.claim(bob, 'new', patience());
+    await until(() => fresh.troubled() !== '');
+    await etcd.start();
+    await until(() => held.length > 0);
+    await announceOnce(await seeker(etcd.url), memberOf('c'));
+    held[0]?.();
+    expect(await claimed).toEqual({ founder: false, clusterId: 'c' });
+  });
+});
+
+describe.skipIf(!hasEtcd)('an identity that differs from the cluster of a member', () => {
+  it.each([
+    ['an earlier epoch is replaced', 'c', true, 'c~1', undefined],
+    ['an earlier epoch stays while the member has no leader', 'c', false, 'c', undefined],
+    ['a later epoch stays', 'c~2', true, 'c~2', 'start it with an empty data directory'],
+    ['another cluster stays', 'd', true, 'd', `del ${KEY}`],
+  ])('%s', async (_, before, hasLeader, after, remedy) => {
+    const etcd = await Etcd.start();
+    const [other, member] = [await seeker(etcd.url), await seeker(etcd.url)];
+    await other.discovery.claim(bob, before, patience());
+    await announceOnce(member, memberOf('c~1', { hasLeader }));
+    expect(await etcd.client.get(KEY).json()).toMatchObject({ clusterId: after });
+    expect(member.discovery.troubles().map((trouble) => trouble.remedy)).toEqual(
+      remedy === undefined ? [] : [expect.stringContaining(remedy)],
+    );
+  });
+
+  it('is a trouble until the key is deleted', async () => {
+    const etcd = await Etcd.start();
+    const member = await seeker(etcd.url);
+    await etcd.client.put(KEY).value(JSON.stringify({ clusterId: 'd', founder: bob }));
+    await announceOnce(member, memberOf('c'));
+    expect(member.troubled()).toBe('etcd-other-cluster');
+    await etcd.client.delete().key(KEY);
+    await until(() => member.troubled() === '');
+    expect(await etcd.client.get(KEY).json()).toMatchObject({ clusterId: 'c' });
   });
 });

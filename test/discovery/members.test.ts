@@ -11,6 +11,7 @@ import {
   Etcd,
   hasEtcd,
   HASTY,
+  memberOf,
   node,
   PATIENT,
   seeker,
@@ -34,8 +35,8 @@ describe.skipIf(!hasEtcd)('announcing', () => {
   it('nodes find one another, with their addresses', async () => {
     const etcd = await Etcd.start();
     const [first, second] = [await seeker(etcd.url), await seeker(etcd.url)];
-    second.discovery.announce(node(2));
-    first.discovery.announce(node(1));
+    second.discovery.announce(node(2), memberOf('c'));
+    first.discovery.announce(node(1), memberOf('c'));
     await sees(first, 'n1', 'n2');
     expect(await first.discovery.addresses()).toEqual([node(1), node(2)]);
   });
@@ -43,9 +44,12 @@ describe.skipIf(!hasEtcd)('announcing', () => {
   it('a new address replaces the old one', async () => {
     const etcd = await Etcd.start();
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
-    seen.discovery.announce(node(1, { peerAddress: 'moved.example:9094', name: 'moved' }));
+    seen.discovery.announce(
+      node(1, { peerAddress: 'moved.example:9094', name: 'moved' }),
+      memberOf('c'),
+    );
     await sees(seen, 'moved');
     expect(await seen.discovery.addresses()).toEqual([
       node(1, { peerAddress: 'moved.example:9094', name: 'moved' }),
@@ -56,11 +60,11 @@ describe.skipIf(!hasEtcd)('announcing', () => {
     const etcd = await Etcd.start();
     // This clock stands, so that the withdrawal waits for its answer.
     const seen = await seeker(etcd.url, { clock: new HandClock(0) });
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
     await seen.discovery.withdraw();
     expect(await found(seen)).toEqual([]);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
   });
 
@@ -73,12 +77,12 @@ describe.skipIf(!hasEtcd)('announcing', () => {
     };
     const living = await seeker(etcd.url, { leaseSeconds: 1 });
     const dying = await seeker(etcd.url, { leaseSeconds: 1, clock });
-    living.discovery.announce(node(1));
-    dying.discovery.announce(node(2));
+    living.discovery.announce(node(1), memberOf('c'));
+    dying.discovery.announce(node(2), memberOf('c'));
     await sees(living, 'n1', 'n2');
     hasCrashed = true;
     await sees(living, 'n1');
-    expect(living.said()).toEqual([]);
+    expect(living.troubled()).toBe('');
   });
 
   it('a lease that ends before its entry is written is no outage', async () => {
@@ -99,10 +103,11 @@ describe.skipIf(!hasEtcd)('announcing', () => {
     };
     const outcome = await new Promise((resolve) => {
       const activity = () => ({ failed: resolve, worked: () => resolve('worked'), ended() {} });
-      const modules = { calls: { ...real, grant }, clock: briskClock, activity };
+      const identity = { restore: () => Promise.resolve() };
+      const modules = { calls: { ...real, grant }, clock: briskClock, identity, activity };
       const announcer = createAnnouncer({ prefix: PREFIX, ...PATIENT }, modules);
       onTestFinished(() => announcer.withdraw().then(() => real.close()));
-      announcer.announce(node(1));
+      announcer.announce(node(1), memberOf('c'));
     });
     expect([outcome, grants]).toEqual(['worked', 2]);
   });
@@ -110,7 +115,7 @@ describe.skipIf(!hasEtcd)('announcing', () => {
   it('a revoked lease is granted again, once, without a log line', async () => {
     const etcd = await Etcd.start();
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
     const { leases } = await etcd.client.leaseClient.leaseLeases();
     for (const { ID } of leases) await etcd.client.leaseClient.leaseRevoke({ ID });
@@ -122,12 +127,23 @@ describe.skipIf(!hasEtcd)('announcing', () => {
   it('a deleted or overwritten entry is repaired', async () => {
     const etcd = await Etcd.start();
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
     await etcd.client.delete().prefix('/tocsin');
     await sees(seen, 'n1');
     await etcd.client.put(PREFIX + node(1).nodeId).value(JSON.stringify(node(1, { name: 'liar' })));
     await sees(seen, 'n1');
+  });
+
+  it('a member that was removed from its cluster deletes its entry', async () => {
+    const etcd = await Etcd.start();
+    const seen = await seeker(etcd.url);
+    let isRemoved = false;
+    seen.discovery.announce(node(1), () => memberOf('c', { isRemoved })());
+    await sees(seen, 'n1');
+    isRemoved = true;
+    await sees(seen);
+    expect((await etcd.client.leaseClient.leaseLeases()).leases).toEqual([]);
   });
 
   it('a restarted node moves its entry from the lease of its previous process to its own', async () => {
@@ -139,7 +155,7 @@ describe.skipIf(!hasEtcd)('announcing', () => {
       .value(JSON.stringify(node(1)))
       .lease(ID);
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await until(async () => (await etcd.client.get(key).exec()).kvs[0]?.lease !== ID);
     await etcd.client.leaseClient.leaseRevoke({ ID });
     expect(await found(seen)).toEqual(['n1']);
@@ -149,58 +165,86 @@ describe.skipIf(!hasEtcd)('announcing', () => {
     const etcd = await Etcd.start();
     const east = await seeker(etcd.url, { cluster: 'east' });
     const eastern = await seeker(etcd.url, { cluster: 'east.2' });
-    east.discovery.announce(node(1));
-    eastern.discovery.announce(node(2));
+    east.discovery.announce(node(1), memberOf('c'));
+    eastern.discovery.announce(node(2), memberOf('c'));
     await sees(east, 'n1');
     await sees(eastern, 'n2');
   });
 });
 
 describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
+  it('is one trouble once it has been down for the set time, and no trouble before', async () => {
+    const etcd = await Etcd.unstarted();
+    let nowMs = 0;
+    let retries = 0;
+    const clock: Clock = {
+      ...briskClock,
+      monotonicMs: () => nowMs,
+      after(ms, task) {
+        if (ms === 1_000) retries++;
+        return briskClock.after(ms, task);
+      },
+    };
+    const { discovery } = await seeker(etcd.url, { clock, troubleAfterMs: 10_000 });
+    discovery.announce(node(1), memberOf('c'));
+    discovery.watch(() => undefined);
+    await until(() => retries > 0);
+    nowMs = 9_999;
+    expect(discovery.troubles()).toEqual([]);
+    nowMs = 10_000;
+    expect(discovery.troubles()).toMatchObject([
+      {
+        kind: 'etcd-unreachable',
+        problem: expect.stringContaining(
+          `etcd at ${etcd.url} does not answer: connect ECONNREFUSED`,
+        ) as string,
+        consequence: expect.stringContaining('works without etcd') as string,
+        remedy: expect.stringContaining('Start etcd') as string,
+      },
+    ]);
+  });
+
   it('was down when the node started: the node is announced as soon as etcd is reachable', async () => {
     const etcd = await Etcd.unstarted();
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
-    await until(() => seen.said().includes('etcd unreachable'));
+    seen.discovery.announce(node(1), memberOf('c'));
+    await until(() => seen.troubled() === 'etcd-unreachable');
     await etcd.start();
     await sees(seen, 'n1');
-    await until(() => seen.said().includes('etcd reachable again'));
-    expect(seen.said()).toEqual(['etcd unreachable', 'etcd reachable again']);
+    await until(() => seen.troubled() === '');
   });
 
   it('is killed for longer than the lease lasts: the node is announced again', async () => {
     const etcd = await Etcd.start();
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
     await etcd.kill();
-    await until(() => seen.said().includes('etcd unreachable'));
+    await until(() => seen.troubled() === 'etcd-unreachable');
     await etcd.start();
     // etcd may revoke the rest of the old lease; afterwards the node has a new one.
     const { leases } = await etcd.client.leaseClient.leaseLeases();
     for (const { ID } of leases) await etcd.client.leaseClient.leaseRevoke({ ID }).catch(() => {});
     await sees(seen, 'n1');
-    await until(() => seen.said().includes('etcd reachable again'));
-    expect(seen.said()).toEqual(['etcd unreachable', 'etcd reachable again']);
-    expect(seen.logger.lines[0]).toMatchObject({ level: 'warn', fields: { urls: [etcd.url] } });
+    await until(() => seen.troubled() === '');
   });
 
   it('is stopped with open connections, and continues', async () => {
     const etcd = await Etcd.start();
     const seen = await seeker(etcd.url, HASTY);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
     etcd.signal('SIGSTOP');
-    await until(() => seen.said().includes('etcd unreachable'));
+    await until(() => seen.troubled() === 'etcd-unreachable');
     etcd.signal('SIGCONT');
-    await until(() => seen.said().includes('etcd reachable again'));
+    await until(() => seen.troubled() === '');
     await sees(seen, 'n1');
   });
 
   it('is down when the node withdraws: the withdrawal ends nevertheless', async () => {
     const etcd = await Etcd.start();
     const seen = await seeker(etcd.url);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
     await etcd.kill();
     await seen.discovery.withdraw();
@@ -213,9 +257,9 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
     const [dead, living] = [await Etcd.unstarted(), await Etcd.start()];
     const seen = await seeker(`${dead.url},${living.url}`);
     for (let round = 0; round < 10; round++) expect(await seen.discovery.addresses()).toEqual([]);
-    seen.discovery.announce(node(1));
+    seen.discovery.announce(node(1), memberOf('c'));
     await sees(seen, 'n1');
-    expect(seen.said()).toEqual([]);
+    expect(seen.troubled()).toBe('');
   });
 });
 
@@ -226,19 +270,17 @@ describe.skipIf(!hasEtcd)('watching', () => {
     const heard: string[] = [];
     const end = watcher.discovery.watch((announced) => heard.push(namesOf(announced)));
     await until(() => heard.length === 1);
-    watcher.discovery.announce(node(1));
+    watcher.discovery.announce(node(1), memberOf('c'));
     await until(() => heard.at(-1) === 'n1');
     await etcd.kill();
-    await until(() => watcher.said().includes('etcd unreachable'));
-    other.discovery.announce(node(2));
+    await until(() => watcher.troubled() === 'etcd-unreachable');
+    other.discovery.announce(node(2), memberOf('c'));
     await etcd.start();
     await until(() => heard.at(-1) === 'n1,n2');
     await other.discovery.withdraw();
     await until(() => heard.at(-1) === 'n1');
     expect(heard[0]).toBe('');
-    // Both the announcement and the watch have detected it, and it is logged once.
-    await until(() => watcher.said().length >= 2);
-    expect(watcher.said()).toEqual(['etcd unreachable', 'etcd reachable again']);
+    await until(() => watcher.troubled() === '');
     end();
   });
 
@@ -249,7 +291,7 @@ describe.skipIf(!hasEtcd)('watching', () => {
     const ended: string[] = [];
     watcher.discovery.watch((announced) => ended.push(namesOf(announced)))();
     watcher.discovery.watch((announced) => heard.push(namesOf(announced)));
-    other.discovery.announce(node(2));
+    other.discovery.announce(node(2), memberOf('c'));
     await until(() => heard.at(-1) === 'n2');
     expect(ended).toEqual([]);
   });

@@ -2,12 +2,14 @@
  * Keeps this node announced in etcd for as long as it runs. It never throws.
  *
  * Each round repairs a lost lease, a deleted or changed key, and an outdated address, so other nodes see the correct
- * entry or none. The entry of a dead node disappears when its lease expires.
+ * entry or none. It first restores the cluster's identity. The entry of a dead node disappears when its lease expires,
+ * and a node that was removed from its cluster deletes its entry.
  */
 
 import type { Clock } from '../ports/system.ts';
 import type { Announced } from './address-book.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
+import type { IdentityKey, Standing } from './identity.ts';
 import type { Activity } from './outage.ts';
 import { repeat } from './repeat.ts';
 import { within } from '../lib/time/within.ts';
@@ -21,12 +23,13 @@ export interface AnnouncerOptions {
 export interface AnnouncerModules {
   readonly calls: EtcdCalls;
   readonly clock: Clock;
+  readonly identity: Pick<IdentityKey, 'restore'>;
   /** Creates the activity that reports outages. Called each time announcing begins. */
   readonly activity: () => Activity;
 }
 
 export interface Announcer {
-  announce(self: Announced): void;
+  announce(self: Announced, standing: () => Standing): void;
   /** Removes this node's entry from etcd. Resolves within a bounded time, even if etcd does not answer. */
   withdraw(): Promise<void>;
 }
@@ -40,8 +43,8 @@ const WITHDRAW_MS_MAX = 3_000;
 export function createAnnouncer(options: AnnouncerOptions, modules: AnnouncerModules): Announcer {
   let running: Running | null = null;
   return {
-    announce(self) {
-      if (running === null) running = keepAnnounced(self, options, modules);
+    announce(self, standing) {
+      if (running === null) running = keepAnnounced(self, standing, options, modules);
       else running.announce(self);
     },
     async withdraw() {
@@ -60,8 +63,9 @@ interface Running {
 
 function keepAnnounced(
   first: Announced,
+  standing: () => Standing,
   { prefix, leaseSeconds }: AnnouncerOptions,
-  { calls, clock, activity }: AnnouncerModules,
+  { calls, clock, identity, activity }: AnnouncerModules,
 ): Running {
   const { failed, worked, ended } = activity();
   let self = first;
@@ -78,8 +82,15 @@ function keepAnnounced(
   };
 
   const round = async (): Promise<number> => {
-    const held = await liveLease();
-    await calls.keep(prefix + self.nodeId, JSON.stringify(self), held);
+    const present = standing();
+    await identity.restore(present);
+    if (!present.isRemoved) {
+      await calls.keep(prefix + self.nodeId, JSON.stringify(self), await liveLease());
+    } else if (lease !== null) {
+      // If this fails, the lease expires soon anyway.
+      await settles(calls.revoke(lease));
+      lease = null;
+    }
     worked();
     return (leaseSeconds * 1_000) / 3;
   };

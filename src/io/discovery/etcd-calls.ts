@@ -1,5 +1,5 @@
 /**
- * Wraps the calls that discovery makes to etcd. This is the only file that uses the client `etcd3`.
+ * Wraps the calls that discovery makes to etcd.
  *
  * Every call ends with an answer or an error within a timeout that is set here. etcd may have executed a call that
  * failed, so every call is safe to repeat. Only the client's single requests are used, because its leases and watches
@@ -10,12 +10,8 @@ import type { Etcd3 } from 'etcd3';
 import { AdaptiveTimeout } from '../lib/net/adaptive-timeout.ts';
 import { UnusableSetting } from '../lib/secret-files.ts';
 import type { Clock } from '../ports/system.ts';
-import {
-  grpcProxyVariables,
-  readCredentials,
-  type EtcdCredentials,
-  type EtcdTlsFiles,
-} from './etcd-connection.ts';
+import { openEtcdClient, type Deadline, type EtcdClient } from './etcd-client.ts';
+import { tlsReader, type EtcdTlsFiles } from './etcd-connection.ts';
 import type { EtcdSettings, Refused } from './settings.ts';
 import { within } from '../lib/time/within.ts';
 
@@ -64,14 +60,12 @@ const ANSWER_LIMITS: AnswerLimits = { firstMs: 1_500, slowMs: 15_000 };
 /** How long `slowMs` applies. */
 const SLOW_FOR_MS = 10 * 60_000;
 
-/** The bounds on the pause before an unreachable etcd member is tried again. By default gRPC would wait for minutes. */
-const RECONNECT_MS = { least: 100, most: 1_000 };
-
 /**
- * Matches etcd's refusal of a JWT after a change of users or roles. We must log in again, because etcd3 does so only
- * for an expired token.
+ * Matches the errors after which a new login may help: the token has expired, a change of users or roles has outdated
+ * it, or authentication was switched on since the last login.
  */
-const OUTDATED_LOGIN = /revision (?:of auth store|in header) is old|user name is empty/;
+const OUTDATED_LOGIN =
+  /invalid auth token|revision (?:of auth store|in header) is old|user name is empty/;
 
 /** Creates the client. It connects only when a call needs it. */
 export async function openEtcdCalls(
@@ -81,28 +75,27 @@ export async function openEtcdCalls(
   limits: AnswerLimits = ANSWER_LIMITS,
 ): Promise<{ readonly ok: true; readonly calls: EtcdCalls } | Refused> {
   try {
-    const open = await clientOpener(settings, await readCredentials(settings.hosts, files));
-    return { ok: true, calls: callsOver(open, settings, clock, limits) };
+    const readTls = await tlsReader(settings.hosts, files);
+    const open = (deadline: Deadline): Promise<EtcdClient> =>
+      openEtcdClient(settings, readTls, deadline);
+    return { ok: true, calls: await callsOver(open, settings, clock, limits) };
   } catch (error) {
     if (error instanceof UnusableSetting) return { ok: false, message: `${error.message}.` };
     throw error;
   }
 }
 
-type Deadline = () => { readonly deadline: number };
-
-function callsOver(
-  open: (deadline: Deadline) => Etcd3,
+async function callsOver(
+  open: (deadline: Deadline) => Promise<EtcdClient>,
   { auth, hosts }: EtcdSettings,
   clock: Clock,
   { firstMs, slowMs }: AnswerLimits,
-): EtcdCalls {
+): Promise<EtcdCalls> {
   const timeout = new AdaptiveTimeout({ longMs: slowMs, remembersMs: SLOW_FOR_MS });
   const answerMs = (): number => timeout.limitMs('etcd', firstMs, clock);
   // gRPC compares deadlines with the machine's clock, not with the injected clock.
   const deadline: Deadline = () => ({ deadline: Date.now() + answerMs() });
-  let client = open(deadline);
-  let isClosed = false;
+  const { etcd: client, close, forgetLogin } = await open(deadline);
   const once = <T>(call: () => Promise<T>): Promise<T> =>
     // Each etcd member gets its own deadline. This outer timeout applies only if the client loses a call.
     within(call(), answerMs() * (hosts.length + 1), clock).catch((error: unknown) => {
@@ -111,15 +104,11 @@ function callsOver(
       throw error;
     });
   const ask = async <T>(call: () => Promise<T>): Promise<T> => {
-    const used = client;
     try {
       return await once(call);
     } catch (error) {
-      if (isClosed || auth === null || !OUTDATED_LOGIN.test(String(error))) throw error;
-      if (client === used) {
-        used.close();
-        client = open(deadline);
-      }
+      if (auth === null || !OUTDATED_LOGIN.test(String(error))) throw error;
+      forgetLogin();
       return once(call);
     }
   };
@@ -141,42 +130,8 @@ function callsOver(
       ask(async () => {
         await client.leaseClient.leaseRevoke({ ID: lease });
       }),
-    close: () => {
-      isClosed = true;
-      client.close();
-    },
+    close,
   };
-}
-
-/** Loads the client on demand, because it takes 150 ms and 26 MB that a node without etcd need not spend. */
-async function clientOpener(
-  { hosts, auth }: EtcdSettings,
-  credentials: EtcdCredentials | null,
-): Promise<(deadline: Deadline) => Etcd3> {
-  const { Etcd3, isRecoverableError } = await import('etcd3');
-  const { ConstantBackoff, handleWhen, noop, retry } = await import('cockatiel');
-  Object.assign(process.env, grpcProxyVariables(hosts, process.env));
-  return (deadline) =>
-    new Etcd3({
-      hosts: [...hosts],
-      ...(auth === null ? {} : { auth: { ...auth } }),
-      ...(credentials === null ? {} : { credentials }),
-      defaultCallOptions: ({ isStream }) => (isStream ? {} : deadline()),
-      faultHandling: {
-        // Disable the circuit breaker, so that the client never excludes a member. The callers do their own retries.
-        host: () => noop,
-        global: retry(handleWhen(isRecoverableError), {
-          maxAttempts: hosts.length - 1,
-          backoff: new ConstantBackoff(0),
-        }),
-      },
-      grpcOptions: {
-        // Do not share connections with other clients, because the backoff belongs to a connection.
-        'grpc.use_local_subchannel_pool': 1,
-        'grpc.initial_reconnect_backoff_ms': RECONNECT_MS.least,
-        'grpc.max_reconnect_backoff_ms': RECONNECT_MS.most,
-      },
-    });
 }
 
 async function replace(

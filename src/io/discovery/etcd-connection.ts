@@ -2,9 +2,10 @@
  * Prepares the certificates and the proxy for connections to etcd, following the same rules as all other connections.
  */
 
+import type { ConnectionOptions } from 'node:tls';
 import { environmentProxies, proxyFor } from '../lib/net/proxy.ts';
 import { readSecretFile, UnusableSetting } from '../lib/secret-files.ts';
-import { certificatesIn, secureContextOf, trustedRoots } from '../lib/net/trusted-roots.ts';
+import { certificatesIn, tlsOptionsFor, trustedRoots } from '../lib/net/trusted-roots.ts';
 
 /** The paths given with `--etcd-ca`, `--etcd-cert` and `--etcd-key`. */
 export interface EtcdTlsFiles {
@@ -13,49 +14,51 @@ export interface EtcdTlsFiles {
   readonly key?: string | undefined;
 }
 
-export interface EtcdCredentials {
-  readonly rootCertificate: Buffer;
-  readonly certChain?: Buffer;
-  readonly privateKey?: Buffer;
-}
+/** Reads the TLS files anew, and returns the options for a connection to `host`. Throws {@link UnusableSetting}. */
+export type TlsReader = (host: string) => Promise<ConnectionOptions>;
 
-/** Reads the TLS credentials. Returns null if etcd is reached over plain `http`. Throws {@link UnusableSetting}. */
-export async function readCredentials(
+/** Checks the TLS files. Returns null if etcd is reached over plain `http`. Throws {@link UnusableSetting}. */
+export async function tlsReader(
   hosts: readonly string[],
   files: EtcdTlsFiles,
-): Promise<EtcdCredentials | null> {
+): Promise<TlsReader | null> {
   if (!hosts.some((host) => host.startsWith('https:'))) {
     if ((files.ca ?? files.cert ?? files.key) === undefined) return null;
     throw new UnusableSetting('--etcd-ca, --etcd-cert and --etcd-key need https:// in --etcd');
   }
-  const rootCertificate = Buffer.from((await authorities(files.ca)).join('\n'));
-  if (files.cert === undefined && files.key === undefined) return { rootCertificate };
+  // Any host will do to check the files.
+  await readTls('localhost', files);
+  return (host) => readTls(host, files);
+}
+
+async function readTls(host: string, files: EtcdTlsFiles): Promise<ConnectionOptions> {
+  const trusted = await authorities(files.ca);
+  if (files.cert === undefined && files.key === undefined) return tlsOptionsFor(host, trusted);
   if (files.cert === undefined || files.key === undefined) {
     throw new UnusableSetting('--etcd-cert and --etcd-key must be given together');
   }
   const cert = await readSecretFile('--etcd-cert', files.cert);
   const key = await readSecretFile('--etcd-key', files.key);
-  await secureContextOf({ cert, key, rejectUnauthorized: false }).catch(() => {
+  return tlsOptionsFor(host, { ...trusted, cert, key }).catch(() => {
     throw new UnusableSetting('--etcd-cert and --etcd-key: not a PEM certificate and its key');
   });
-  return { rootCertificate, certChain: Buffer.from(cert), privateKey: Buffer.from(key) };
 }
 
-async function authorities(file: string | undefined): Promise<readonly string[]> {
+/** Returns the TLS setting for the CAs in `file`. Without a file the setting is empty, which means the system's CAs. */
+async function authorities(file: string | undefined): Promise<{ readonly ca?: string }> {
   if (file === undefined) {
-    const { certificates, problem } = await trustedRoots();
+    const { problem } = await trustedRoots();
     if (problem !== null) throw new UnusableSetting(`--etcd: ${problem}`);
-    return certificates;
+    return {};
   }
-  const certificates = certificatesIn(await readSecretFile('--etcd-ca', file));
-  if (certificates.length > 0) return certificates;
+  const ca = await readSecretFile('--etcd-ca', file);
+  if (certificatesIn(ca).length > 0) return { ca };
   throw new UnusableSetting(`--etcd-ca: ${file} contains no PEM certificate`);
 }
 
 /**
  * Returns the environment variables that make gRPC choose its proxy as Go's gRPC does, which uses the proxy for `https`
- * URLs for every target. The Node.js library has different rules. Only these two variables override them for all
- * channels, including the channel without options over which etcd3 logs in.
+ * URLs for every target. The Node.js library has different rules. These two variables override them.
  */
 export function grpcProxyVariables(
   hosts: readonly string[],

@@ -3,7 +3,7 @@
  * This module does not depend on the node: the caller decides how to use an address.
  *
  * A cluster that has formed does not need etcd. While etcd is unreachable, nothing here waits without a limit except
- * `claim` and `restate`, which only etcd can answer and which their signal can abort.
+ * `claim`, which only etcd can answer and which its signal can abort.
  *
  * The keys hold JSON. They are `/tocsin/<cluster>/identity`, and `/tocsin/<cluster>/members/<node id>` with a lease
  * each.
@@ -15,7 +15,7 @@ import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openEtcdCalls, type AnswerLimits } from './etcd-calls.ts';
 import type { EtcdTlsFiles } from './etcd-connection.ts';
-import { claim, restate, type Claimed, type Restated } from './identity.ts';
+import { IdentityKey, type Claimed, type Standing } from './identity.ts';
 import { Outage, type Activity } from './outage.ts';
 import { parseClusterName, parseEtcdUrls } from './settings.ts';
 
@@ -27,6 +27,8 @@ export interface EtcdDiscoveryOptions {
   readonly tls?: EtcdTlsFiles | undefined;
   /** How long a dead node stays announced. */
   readonly leaseSeconds?: number;
+  /** How long a fault must last to be reported as a trouble. */
+  readonly troubleAfterMs?: number;
   readonly answerLimits?: AnswerLimits | undefined;
 }
 
@@ -37,17 +39,16 @@ export interface EtcdDiscoveryModules {
 
 export interface EtcdDiscovery {
   /**
-   * Stores the cluster's identity with this node as its founder, unless an identity exists. Retries until etcd answers.
-   * If `signal` aborts, rejects with its reason.
+   * Returns the cluster's identity. If etcd has neither an identity nor members, stores an identity with this node as
+   * its founder. Returns null if this node can only ask the announced members. Retries until etcd answers. If `signal`
+   * aborts, rejects with its reason.
    */
-  claim(nodeId: string, freshClusterId: string, signal: AbortSignal): Promise<Claimed>;
-  /** Stores the new cluster id after a recovery, so that new nodes join this node's cluster. Retries like `claim`. */
-  restate(
-    recovered: { readonly nodeId: string; readonly clusterId: string },
-    signal: AbortSignal,
-  ): Promise<Restated>;
-  /** Announces this node from now on. Call it again when an address changes. Never throws. */
-  announce(self: Announced): void;
+  claim(nodeId: string, freshClusterId: string, signal: AbortSignal): Promise<Claimed | null>;
+  /**
+   * Announces this node from now on, and keeps the cluster's identity in etcd. Call it again when an address changes.
+   * Never throws.
+   */
+  announce(self: Announced, standing: () => Standing): void;
   /** Returns the announced nodes, including this node, sorted by node id. Rejects if etcd does not answer. */
   addresses(): Promise<readonly Announced[]>;
   /**
@@ -59,7 +60,7 @@ export interface EtcdDiscovery {
   troubles(): readonly Trouble[];
   /** Deletes this node's entry. Never rejects, and takes a few seconds at most. */
   withdraw(): Promise<void>;
-  /** Withdraws this node, and stops everything else, including running requests. */
+  /** Withdraws this node, and stops all watches and requests. Abort the signal of a running `claim` first. */
   close(): Promise<void>;
 }
 
@@ -69,9 +70,12 @@ export type EtcdDiscoveryOpened =
 
 const LEASE_SECONDS = 10;
 
+/** A restart of etcd, or an election in etcd, takes less than this. */
+const TROUBLE_AFTER_MS = 10_000;
+
 /** Creates the discovery, or returns an error for invalid settings. It does not check whether etcd is reachable. */
 export async function openEtcdDiscovery(
-  { urls, cluster, tls = {}, leaseSeconds = LEASE_SECONDS, answerLimits }: EtcdDiscoveryOptions,
+  { urls, cluster, tls = {}, answerLimits, ...times }: EtcdDiscoveryOptions,
   { clock, logger }: EtcdDiscoveryModules,
 ): Promise<EtcdDiscoveryOpened> {
   const parsed = parseEtcdUrls(urls);
@@ -82,30 +86,27 @@ export async function openEtcdDiscovery(
   const opened = await openEtcdCalls(parsed.settings, tls, clock, answerLimits);
   if (!opened.ok) return opened;
   const { calls } = opened;
-  const identityKey = `/tocsin/${cluster}/identity`;
+  const { leaseSeconds = LEASE_SECONDS, troubleAfterMs = TROUBLE_AFTER_MS } = times;
   const prefix = `/tocsin/${cluster}/members/`;
-  const outage = new Outage(hosts, { clock, logger });
+  const outage = new Outage({ hosts, troubleAfterMs }, clock);
   const activity = (): Activity => outage.activity();
-  const announcer = createAnnouncer({ prefix, leaseSeconds }, { calls, clock, activity });
   const addresses = addressBook(prefix, { calls, logger });
-  const identityModules = { calls, clock, logger, hosts };
-  const closed = new AbortController();
+  // Members announce themselves three times during a lease, so half a lease is enough for one announcement.
+  const restoreMs = (leaseSeconds * 1_000) / 2;
+  const identity = new IdentityKey(
+    { key: `/tocsin/${cluster}/identity`, hosts, restoreMs, troubleAfterMs },
+    { calls, clock, logger, addresses, activity },
+  );
+  const announcer = createAnnouncer({ prefix, leaseSeconds }, { calls, clock, identity, activity });
+  let isMember = false;
   const watches = new Set<() => void>();
 
   const discovery: EtcdDiscovery = {
-    claim: (nodeId, freshClusterId, signal) =>
-      claim(
-        { key: identityKey, nodeId, clusterId: freshClusterId },
-        AbortSignal.any([signal, closed.signal]),
-        identityModules,
-      ),
-    restate: (recovered, signal) =>
-      restate(
-        { key: identityKey, ...recovered },
-        AbortSignal.any([signal, closed.signal]),
-        identityModules,
-      ),
-    announce: (self) => announcer.announce(self),
+    claim: (nodeId, freshClusterId, signal) => identity.claim(nodeId, freshClusterId, signal),
+    announce(self, standing) {
+      isMember = true;
+      announcer.announce(self, standing);
+    },
     addresses,
     watch(listener) {
       const end = watchBook(addresses, listener, { clock, activity: activity() });
@@ -115,10 +116,9 @@ export async function openEtcdDiscovery(
         end();
       };
     },
-    troubles: () => outage.troubles(),
+    troubles: () => [...outage.troubles(isMember), ...identity.troubles()],
     withdraw: () => announcer.withdraw(),
     async close() {
-      closed.abort(new Error('discovery is closed'));
       for (const end of watches) end();
       await announcer.withdraw();
       calls.close();

@@ -1,149 +1,212 @@
 /**
  * Manages the etcd key that holds a cluster's id and its founder, which is the node that must create the cluster.
  *
- * Of all nodes that ask, exactly one becomes the founder, and it gets the same answer if it asks again. An existing
- * value that cannot be parsed is never replaced.
+ * Of all nodes that ask, at most one becomes the founder, and it gets the same answer if it asks again. The members of
+ * a working cluster restore the key if etcd loses it. A value that cannot be parsed is never replaced.
  */
 
 import { z } from 'zod';
 import { isLaterEpoch } from '../../log/epoch.ts';
 import { jsonValue } from '../lib/text/json-values.ts';
-import type { Clock, Logger } from '../ports/system.ts';
-import type { EtcdCalls } from './etcd-calls.ts';
-import { problemOf } from './outage.ts';
 import { pause, unlessAborted } from '../lib/time/within.ts';
+import type { Clock, Logger } from '../ports/system.ts';
+import type { Trouble } from '../ports/troubles.ts';
+import type { Announced } from './address-book.ts';
+import type { EtcdCalls } from './etcd-calls.ts';
+import { problemOf, type Activity } from './outage.ts';
 
 export interface Claimed {
   /** True if this node must create the cluster, false if it must join it. */
   readonly founder: boolean;
   readonly clusterId: string;
-  /** Node id of the founder. */
-  readonly founderId: string;
 }
 
-export type Restated =
-  | { readonly ok: true }
-  /** Another node has stored a conflicting value. Nothing was changed. */
-  | { readonly ok: false; readonly message: string };
+/** The cluster of a node that has data, and the node's present place in that cluster. */
+export interface Standing {
+  readonly clusterId: string;
+  readonly hasLeader: boolean;
+  readonly isRemoved: boolean;
+}
+
+export interface IdentityOptions {
+  readonly key: string;
+  readonly hosts: readonly string[];
+  /** The time within which running members announce themselves again, after etcd has lost its data. */
+  readonly restoreMs: number;
+  /** How long a new node waits for the members of the cluster in the key, before it reports a trouble. */
+  readonly troubleAfterMs: number;
+}
 
 export interface IdentityModules {
   readonly calls: EtcdCalls;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly hosts: readonly string[];
+  readonly addresses: () => Promise<readonly Announced[]>;
+  readonly activity: () => Activity;
 }
 
-interface Identity {
-  readonly clusterId: string;
-  readonly founder: string;
-}
-
-export interface WantedIdentity {
-  readonly key: string;
-  readonly nodeId: string;
-  readonly clusterId: string;
-}
-
-/** Creates the identity if none exists, and returns the stored identity. Waits until etcd answers. */
-export function claim(
-  { key, nodeId, clusterId }: WantedIdentity,
-  signal: AbortSignal,
-  modules: IdentityModules,
-): Promise<Claimed> {
-  const wanted = encodeIdentity({ clusterId, founder: nodeId });
-  return untilAnswered(
-    async () => {
-      const { found } = await modules.calls.replace(key, null, wanted);
-      const identity = read(key, found ?? '');
-      const { founder: founderId } = identity;
-      return { founder: founderId === nodeId, clusterId: identity.clusterId, founderId };
-    },
-    signal,
-    modules,
-  );
-}
-
-/**
- * Stores that the cluster continues under the id of a later epoch, with this node as its founder, so that new nodes
- * join this node. Waits until etcd answers. It refuses if the stored identity is from another cluster, from a later
- * epoch, or from another node for the same epoch.
- */
-export function restate(
-  { key, nodeId, clusterId }: WantedIdentity,
-  signal: AbortSignal,
-  modules: IdentityModules,
-): Promise<Restated> {
-  const wanted = encodeIdentity({ clusterId, founder: nodeId });
-  return untilAnswered<Restated>(
-    async () => {
-      const before = await modules.calls.read(key);
-      if (before === wanted) return { ok: true };
-      if (before !== null) {
-        const { clusterId: old, founder } = read(key, before);
-        if (!isLaterEpoch(clusterId, old)) {
-          return { ok: false, message: conflict(key, old, founder, clusterId) };
-        }
-      }
-      const { done } = await modules.calls.replace(key, before, wanted);
-      if (!done) throw new Error(`${key} was modified concurrently`);
-      return { ok: true };
-    },
-    signal,
-    modules,
-  );
-}
+type Explanation = Omit<Trouble, 'kind' | 'since'>;
 
 const IDENTITY = z.object({ clusterId: z.string().min(1), founder: z.string().min(1) });
 
-function encodeIdentity({ clusterId, founder }: Identity): string {
-  return JSON.stringify({ clusterId, founder });
-}
-
-function read(key: string, text: string): Identity {
-  const parsed = IDENTITY.safeParse(jsonValue(text));
-  if (parsed.success) return parsed.data;
-  throw new Error(
-    `${key} in etcd contains ${JSON.stringify(text.slice(0, 80))}, which is not the identity of a ` +
-      `cluster: delete that key if no cluster of this name exists, or choose another --cluster`,
-  );
-}
-
-function conflict(key: string, old: string, founder: string, clusterId: string): string {
-  return (
-    `${key} in etcd names cluster ${old} of node ${founder}, not ${clusterId} or a predecessor: ` +
-    `stop one of the two, or give this one a --cluster name of its own`
-  );
-}
+/** The founder in an identity that a member has written. No node has this id, so no node creates the cluster again. */
+const NO_FOUNDER = 'none';
 
 /** How long to wait after a failure: the first delay, which doubles each time up to the maximum. */
 const BACK_OFF_MS = { first: 100, most: 2_000 };
 
-/** How often to log that the node is still waiting. */
-const REMIND_MS = 30_000;
+export class IdentityKey {
+  readonly #options: IdentityOptions;
+  readonly #modules: IdentityModules;
+  /** Whether etcd has failed, or has shown a cluster. If etcd is empty afterwards, it may have just lost its data. */
+  #suspectsLoss = false;
+  /** What is wrong with the key, since when, and from which monotonic time that is a trouble. */
+  #conflict: { explanation: Explanation; since: number; dueMs: number } | null = null;
 
-async function untilAnswered<T>(
-  ask: () => Promise<T>,
-  signal: AbortSignal,
-  { clock, logger, hosts }: IdentityModules,
-): Promise<T> {
-  const startedMs = clock.monotonicMs();
-  let remindAtMs = -Infinity;
-  for (let waitMs = BACK_OFF_MS.first; ; waitMs = Math.min(waitMs * 2, BACK_OFF_MS.most)) {
-    signal.throwIfAborted();
-    try {
-      const answer = await unlessAborted(ask(), signal);
-      const waitedMs = Math.round(clock.monotonicMs() - startedMs);
-      if (remindAtMs > -Infinity) logger.info('connected to etcd', { urls: hosts, waitedMs });
-      return answer;
-    } catch (error) {
-      if (signal.aborted) throw error;
-      const nowMs = clock.monotonicMs();
-      if (nowMs >= remindAtMs) {
-        remindAtMs = nowMs + REMIND_MS;
-        const waitedMs = Math.round(nowMs - startedMs);
-        logger.warn('waiting for etcd', { urls: hosts, error: problemOf(error), waitedMs });
-      }
-    }
-    await pause(waitMs, signal, clock);
+  constructor(options: IdentityOptions, modules: IdentityModules) {
+    this.#options = options;
+    this.#modules = modules;
   }
+
+  /**
+   * Returns the stored identity, after creating it if etcd shows no sign of a cluster. Returns null if there is no
+   * usable identity, and this node must not create one. Waits until etcd answers.
+   */
+  async claim(nodeId: string, clusterId: string, signal: AbortSignal): Promise<Claimed | null> {
+    const { addresses, calls, clock } = this.#modules;
+    const { key, restoreMs } = this.#options;
+    const look = async (): Promise<{ text: string | null; hasMembers: boolean }> => {
+      const hasMembers = (await addresses()).some((member) => member.nodeId !== nodeId);
+      const text = await calls.read(key);
+      if (text !== null || hasMembers || this.#suspectsLoss) return { text, hasMembers };
+      const wanted = JSON.stringify({ clusterId, founder: nodeId });
+      return { text: (await calls.replace(key, null, wanted)).found, hasMembers };
+    };
+    for (;;) {
+      const { text, hasMembers } = await this.#untilAnswered(look, signal);
+      this.#suspectsLoss = text !== null || hasMembers;
+      if (text !== null) return this.#claimed(nodeId, text, hasMembers);
+      this.#note(null);
+      // Members without a leader, and members of releases before 0.6.0, announce themselves without restoring the key.
+      if (hasMembers) return null;
+      await pause(restoreMs, signal, clock);
+    }
+  }
+
+  /**
+   * Compares the key with this member's cluster. Writes the key if it is missing, or names an earlier epoch. A member
+   * without a leader never writes it, because that member may be the remnant of a lost or recovered cluster.
+   */
+  async restore({ clusterId, hasLeader, isRemoved }: Standing): Promise<void> {
+    if (isRemoved) return this.#note(null);
+    const { calls } = this.#modules;
+    const { key } = this.#options;
+    const isOutdated = (text: string | null): boolean =>
+      text === null || isLaterEpoch(clusterId, identityIn(text)?.clusterId ?? clusterId);
+    let text = await calls.read(key);
+    if (hasLeader && isOutdated(text)) {
+      const wanted = JSON.stringify({ clusterId, founder: NO_FOUNDER });
+      text = (await calls.replace(key, text, wanted)).found;
+    }
+    this.#note(text === null || isOutdated(text) ? null : this.#conflictWith(clusterId, text));
+  }
+
+  troubles(): readonly Trouble[] {
+    const conflict = this.#conflict;
+    if (conflict === null || this.#modules.clock.monotonicMs() < conflict.dueMs) return [];
+    return [{ kind: 'etcd-other-cluster', since: conflict.since, ...conflict.explanation }];
+  }
+
+  #claimed(nodeId: string, text: string, hasMembers: boolean): Claimed | null {
+    const identity = identityIn(text);
+    if (identity === null) {
+      this.#note(this.#unreadable(text));
+      return null;
+    }
+    const { clusterId } = identity;
+    const founder = identity.founder === nodeId;
+    const explanation = founder || hasMembers ? null : this.#deserted(clusterId);
+    this.#note(explanation, this.#options.troubleAfterMs);
+    return { founder, clusterId };
+  }
+
+  #note(explanation: Explanation | null, afterMs = 0): void {
+    const { clock } = this.#modules;
+    if (explanation === null) this.#conflict = null;
+    else if (explanation.problem !== this.#conflict?.explanation.problem)
+      this.#conflict = { explanation, since: clock.now(), dueMs: clock.monotonicMs() + afterMs };
+  }
+
+  /** Returns null if `text` names the cluster `own`. */
+  #conflictWith(own: string, text: string): Explanation | null {
+    const named = identityIn(text)?.clusterId;
+    if (named === undefined) return this.#unreadable(text);
+    if (named === own) return null;
+    return {
+      problem: `The key ${this.#options.key} in etcd names the cluster ${shown(named)}, but this node belongs to ${shown(own)}.`,
+      consequence:
+        'If both clusters run, each sends its own notifications, and a new node may join either.',
+      remedy: isLaterEpoch(named, own)
+        ? 'The cluster was recovered without this node. Stop this node, and start it with an empty data directory.'
+        : `If both clusters should exist, give one of them another --cluster. Otherwise stop all nodes of the unwanted cluster, and then ${this.#deletion()}`,
+    };
+  }
+
+  #unreadable(text: string): Explanation {
+    return {
+      problem: `The key ${this.#options.key} in etcd contains ${shown(text)}, which is not the identity of a cluster.`,
+      consequence:
+        'No node can create a cluster of this name. New nodes can still join running members.',
+      remedy: `If another program uses the key, choose another --cluster. Otherwise ${this.#deletion()}`,
+    };
+  }
+
+  #deserted(named: string): Explanation {
+    return {
+      problem: `The key ${this.#options.key} in etcd names the cluster ${shown(named)}, but no member of that cluster is announced.`,
+      consequence: 'This node waits for that cluster, and does not create a new cluster.',
+      remedy: `Start the members of that cluster, and check that they reach etcd. If the cluster is lost for good, ${this.#deletion()}`,
+    };
+  }
+
+  #deletion(): string {
+    const { hosts, key } = this.#options;
+    return `delete the key with "etcdctl --endpoints ${hosts.join(',')} del ${key}".`;
+  }
+
+  async #untilAnswered<T>(ask: () => Promise<T>, signal: AbortSignal): Promise<T> {
+    const { clock, logger } = this.#modules;
+    const urls = this.#options.hosts;
+    const activity = this.#modules.activity();
+    const startedMs = clock.monotonicMs();
+    try {
+      for (let failures = 0; ; failures++) {
+        signal.throwIfAborted();
+        try {
+          const answer = await unlessAborted(ask(), signal);
+          const waitedMs = Math.round(clock.monotonicMs() - startedMs);
+          if (failures > 0) logger.info('connected to etcd', { urls, waitedMs });
+          return answer;
+        } catch (error) {
+          if (signal.aborted) throw error;
+          this.#suspectsLoss = true;
+          activity.failed(error);
+          if (failures === 0) logger.warn('waiting for etcd', { urls, error: problemOf(error) });
+        }
+        await pause(Math.min(BACK_OFF_MS.first * 2 ** failures, BACK_OFF_MS.most), signal, clock);
+      }
+    } finally {
+      activity.ended();
+    }
+  }
+}
+
+/** Returns null if `text` is not an identity. */
+function identityIn(text: string): z.infer<typeof IDENTITY> | null {
+  return IDENTITY.safeParse(jsonValue(text)).data ?? null;
+}
+
+/** Quotes and shortens a text from etcd, which any other client of etcd may have written. */
+function shown(text: string): string {
+  return JSON.stringify(text.slice(0, 80));
 }

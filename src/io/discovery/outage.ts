@@ -1,9 +1,6 @@
-/**
- * Logs once when etcd becomes unreachable, and once when it is reachable again, however many activities and attempts
- * are affected.
- */
+/** Reports one trouble while etcd is unreachable or refuses this node, however many activities are affected. */
 
-import type { Clock, Logger } from '../ports/system.ts';
+import type { Clock } from '../ports/system.ts';
 import type { Trouble } from '../ports/troubles.ts';
 
 /** An activity that sends requests to etcd from time to time. */
@@ -14,47 +11,58 @@ export interface Activity {
   readonly ended: () => void;
 }
 
-export interface OutageModules {
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface OutageOptions {
+  readonly hosts: readonly string[];
+  /** How long etcd must have failed before that is a trouble. */
+  readonly troubleAfterMs: number;
 }
 
-/** An outage becomes a trouble after this time. A restart of etcd, or an election in etcd, takes less. */
-const TROUBLE_AFTER_MS = 10_000;
+/** The errors that have a remedy of their own. The first match applies. */
+const REFUSALS = [
+  {
+    error: /authentication failed|user name is empty|permission denied|auth token/,
+    what: 'refuses the user of this node',
+    remedy:
+      'Check that the user exists in etcd, and may read and write the keys below /tocsin/. If the user or the password in --etcd is wrong, correct it and restart this node.',
+  },
+  {
+    error: /certificate|_CERT|\b(?:ssl|tls)\b|--etcd-/i,
+    what: 'has no TLS connection with this node',
+    remedy:
+      "Check that --etcd-ca has the CA of etcd, that etcd's certificate names the host in --etcd, and that etcd accepts --etcd-cert. Changed files take effect without a restart.",
+  },
+];
+
+const NO_ANSWER = {
+  what: 'does not answer',
+  remedy:
+    'Start etcd, or repair the network. Check the URLs in --etcd, and --etcd-cert if etcd asks for a client certificate.',
+};
 
 /** etcd counts as unreachable while any activity is failing. */
 export class Outage {
-  readonly #hosts: readonly string[];
-  readonly #modules: OutageModules;
+  readonly #options: OutageOptions;
+  readonly #clock: Clock;
   /** The latest error of each failing activity. */
   readonly #failing = new Map<Activity, string>();
   /** When the present outage began, on both clocks. */
   #since = { at: 0, atMs: 0 };
 
-  constructor(hosts: readonly string[], modules: OutageModules) {
-    this.#hosts = hosts;
-    this.#modules = modules;
+  constructor(options: OutageOptions, clock: Clock) {
+    this.#options = options;
+    this.#clock = clock;
   }
 
   activity(): Activity {
-    const [{ clock, logger }, failing, urls] = [this.#modules, this.#failing, this.#hosts];
+    const [clock, failing] = [this.#clock, this.#failing];
     let isEnded = false;
     const activity: Activity = {
       failed: (error) => {
         if (isEnded) return;
-        if (failing.size === 0) {
-          this.#since = { at: clock.now(), atMs: clock.monotonicMs() };
-          const effect =
-            'the cluster keeps running; new nodes cannot discover it until etcd is reachable';
-          logger.warn('etcd unreachable', { urls, error: problemOf(error), effect });
-        }
+        if (failing.size === 0) this.#since = { at: clock.now(), atMs: clock.monotonicMs() };
         failing.set(activity, problemOf(error));
       },
-      worked: () => {
-        if (!failing.delete(activity) || failing.size > 0) return;
-        const awayMs = Math.round(clock.monotonicMs() - this.#since.atMs);
-        logger.info('etcd reachable again', { urls, awayMs });
-      },
+      worked: () => void failing.delete(activity),
       ended: () => {
         isEnded = true;
         failing.delete(activity);
@@ -63,20 +71,18 @@ export class Outage {
     return activity;
   }
 
-  troubles(): readonly Trouble[] {
+  /** `isMember` is false for a node that is still looking for its cluster. */
+  troubles(isMember: boolean): readonly Trouble[] {
+    const { hosts, troubleAfterMs } = this.#options;
     const [error] = this.#failing.values();
     const { at: since, atMs } = this.#since;
-    if (error === undefined || this.#modules.clock.monotonicMs() - atMs < TROUBLE_AFTER_MS)
-      return [];
-    return [
-      {
-        kind: 'etcd-unreachable',
-        since,
-        problem: `etcd at ${this.#hosts.join(', ')} cannot be reached: ${error}.`,
-        consequence: 'Alerting goes on, but new nodes cannot find this member through etcd.',
-        remedy: 'Start etcd, repair the network, or correct --etcd.',
-      },
-    ];
+    if (error === undefined || this.#clock.monotonicMs() - atMs < troubleAfterMs) return [];
+    const { what, remedy } = REFUSALS.find((each) => each.error.test(error)) ?? NO_ANSWER;
+    const problem = `etcd at ${hosts.join(', ')} ${what}: ${error}.`;
+    const consequence = isMember
+      ? 'A cluster that has formed works without etcd, but new nodes cannot find this member through etcd.'
+      : 'This node cannot join or create a cluster.';
+    return [{ kind: 'etcd-unreachable', since, problem, consequence, remedy }];
   }
 }
 

@@ -77,13 +77,11 @@ export class ClusterJoiner {
     const { clock, discovery, peerList, random } = this.#modules;
     const newId = newClusterId(this.#options.isShadow, random.uuid());
     if (this.isAlone) return { clusterId: newId, founds: true };
-    if (discovery !== null) {
-      const { nodeId } = this.#options.self();
-      const claimed = await discovery.claim(nodeId, newId, signal);
-      if (claimed.founder) return { clusterId: claimed.clusterId, founds: true };
-    }
     if (this.#options.bootstrapExpect !== null && discovery === null) return peerList.find(signal);
     for (;;) {
+      // Claim in every round, because the identity of a lost cluster may be deleted while this node waits.
+      const claimed = await discovery?.claim(this.#options.self().nodeId, newId, signal);
+      if (claimed?.founder === true) return { clusterId: claimed.clusterId, founds: true };
       const clusterId = await this.#askAll(await this.#targets());
       if (clusterId !== null) return { clusterId, founds: false };
       await pause(ROUND_MS, signal, clock);
@@ -122,34 +120,22 @@ export class ClusterJoiner {
     }
   }
 
-  /** Keeps this node registered in etcd, and passes the addresses of the registered nodes to `node` as hints. */
+  /** Keeps this node and its cluster registered in etcd, and passes the registered addresses to `node` as hints. */
   announce(
-    node: Pick<Node, 'hint' | 'status'>,
+    node: Pick<Node, 'hint' | 'status' | 'troubles'>,
     { http, peer }: { readonly http: string; readonly peer: string },
   ): void {
     const { discovery } = this.#modules;
     if (discovery === null) return;
     const { name, nodeId } = this.#options.self();
-    discovery.announce({ nodeId, name, peerAddress: peer, httpAddress: http });
+    discovery.announce({ nodeId, name, peerAddress: peer, httpAddress: http }, () => {
+      const { clusterId, leader } = node.status();
+      const isRemoved = node.troubles().some(({ kind }) => kind === 'removed');
+      return { clusterId, hasLeader: leader !== null, isRemoved };
+    });
     discovery.watch((announced) => {
       for (const each of announced) node.hint(each.nodeId, each.peerAddress);
     });
-    // This rejects only when the discovery is closed.
-    this.#register(node.status().clusterId, new AbortController().signal).catch(() => undefined);
-  }
-
-  /**
-   * Records in etcd that new nodes should join `clusterId`, unless etcd already names a cluster. An older epoch of the
-   * same cluster is replaced.
-   */
-  async #register(clusterId: string, signal: AbortSignal): Promise<void> {
-    const { discovery, logger } = this.#modules;
-    if (discovery === null) return;
-    const { nodeId } = this.#options.self();
-    const claimed = await discovery.claim(nodeId, clusterId, signal);
-    if (claimed.clusterId === clusterId) return;
-    const restated = await discovery.restate({ nodeId, clusterId }, signal);
-    if (!restated.ok) logger.error('etcd lists a different cluster', { problem: restated.message });
   }
 
   async #targets(more: readonly string[] = []): Promise<readonly Target[]> {
