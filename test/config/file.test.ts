@@ -98,6 +98,7 @@ test('files of secrets that are not there', async () => {
   const hint = '(hint: each member reads it when it notifies)';
   expect(await printed('secrets.yml')).toEqual([
     `secrets.yml:7:45: ${at}.authorization.credentials_file: secrets/token cannot be read here (ENOENT) ${hint}`,
+    `secrets.yml:8:33: ${at}.tls_config.ca_file: bom.yml has no certificate in PEM ${hint}`,
     `secrets.yml:9:40: ${at}.http_headers.x-a.files[0]: /nowhere/a cannot be read here (ENOENT) ${hint}`,
   ]);
 });

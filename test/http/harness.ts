@@ -27,6 +27,7 @@ import type {
   HttpOptions,
   Reloaded,
 } from '../../src/io/http/modules.ts';
+import { RefusedSenders } from '../../src/io/http/auth/refused-senders.ts';
 import { createHttpServer, routeList } from '../../src/io/http/server.ts';
 import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
 import type { History } from '../../src/io/http/history-port.ts';
@@ -132,7 +133,6 @@ export async function openDesk(
     connectionReasons: { refused: REFUSAL_REASONS, closed: CLOSING_REASONS },
   });
   metrics.watch(node);
-  metrics.watchTroubles(() => node.troubles());
   const logged: string[] = [];
   const logLines: string[] = [];
   const modules = modulesOf(options.classicNames ?? false, {
@@ -153,6 +153,7 @@ export async function openDesk(
     sendsTests: () => desk.sendsTests,
     webSettings: () => options.web ?? OPEN,
   });
+  metrics.watchTroubles(modules.troubles);
   const all: HttpOptions = {
     host: '127.0.0.1',
     port: 0,
@@ -214,6 +215,7 @@ interface Parts {
 function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
   const { node, clock, metrics, logged } = parts;
   let count = 0;
+  const refusedSenders = new RefusedSenders(clock);
   const log = (message: string, fields?: object): void => {
     logged.push(message);
     parts.logLines.push(JSON.stringify({ message, ...fields }));
@@ -250,7 +252,8 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     }),
     reload: (actor) => Promise.resolve(parts.reload(actor)),
     failedReloads: parts.failedReloads,
-    troubles: () => node.troubles(),
+    troubles: () => [...node.troubles(), ...refusedSenders.troubles('n1')],
+    refusedSenders,
     history: parts.history,
     callKeys: notifiers.get('twilio')?.interactive?.keys,
     testReceiver: (draft, labels, how) => {

@@ -156,7 +156,7 @@ export const troublesSchema = z
   .readonly()
   .optional()
   .describe(
-    'The problems of Tocsin itself that keep this member from hearing, deciding or sending, the worst first. Absent if there are none.',
+    'The problems of Tocsin itself that keep this member from hearing, deciding or sending. Absent if there are none.',
   );
 
 export const attentionSchema = z.object({

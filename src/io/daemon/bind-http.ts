@@ -7,6 +7,7 @@ import { hostname } from 'node:os';
 import path from 'node:path';
 import type { Actor } from '../../commands/actor.ts';
 import { clientTime, type FailedReload, type HttpModules, type Reloaded } from '../http/modules.ts';
+import { RefusedSenders } from '../http/auth/refused-senders.ts';
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import { providerFetch } from '../http-client/provider-fetch.ts';
 import type { Metrics } from '../metrics/metrics.ts';
@@ -41,6 +42,7 @@ import { realClock, realRandom } from './process/system-ports.ts';
 import type { SnapshotStore } from '../ports/snapshots.ts';
 import type { Reach } from '../api/forms.ts';
 import { writeBackupKey } from './data/backup-key.ts';
+import { SecretFiles } from './troubles/secret-files.ts';
 import { logTroubles } from './troubles/trouble-log.ts';
 import { startCommand } from './process/start-command.ts';
 
@@ -57,6 +59,8 @@ export interface HttpPortModules {
   readonly metrics: Metrics;
   readonly cleanups: Cleanups;
   readonly configThread: Pick<ConfigThread, 'ask'>;
+  /** Returns the section `global` of a configuration file. */
+  readonly globalOf: (source: string) => Promise<object>;
   readonly journal: NodeJournal;
   readonly snapshots: Pick<SnapshotStore, 'heads'>;
   readonly definitions: Definitions;
@@ -84,7 +88,7 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   modules.metrics.watchJournal(() => journal.status());
   const shared = {
     ...modules,
-    ...watchTroubles(modules),
+    ...watchTroubles(options, modules),
     backupKey,
     history: journal.attach(history),
   };
@@ -101,23 +105,30 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   });
 }
 
+type TroubleModules = Required<Pick<HttpModules, 'refusedSenders' | 'troubles'>>;
+
 /** Collects the troubles of all sources, and reports them in the log and the metrics. */
-function watchTroubles({
-  cleanups,
-  logger,
-  metrics,
-  node,
-}: HttpPortModules): Pick<HttpModules, 'troubles'> {
-  const troubles = (): readonly Trouble[] => node.troubles();
+function watchTroubles(
+  { name, shadow: isShadow }: DaemonOptions,
+  { cleanups, globalOf, logger, metrics, node }: HttpPortModules,
+): TroubleModules {
+  const refusedSenders = new RefusedSenders(realClock);
+  const secretFiles = new SecretFiles({ node, clock: realClock, globalOf, isShadow });
+  cleanups.add('files of secrets', secretFiles.start());
+  const troubles = (): readonly Trouble[] => [
+    ...node.troubles(),
+    ...refusedSenders.troubles(name),
+    ...secretFiles.troubles(name),
+  ];
   metrics.watchTroubles(troubles);
   cleanups.add('log of troubles', logTroubles({ troubles, clock: realClock, logger }));
-  return { troubles };
+  return { refusedSenders, troubles };
 }
 
 async function listen(
   options: DaemonOptions,
   http: HostPort,
-  modules: HttpPortModules & Pick<HttpModules, 'backupKey' | 'history' | 'troubles'>,
+  modules: HttpPortModules & TroubleModules & Pick<HttpModules, 'backupKey' | 'history'>,
 ): Promise<HttpServer> {
   const {
     backupKey,
@@ -172,6 +183,7 @@ async function listen(
       reload,
       failedReloads: modules.failedReloads,
       troubles: modules.troubles,
+      refusedSenders: modules.refusedSenders,
       externalUrl: modules.externalUrl,
       reach: modules.reach,
       started: startCommand(process),

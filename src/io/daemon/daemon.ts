@@ -457,6 +457,7 @@ class Daemon {
       metrics: this.#instruments.metrics,
       cleanups: this.#cleanups,
       configThread: this.#configThread,
+      globalOf: (source) => config.globalOf(source),
       definitions,
       ...stored,
       monitors: () => this.#monitorReports(),

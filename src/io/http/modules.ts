@@ -28,6 +28,7 @@ import type { MonitorReport } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import type { Trouble } from '../ports/troubles.ts';
 import type { StatusPage, WebApp } from '../ports/ui.ts';
+import type { RefusedSenders } from './auth/refused-senders.ts';
 import type { WebSettings } from './auth/web-settings.ts';
 
 export interface HttpOptions {
@@ -119,8 +120,10 @@ export interface HttpModules {
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   /** Returns one item for each file whose last reload on this node failed, with the configuration file first. */
   readonly failedReloads: () => readonly FailedReload[];
-  /** Returns the troubles of this node from all sources, the worst first. */
+  /** Returns the troubles of this node from all sources. */
   readonly troubles: () => readonly Trouble[];
+  /** The table that all addresses of `--http` share. Absent for a past state. */
+  readonly refusedSenders?: RefusedSenders;
   /**
    * Sends a test alert with the extra `labels` to each integration of a receiver. Resolves to null if there is no such
    * receiver. `receiver` is a name, or the model of a draft. With `onlySends`, it neither waits for the delivery nor

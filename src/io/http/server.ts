@@ -15,6 +15,7 @@ import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/answers.ts';
 import { catchUpBeforeChanges } from './catch-up.ts';
 import { Access } from './auth/auth.ts';
+import { watchSenders } from './auth/watch-senders.ts';
 import { TrustedProxies } from './server/client-address.ts';
 import { Connections } from './server/connections.ts';
 import { pastAnswers } from './history.ts';
@@ -135,7 +136,7 @@ function routesOf(
   modules: HttpModules,
   { access, connections, events, work }: RouteParts,
 ): Hono<HttpEnv> {
-  const { clock } = modules;
+  const { clock, refusedSenders } = modules;
   const [commitPing, lastBodies] = [pingCommitter(modules), new LastBodies()];
   const unknownKeys = new UnknownKeys(modules);
   const reads = new ReadLimit(HTTP_LIMITS.concurrentGets, clock, connections);
@@ -157,6 +158,7 @@ function routesOf(
   app.use(`${pingRoot}/*`, pingTargets(pingRoot, modules));
   app.use(origins(options, prefix, () => access.needsCredentials()));
   app.use(cleanPaths(apiRoot));
+  if (refusedSenders !== undefined) app.use(watchSenders(prefix, refusedSenders, modules.node));
   app.use(access.guard(prefix));
   app.use(requestWork(work, connections));
   app.use(catchUpBeforeChanges(prefix, modules));

@@ -11,7 +11,7 @@ import { LIMITS } from '../../../commands/limits.ts';
 import { decodeText } from '../../lib/text/text.ts';
 import { forgetZones } from '../../lib/time/zone-database.ts';
 import { withKeyFiles } from './key-files.ts';
-import { warnOfUnreadable } from './named-files.ts';
+import { warnOfUnusable } from './named-files.ts';
 import type { Problem } from '../problems.ts';
 import { BadPattern, matchingPaths, resolvePath } from './file-glob.ts';
 import {
@@ -70,7 +70,7 @@ export async function readConfigFile(
   if (unfit !== null) return refused(file, unfit);
   const warnings = [
     ...read.warnings,
-    ...(await warnOfUnreadable(read.files, { file, folder })),
+    ...(await warnOfUnusable(read.files, { file, folder })),
     ...found.warnings,
     ...checked.warnings.map(located),
     ...rules.warnings,

@@ -33,6 +33,9 @@ const heardAt = signal(0);
 /** The latest `applied` event from the server, or null before the first. */
 export const applied = computed(() => last.value);
 
+/** The troubles of the member that serves this page. */
+export const ownTroubles = computed(() => last.value?.troubles);
+
 /**
  * The state of the connection. It is `connecting` only before the first event. `broken` means that the data on the page
  * may be outdated.

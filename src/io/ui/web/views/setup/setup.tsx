@@ -11,6 +11,7 @@ import { Help } from '../../components/help.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { NotLoaded, Problem } from '../../components/notices.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
+import { ownTroubles } from '../../core/live.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, type Route } from '../../core/router.ts';
 import { setupTarget } from '../definitions/kinds.ts';
@@ -174,6 +175,7 @@ function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
   if (missing !== null) return <NotLoaded title={title} problem={missing} />;
   // Before a new team has a name, the cluster's policy is the first team's, and the later steps are not open yet.
   const isUnnamed = step.name === 'name' && target.team === undefined;
+  const isRefusing = ownTroubles.value?.some(({ kind }) => kind === 'refused-sender') === true;
   return (
     <div class="page setup">
       <div class="bar">
@@ -186,7 +188,7 @@ function Steps({ asked, flow: { steps, title }, target }: StepsProps) {
         <nav aria-label="Steps">
           <ol class="stepper">
             {steps.map(({ isDone, label, name }, i) => {
-              const isChecked = !isUnnamed && isDone(cluster);
+              const isChecked = !isUnnamed && isDone(cluster) && !(name === 'alerts' && isRefusing);
               return (
                 <li key={name} class={isChecked ? 'done' : undefined}>
                   <a

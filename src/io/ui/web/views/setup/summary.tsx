@@ -2,6 +2,7 @@
 
 import { ButtonLink } from '../../components/button.tsx';
 import { watchedLink } from '../../core/attention.ts';
+import { ownTroubles } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';
 import {
   hasOnlyOtherPolicies,
@@ -32,6 +33,11 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
   return (
     <>
       <div class="signs">
+        {ownTroubles.value?.map(({ consequence, kind, problem }) => (
+          <Sign key={kind} state="failing">
+            <bdi>{problem}</bdi> {consequence}
+          </Sign>
+        ))}
         {!isPaging(cluster) ? (
           <Sign state="failing">
             The setup has not turned on paging.{' '}
