@@ -176,6 +176,27 @@ describe('status', () => {
     expect(code).toBe(4);
   });
 
+  test('a member without an address does not get the row of the node that was asked', async () => {
+    const members = [...NODE.members, memberRow('node-2', 'a2', '')];
+
+    const { lines } = await asked(await node(answering({ ...NODE, members })));
+
+    expect(lines[2]).toMatch(/^node-2 +no answer/);
+  });
+
+  test('a removed member says so, and does not claim that the others are down', async () => {
+    const members = [{ ...memberRow('node-2', 'a2', '127.0.0.1:1'), health: 'down' }];
+    const words = { since: '', problem: 'Removed.', consequence: 'C.', remedy: 'R.' };
+    const troubles = [{ kind: 'removed', member: 'node-1', ...words }];
+
+    const { code, talk } = await asked(
+      await node(answering({ ...NODE, role: 'learner', leader: null, members, troubles })),
+    );
+
+    expect(talk).toBe('error: node-1 knows no leader, because it was removed from the cluster\n');
+    expect(code).toBe(4);
+  });
+
   test('does not say that nobody is notified if another member leads', async () => {
     const second = await node(answering({ ...NODE, name: 'node-2', nodeId: 'a2' }));
     const members = [memberRow('node-2', 'a2', new URL(second).host)];

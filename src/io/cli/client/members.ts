@@ -125,7 +125,7 @@ async function listMembers(flags: Flags, io: Terminals): Promise<ExitCode> {
   );
   // A removed member hears no leader. It has only the list of members from the time of its removal.
   const removal = leader === undefined ? await removalWarning(flags) : [];
-  await new Output(io.stderr).lines([...removal, ...downWarnings(members)]);
+  await new Output(io.stderr).lines(removal.length > 0 ? removal : downWarnings(members));
   return EXIT.ok;
 }
 

@@ -19,7 +19,7 @@ import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
 import { historyLines, holeWarnings } from './member-history.ts';
-import { leaderlessLines, toleranceLines, troubleLines } from './member-troubles.ts';
+import { leaderlessLines, removalOf, toleranceLines, troubleLines } from './member-troubles.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
 import { Output } from '../shared/render-output.ts';
@@ -90,7 +90,7 @@ export async function status(
   const asked = await Promise.all(
     others.map(async (member) => ({
       member,
-      answer: await fetchStatus(flagsForMember(flags, member)),
+      answer: await fetchMemberStatus(flags, member, node),
     })),
   );
   const answers = [node, ...asked.flatMap(({ answer: its }) => (its.ok ? [its.value] : []))];
@@ -104,7 +104,8 @@ export async function status(
     if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
   }
   await diagnostics.lines([
-    ...downWarnings(seen.members),
+    // A removed member hears from nobody, so it takes all members for down.
+    ...(removalOf(seen) === undefined ? downWarnings(seen.members) : []),
     ...peerWarnings(answers.toSorted(byName)),
     ...holeWarnings(answers.toSorted(byName)),
     ...attentionWarnings(seen),
@@ -451,6 +452,20 @@ const SENDER_COLUMNS: readonly Column<NonNullable<NodeAnswer['senders']>[number]
   { title: 'STATE', text: ({ state }) => state },
   { title: 'HEARD', text: ({ heardAt }) => heardAt ?? 'never' },
 ];
+
+/** Asks `member`, which `node` has listed. An outdated or missing address can lead to another listed member. */
+async function fetchMemberStatus(
+  flags: NodeFlags,
+  member: NodeAnswer['members'][number],
+  node: NodeAnswer,
+): Promise<Fetched<NodeAnswer>> {
+  const answer = await fetchStatus(flagsForMember(flags, member));
+  if (!answer.ok || answer.value.nodeId === member.nodeId) return answer;
+  const other = node.members.find(({ nodeId }) => nodeId === answer.value.nodeId);
+  return other === undefined
+    ? answer
+    : { ok: false, message: `its address leads to ${other.name}` };
+}
 
 export function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
   return fetchDocument('/tocsin/v1/status', nodeSchema, flags);

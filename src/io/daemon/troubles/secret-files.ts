@@ -98,7 +98,7 @@ export class SecretFiles {
         since,
         problem: `${member} cannot use ${named.join('; ')}${others}.`,
         consequence:
-          'A notification or a poll that needs such a file fails when this member makes it.',
+          'This member cannot send the notifications, or make the polls, that need such a file.',
         remedy:
           'Repair the file on this member, or remove its key. A repaired file needs no reload.',
       },

@@ -33,9 +33,9 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
   return (
     <>
       <div class="signs">
-        {ownTroubles.value?.map(({ consequence, kind, problem }) => (
+        {ownTroubles.value?.map(({ kind, problem }) => (
           <Sign key={kind} state="failing">
-            <bdi>{problem}</bdi> {consequence}
+            <bdi>{problem}</bdi>
           </Sign>
         ))}
         {!isPaging(cluster) ? (
