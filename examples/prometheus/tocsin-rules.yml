@@ -237,7 +237,7 @@ groups:
         annotations:
           summary: 'etcd names another cluster than the cluster of {{ $value }} members of Tocsin'
           description: >-
-            New machines join the other cluster, and both clusters may send notifications. `tocsin status` has the remedy.
+            If both clusters run, both send notifications, and a new node may join either. `tocsin status` has the remedy.
 
       # A member that has no leader, or was removed, raises TocsinNoLeader, TocsinMemberCutOff or TocsinMemberRemoved instead.
       - alert: TocsinNotReady

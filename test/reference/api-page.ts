@@ -17,7 +17,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'POST /api/v2/silences': 'Creates or updates a silence.',
   'GET /api/v2/silence/{id}': 'One silence.',
   'DELETE /api/v2/silence/{id}': 'Expires a silence.',
-  'GET /-/healthy': 'Liveness: 200 while the process runs.',
+  'GET /-/healthy': 'Liveness: 200 while the process runs, or 503 on a member that was removed.',
   'GET /-/ready':
     'Readiness: 200 once the node has caught up and the next member may be stopped; otherwise 503 with the reason.',
   'GET /-/leader': 'The name of the leader, or 503.',
