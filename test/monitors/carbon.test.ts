@@ -296,14 +296,16 @@ describe('the carbon ports of a node in trouble', () => {
     const troubles = () =>
       [...kinds].map((kind) => ({ kind, since: 0, problem: '', consequence: '', remedy: '' }));
     const clock = new StandingClock();
-    const endWatch = turnAwayInTrouble(made.carbon, { clock, logger: made.logger, troubles });
+    const node = { isNewAndBehind: false };
+    const modules = { clock, logger: made.logger, isNewAndBehind: () => node.isNewAndBehind };
+    const endWatch = turnAwayInTrouble(made.carbon, { ...modules, troubles });
     /** Lets the node look at its troubles once, and waits until it has acted. */
     const look = async (): Promise<void> => {
       clock.pass(1_000);
       await expect.poll(() => clock.waiting, { interval: 5 }).toBe(1);
     };
     const picklePort = Number(pickle.address.split(':').at(-1));
-    return { ...made, clock, endWatch, kinds, look, picklePort };
+    return { ...made, clock, endWatch, kinds, look, node, picklePort };
   }
 
   it.each(['no-leader', 'removed'] as const)(
@@ -331,6 +333,18 @@ describe('the carbon ports of a node in trouble', () => {
       ]);
     },
   );
+
+  it('close ten seconds after the start of a new member, until it has caught up', async () => {
+    const { logger, look, node, port } = await watched();
+    node.isNewAndBehind = true;
+    for (let second = 1; second < 10; second++) await look();
+    expect(logger.lines).toEqual([]);
+    await look().then(look);
+    await expect(connect(port)).rejects.toThrow('ECONNREFUSED');
+    node.isNewAndBehind = false;
+    await look();
+    await connect(port);
+  });
 
   it('stay open during all other troubles', async () => {
     const { ingest, kinds, logger, look, port } = await watched();

@@ -1,6 +1,7 @@
 /** Binds the carbon ports. Closes them with the daemon, and their TCP side while the node has no way to the log. */
 
 import { shardOf } from '../../projections/match/ownership.ts';
+import { get } from '../../projections/store/table.ts';
 import { listenCarbon, type CarbonListener } from '../monitors/carbon/carbon.ts';
 import { turnAwayInTrouble } from '../monitors/carbon/turn-away.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
@@ -36,14 +37,21 @@ export async function bindCarbon(
   const { carbon, lateAfterMs, pickle } = options;
   const connectionsMax = connectionShares(options).carbon;
   const waitingBytesMax = memoryShares(options.memoryLimitBytes).queueBytes;
+  const { nodeId } = node.status();
+  // Wait until the node has applied its configuration file. Otherwise readings would be folded before the checks that
+  // should evaluate them exist.
+  const canEvaluate = (): boolean => node.ready() && config.isSettledIn(node.view().state, nodeId);
+  const isNewAndBehind = (): boolean => {
+    // A node that has been a member before finds its own row in its data.
+    if (get(node.view().state.members, nodeId) !== undefined || canEvaluate()) return false;
+    const { leader, role } = node.status();
+    return leader !== null && role !== 'leader';
+  };
   const started = await listenCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
       ...modules,
-      // Wait until the node has applied its configuration file. Otherwise readings would be folded before the checks
-      // that should evaluate them exist.
-      canEvaluate: () =>
-        node.ready() && config.isSettledIn(node.view().state, node.status().nodeId),
+      canEvaluate,
       // Until the node is ready, its state may have an outdated `shard` setting, so nothing is filtered here. The fold
       // still refuses the series of other shards.
       shard: () => (node.ready() ? shardOf(node.view().state) : undefined),
@@ -57,7 +65,7 @@ export async function bindCarbon(
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());
   const second = pickle === undefined ? {} : { pickle: await bindPickle(started.listener, pickle) };
-  const watching = { clock: realClock, logger, troubles: () => node.troubles() };
+  const watching = { clock: realClock, logger, isNewAndBehind, troubles: () => node.troubles() };
   cleanups.add('turning senders away', turnAwayInTrouble(started.listener, watching));
   return { carbon: started.listener.address, ...second };
 }

@@ -1,5 +1,6 @@
 /**
- * Turns carbon senders away while this node has no way to the log.
+ * Turns carbon senders away while this node has no way to the log: it has no leader, was removed, or is a new member
+ * that is slow to catch up.
  *
  * A relay knows only whether its connection works. If the node kept its TCP ports open, it would keep its share of the
  * series, and their breaches would page nobody, although the other members work. UDP stays open, because a sender of
@@ -8,13 +9,15 @@
 
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
-import type { Trouble, TroubleKind } from '../../ports/troubles.ts';
+import { LEADERLESS_MS, type Trouble, type TroubleKind } from '../../ports/troubles.ts';
 import type { CarbonListener } from './carbon.ts';
 
 export interface TurnAwayModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly troubles: () => readonly Trouble[];
+  /** Whether this node has joined another member's cluster with an empty disk, and cannot evaluate readings yet. */
+  readonly isNewAndBehind: () => boolean;
 }
 
 /** With any other trouble the node still evaluates its readings. */
@@ -31,17 +34,23 @@ type PortsState = keyof typeof LOOK_MS;
 /** Closes and opens the TCP ports as the troubles change. Returns a function that ends this; call it before `stop`. */
 export function turnAwayInTrouble(
   listener: Pick<CarbonListener, 'closeTcp' | 'reopenTcp'>,
-  { clock, logger, troubles }: TurnAwayModules,
+  { clock, isNewAndBehind, logger, troubles }: TurnAwayModules,
 ): () => Promise<void> {
   const limiter = new LogLimiter({ clock, logger });
-  const follow = async (state: PortsState): Promise<PortsState> => {
+  const startedAtMs = clock.monotonicMs();
+  const reasonToClose = (): string | null => {
     const trouble = troubles().find(({ kind }) => CLOSING_KINDS.has(kind));
-    if (trouble !== undefined) {
+    if (trouble !== undefined) return trouble.kind;
+    // A large snapshot can take minutes to arrive. A breach that begins and ends meanwhile would page nobody.
+    const isOverdue = clock.monotonicMs() - startedAtMs >= LEADERLESS_MS;
+    return isOverdue && isNewAndBehind() ? 'catching-up' : null;
+  };
+  const follow = async (state: PortsState): Promise<PortsState> => {
+    const reason = reasonToClose();
+    if (reason !== null) {
       if (state === 'closed') return state;
       await listener.closeTcp();
-      logger.warn('carbon TCP ports closed, so that senders use other members', {
-        reason: trouble.kind,
-      });
+      logger.warn('carbon TCP ports closed, so that senders use other members', { reason });
       return 'closed';
     }
     if (state === 'open') return state;
