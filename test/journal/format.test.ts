@@ -1,6 +1,7 @@
 /**
  * Journals that were written in format 1 stay readable. Each folder of `format-1` has the journal of the longest pinned
- * log in the file of that name. Never write these folders again.
+ * log in the file of that name. A folder `NAME.COMMIT` was written by that release, from a log of its own; the other
+ * folders belong to logs of 575f8a6d. Never write these folders again.
  */
 
 import { readdirSync } from 'node:fs';
@@ -13,7 +14,8 @@ import { ALL, answersOf, recordingOf } from '../replay/journal/journals.ts';
 const PINNED = path.join(import.meta.dirname, 'format-1');
 
 it.each(readdirSync(PINNED))('the pinned journal %s answers as a replay does', async (name) => {
-  const logs = readLogs(path.join(LOGS, '575f8a6d', `${name}.msgpack.br`));
+  const [file, release = '575f8a6d'] = name.split('.');
+  const logs = readLogs(path.join(LOGS, release, `${file}.msgpack.br`));
   const { entries } = logs.reduce((a, b) => (b.entries.length > a.entries.length ? b : a));
   const recorded = recordingOf(entries, [path.join(PINNED, name)]);
 

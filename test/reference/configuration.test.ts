@@ -181,6 +181,7 @@ describe('the schema of the configuration', () => {
     'test/released/58267eae.yml',
     'test/released/bbe85f4c.yml',
     'test/released/575f8a6d.yml',
+    'test/released/044f716f.yml',
   ];
 
   test.each([

@@ -121,6 +121,9 @@ const CASES = thorough<readonly (readonly [Release, number])[]>(
     ['575f8a6d', 1],
     ['575f8a6d', 9],
     ['575f8a6d', 10],
+    ['044f716f', 1],
+    ['044f716f', 10],
+    ['044f716f', 11],
   ],
   [
     ['58267eae', 8],
@@ -159,8 +162,11 @@ it.for(CASES)(
 const RECENT = [
   { release: '58267eae', founder: 8 },
   { release: 'bbe85f4c', founder: 9 },
-  // Building a release takes long, and `logs.test.ts` checks this release's fold without a build.
-  ...thorough([{ release: '575f8a6d', founder: 10 } as const], []),
+  // Building a release takes long, and `logs.test.ts` checks the folds of these releases without a build.
+  ...thorough(
+    [{ release: '575f8a6d', founder: 10 } as const, { release: '044f716f', founder: 11 } as const],
+    [],
+  ),
 ] as const;
 
 it.for(RECENT)(

@@ -1,4 +1,7 @@
-/** An incident from before the journal outlives an upgrade, crashes, every member, the log and the cluster itself. */
+/**
+ * An incident that a release has handled outlives an upgrade, crashes, every member, the log and the cluster itself.
+ * 575f8a6d has no journal, and 044f716f has one.
+ */
 
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
@@ -40,17 +43,13 @@ route:
 receivers: [{name: nobody}]
 `;
 
-it(
-  'every member tells the same story of an incident that 0.4.0 has handled',
+it.for(['575f8a6d', '044f716f'] as const)(
+  'every member tells the same story of an incident that %s has handled',
   { timeout: 900_000 },
-  async ({ skip }) => {
-    // Given an incident on three members of 0.4.0: ana and ben are paged, ben acknowledges, and the alert resolves.
+  async (release, { skip }) => {
+    // Given an incident on three members of the release: ana and ben are paged, ben acknowledges, and the alert resolves.
     const phones = await Receiver.listen();
-    const cluster = await Cluster.create(
-      await releasedBuild('575f8a6d', skip),
-      3,
-      configOf(phones),
-    );
+    const cluster = await Cluster.create(await releasedBuild(release, skip), 3, configOf(phones));
     const { daemons } = cluster;
     const first = await leaderOf(daemons);
     await first.carbon('cpu.a 99 -1\n');
