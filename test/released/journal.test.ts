@@ -1,18 +1,16 @@
 /** On the logs of every release, each tool gives the same answer from the journal as from a replay. */
 
-import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import * as tools from '../replay/journal/journals.ts';
-import { sampled } from '../support/thorough.ts';
-import { LOGS, readLogs } from './pinned-logs.ts';
+import { sampled, thorough } from '../support/thorough.ts';
+import { LOGS, pinnedFiles, readLogs } from './pinned-logs.ts';
 
-const FILES = readdirSync(LOGS).flatMap((release) =>
-  readdirSync(path.join(LOGS, release)).map((file) => `${release}/${file}`),
-);
+/** The short form leaves out the logs of single guards, and the runs of the simulator, which take long. */
+const FILES = pinnedFiles().filter((file) => thorough(true, !/\/(without|sim)-/.test(file)));
 
 /**
  * The journal has the configuration after each entry. So it lists no reload that the fold has refused, and of two reloads

@@ -8,9 +8,13 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { COMMAND_KINDS } from '../../src/commands/command.ts';
+import { decodeBatch } from '../../src/log/codec.ts';
+import type { RuleDefinition } from '../../src/projections/rule-definition.ts';
+import { RULES } from '../../src/projections/rules.ts';
 import { entries as rowsOf } from '../../src/projections/store/table.ts';
 import { RELEASES } from './from-git.ts';
-import { LOGS, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
+import { LOGS, pinnedFiles, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
 
 /** Earlier releases have no committed logs. `fold.test.ts` builds them, and compares their fold with today's. */
 const FIRST_PINNED_VERSION = 9;
@@ -33,6 +37,19 @@ describe.each(PINNED)('the logs of %s', (release) => {
       }
     },
   );
+});
+
+it('every kind of command that a release has is in a log', () => {
+  const newest = Math.max(...Object.values(RELEASES).map(({ reducers }) => reducers));
+  const missing = new Set(COMMAND_KINDS);
+  for (const { kind, since } of Object.values<RuleDefinition>(RULES)) {
+    if (kind !== undefined && since > newest) missing.delete(kind);
+  }
+  for (const { entries } of pinnedFiles().flatMap((file) => readLogs(path.join(LOGS, file)))) {
+    for (const { kind } of entries.flatMap((bytes) => decodeBatch(bytes).commands))
+      missing.delete(kind);
+  }
+  expect([...missing], 'record a log with these kinds, as record-logs.ts describes').toEqual([]);
 });
 
 it('the logs of bbe85f4c have the same root hashes after a restart that reads a hand-back in a dip', () => {

@@ -1,10 +1,10 @@
 /**
- * The files in `logs/COMMIT`. Each file has the logs that a release decided for the scenarios of one test file, and the
- * root hashes to which that release folded them.
+ * The files in `logs/COMMIT`. Each file has the logs of some scenarios of one test file, and the root hashes to which the
+ * build of that release folded them.
  */
 
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { pack, unpack } from 'msgpackr/pack';
@@ -16,6 +16,26 @@ import type { State } from '../../src/projections/state.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 
 export const LOGS = path.join(import.meta.dirname, 'logs');
+
+/** What it takes to fold a log and to hash its states. Every release with pinned logs has these names. */
+const TODAY = { decodeBatch, INITIAL_STATE, PageHashes, Projection, rootOf };
+export type Fold = typeof TODAY;
+
+/** The modules that export the names of a `Fold`, as paths below `dist` without their extension. */
+export const FOLD_MODULES = [
+  'io/snapshots/root',
+  'log/codec',
+  'projections/initial',
+  'projections/projection',
+];
+
+/** Loads the fold of another build from its folder `dist`. */
+export async function loadFold(dist: string): Promise<Fold> {
+  const modules = await Promise.all(
+    FOLD_MODULES.map((name) => import(path.join(dist, `${name}.js`))),
+  );
+  return Object.assign({}, ...modules) as Fold;
+}
 
 export interface Roots {
   /** The root hash after the last entry. */
@@ -32,6 +52,13 @@ export interface PinnedLog {
   readonly roots: Roots;
 }
 
+/** Returns every file of logs as `COMMIT/NAME`, which is its path below `LOGS`. */
+export function pinnedFiles(): readonly string[] {
+  return readdirSync(LOGS).flatMap((release) =>
+    readdirSync(path.join(LOGS, release)).map((file) => `${release}/${file}`),
+  );
+}
+
 export function readLogs(file: string): readonly PinnedLog[] {
   return unpack(brotliDecompressSync(readFileSync(file))) as PinnedLog[];
 }
@@ -46,20 +73,24 @@ export function writeLogs(file: string, logs: readonly PinnedLog[]): void {
  * Folds a log, and yields the state after each entry. After the entry with the index `restartAfter`, the fold goes on
  * from the pages that a snapshot would store.
  */
-export function* statesOf(entries: readonly Uint8Array[], restartAfter = 0): Generator<State> {
-  let projection = new Projection(INITIAL_STATE);
+export function* statesOf(
+  entries: readonly Uint8Array[],
+  restartAfter = 0,
+  fold = TODAY,
+): Generator<State> {
+  let projection = new fold.Projection(fold.INITIAL_STATE);
   for (const [i, bytes] of entries.entries()) {
-    projection.apply(i + 1, decodeBatch(bytes));
-    if (i + 1 === restartAfter) projection = new Projection(reloaded(projection.state));
+    projection.apply(i + 1, fold.decodeBatch(bytes));
+    if (i + 1 === restartAfter) projection = new fold.Projection(reloaded(projection.state));
     yield projection.state;
   }
 }
 
-export function rootsOf(states: Iterable<State>): Roots {
-  const [pageHashes, all] = [new PageHashes(), createHash('sha256')];
+export function rootsOf(states: Iterable<State>, fold = TODAY): Roots {
+  const [pageHashes, all] = [new fold.PageHashes(), createHash('sha256')];
   let last = '';
   for (const state of states) {
-    last = rootOf(state, pageHashes);
+    last = fold.rootOf(state, pageHashes);
     all.update(last);
   }
   return { last, all: all.digest('hex') };
