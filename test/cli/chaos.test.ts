@@ -8,8 +8,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Agent } from 'undici';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { FAULT_KINDS, nextFault, nextPauseMs } from '../../src/io/cli/chaos/faults.ts';
+import {
+  DEFAULT_KINDS,
+  FAULT_KINDS,
+  nextFault,
+  nextPauseMs,
+} from '../../src/io/cli/chaos/faults.ts';
 import type { ReceivedNotification } from '../../src/io/cli/chaos/inbox.ts';
+import { Ledger } from '../../src/io/cli/chaos/ledger.ts';
 import type { Push } from '../../src/io/cli/chaos/load.ts';
 import { alertsOf } from '../../src/io/cli/chaos/member-status.ts';
 import { verdictLines } from '../../src/io/cli/chaos/print.ts';
@@ -18,6 +24,7 @@ import {
   exitOf,
   percentilesOf,
   chaosReportOn,
+  shadowReportOn,
   type Observations,
 } from '../../src/io/cli/chaos/report.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
@@ -54,6 +61,7 @@ function seen(fields: Partial<Observations> = {}): Observations {
     terms: [2, 5, 3],
     electionsUnderLoad: 2,
     faults: new Map([['kill', 2]]),
+    obstacle: null,
     ownEnds: [],
     replayed: [replayed('node1'), replayed('node2')],
     loadMs: { from: 1_000, to: 3_000 },
@@ -215,6 +223,61 @@ test('an election under load is no problem after a fault, and without one it is:
 
 test('without an acknowledged alert nothing was tested, so the result is not clean', () => {
   expect(judged({ pushes: [], notifications: [] }).exit).toBe(4);
+});
+
+test('a membership that does not become whole after a replacement is not clean: exit 4', () => {
+  expect(judged({ obstacle: 'no voters' })).toMatchObject({ exit: 4, problems: ['no voters'] });
+});
+
+test('replace is not among the default faults', () => {
+  expect(FAULT_KINDS.filter((kind) => !DEFAULT_KINDS.some((each) => each === kind))).toEqual([
+    'replace',
+  ]);
+});
+
+describe('with --config', () => {
+  function judgedShadow(
+    acknowledged: number[],
+    logged: number[],
+    fields: Partial<Observations> = {},
+  ) {
+    const traffic = { ...new Ledger().traffic, readings: { carbon: 1_200 } };
+    const verdict = shadowReportOn(
+      seen(fields),
+      { sent: 4, acknowledged },
+      { probes: new Set(logged), traffic },
+    );
+    return { verdict, exit: exitOf(verdict), problems: verdict.problems };
+  }
+
+  test('a probe that was not acknowledged may be in the log or not', () => {
+    expect(judgedShadow([0, 1], [0, 1, 2])).toMatchObject({ exit: 0, problems: [] });
+  });
+
+  test('an acknowledged probe is not in the log: exit 1', () => {
+    expect(judgedShadow([0, 1], [0, 2])).toMatchObject({
+      exit: 1,
+      problems: ['acknowledged, and lost: probe 1'],
+    });
+  });
+
+  test('the logs differ: exit 1', () => {
+    const logs = [replayed('node1'), replayed('node2', { root: 'cc' })];
+
+    expect(judgedShadow([0], [0], { replayed: logs }).exit).toBe(1);
+  });
+
+  test('without an acknowledged probe nothing was tested: exit 4', () => {
+    expect(judgedShadow([], []).exit).toBe(4);
+  });
+
+  test('the table says how much traffic arrived, and what the verdict does not cover', () => {
+    const run = { nodes: 2, seed: 7, tookMs: 63_000, directory: null, index: 9 };
+    const text = verdictLines(judgedShadow([0], [0]).verdict, run, 'table').join('\n');
+
+    expect(text).toMatch(/your readings in the log .* 1,200 from carbon\n/);
+    expect(text).toContain('Carbon has no acknowledgement');
+  });
 });
 
 test('the longest silence counts from the beginning of the load, and to its end', () => {

@@ -1,6 +1,7 @@
-/** `tocsin chaos --storm` as its users run it. */
+/** `tocsin chaos` with a storm of alerts, and with members that are replaced. */
 
 import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { scratch, until } from '../program.ts';
 import { begun, LIMIT_MS, logOf, tablesOf } from './chaos.ts';
@@ -23,3 +24,26 @@ it('--storm: 2,000 alerts at once are all notified', { timeout: LIMIT_MS }, asyn
   expect(verdict.alerts.acknowledged).toBeGreaterThanOrEqual(2_000);
   expect(code).toBe(0);
 });
+
+it(
+  'replace destroys a member with its data, and nothing is lost',
+  { timeout: LIMIT_MS },
+  async () => {
+    const folder = await scratch();
+    const faults = ['--faults', 'replace', '--every', '4s', '--for', '1h', '--alerts', '2'];
+    const command = begun(...faults, '--dir', folder, '--keep', '-o', 'json');
+    let [stdout, stderr] = ['', ''];
+    command.stdout?.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
+    command.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+    // The run ends during the second replacement, whose new member begins with a snapshot.
+    await until(() => stderr.includes('start node5') || command.exitCode !== null);
+
+    command.kill('SIGINT');
+    const [code] = (await once(command, 'close')) as [number];
+
+    expect(stderr).toMatch(/node4 has replaced node\d.*destroy/s);
+    expect(JSON.parse(stdout)).toMatchObject({ problems: [], faults: { replace: 2 } });
+    expect((await readdir(folder)).filter((name) => /^node\d$/.test(name))).toHaveLength(3);
+    expect(code).toBe(0);
+  },
+);

@@ -3,6 +3,9 @@
  * guarantees: no acknowledged alert is lost, every repeated notification is marked as a possible duplicate, and the
  * logs of all members replay to the same state.
  *
+ * With `--config`, the cluster is a shadow that runs the user's file and takes the user's traffic. The guarantees are
+ * then that no acknowledged probe is lost, and that the logs replay to the same state.
+ *
  * The members exit when the command does, even if it is killed with `kill -9`. The report goes to stdout, and
  * everything else goes to stderr.
  */
@@ -11,11 +14,14 @@ import { mkdir, mkdtemp, readdir, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { counted } from '../../lib/text/counted.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { notEmpty } from '../shared/flag-values.ts';
-import { FAULT_KINDS, type FaultKind } from './faults.ts';
+import type { HostPort } from '../../daemon/options.ts';
+import { notEmpty, parseAddress } from '../shared/flag-values.ts';
+import { DEFAULT_KINDS, FAULT_KINDS, REPLACE_NODES_MIN, type FaultKind } from './faults.ts';
 import { runChaos, type ChaosOptions } from './run.ts';
+import { problemOfShadow, type ShadowOptions } from './shadow.ts';
 import { exitOf } from './report.ts';
 import { verdictLines } from './print.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -36,6 +42,11 @@ interface Flags {
   readonly alerts: number;
   readonly readings: number;
   readonly storm: boolean;
+  readonly config?: string;
+  readonly configExpandEnv: boolean;
+  readonly http: HostPort;
+  readonly carbon: HostPort;
+  readonly pickle?: HostPort;
   readonly output: (typeof CHAOS_FORMATS)[number];
 }
 
@@ -43,6 +54,9 @@ interface Flags {
 const NODES_MAX = 9;
 const PER_SECOND_MAX = 100_000;
 const SEED_MAX = 2 ** 31 - 1;
+/** The defaults differ from the ports of `tocsin start`, so that the shadow can run beside a real node. */
+const FIRST_HTTP = '127.0.0.1:19093';
+const FIRST_CARBON = '127.0.0.1:12003';
 
 export function chaosCommand(io: CommandIo): Command {
   const command = new Command('chaos').addHelpText('after', HELP);
@@ -60,7 +74,7 @@ export function chaosCommand(io: CommandIo): Command {
       '--faults <kinds>',
       `kinds of faults to inject, separated by commas: any of ${FAULT_KINDS.join(', ')}; or none`,
     )
-      .default(FAULT_KINDS, 'all')
+      .default(DEFAULT_KINDS, 'all except replace')
       .argParser(faultKinds),
     envOption(
       '--seed <number>',
@@ -83,12 +97,56 @@ export function chaosCommand(io: CommandIo): Command {
     envOption('--storm', 'every 20 s, add 500 silences and fire 2,000 alerts at once').default(
       false,
     ),
+    // These flags have no environment variables. TOCSIN_CONFIG and TOCSIN_HTTP may be set for a real node.
+    new Option(
+      '--config <file>',
+      'run this configuration on a shadow cluster, which takes your traffic and contacts no receiver',
+    )
+      .argParser(notEmpty)
+      .conflicts(['alerts', 'readings', 'storm']),
+    new Option(
+      '--config-expand-env',
+      'replace ${NAME} in the secrets of --config with the environment variable NAME',
+    ).default(false),
+    new Option(
+      '--http <host:port>',
+      'with --config: HTTP address of the first member; the others use the next ports',
+    )
+      .default(parseAddress(FIRST_HTTP), FIRST_HTTP)
+      .argParser(httpAddress),
+    new Option('--carbon <host:port>', 'with --config: the same for carbon lines')
+      .default(parseAddress(FIRST_CARBON), FIRST_CARBON)
+      .argParser(firstAddress),
+    new Option(
+      '--pickle <host:port>',
+      "with --config: the same for carbon's pickle protocol; off by default",
+    ).argParser(firstAddress),
     new Option('-o, --output <format>', 'format of the report')
       .choices(CHAOS_FORMATS)
       .default('table'),
   ];
   for (const option of options) command.addOption(option);
-  return command.action(async (flags: Flags) => io.finish(await chaos(flags, io)));
+  return command.action(async (flags: Flags) => {
+    checkFlags(command, flags);
+    io.finish(await chaos(flags, io));
+  });
+}
+
+/** Ends the command with a usage error if the flags do not fit together. */
+function checkFlags(command: Command, { config, faults, nodes }: Flags): void {
+  if (faults.includes('replace') && nodes < REPLACE_NODES_MIN) {
+    command.error(
+      `error: the fault replace would take the majority of ${counted(nodes, 'member')}: give --nodes ${REPLACE_NODES_MIN} or more`,
+    );
+  }
+  const stray = command.options.find(
+    (option) =>
+      ['configExpandEnv', 'http', 'carbon', 'pickle'].includes(option.attributeName()) &&
+      command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (config === undefined && stray !== undefined) {
+    command.error(`error: ${stray.long} applies only to your own configuration: add --config FILE`);
+  }
 }
 
 const HELP = `
@@ -99,17 +157,27 @@ built-in receiver. Meanwhile, members are killed, frozen, restarted and cut off 
 At the end, all faults are healed. The report says which alerts were lost, which were notified
 twice, how long notifications took, and whether the logs of all members replay to the same state.
 
+With --config, the cluster is a shadow that runs your file. Its monitors really poll, and it takes a
+copy of your traffic on fixed ports, which are printed at the start. The command pushes only probes:
+one resolved alert and one series. The report says whether every acknowledged probe is in the log,
+whether the logs replay to the same state, and how much of your traffic arrived.
+
+The fault replace runs only if --faults names it. It destroys a member and its data, and starts a
+member with a new name on the same ports. It lasts until the cluster has removed the old member,
+which takes about a minute.
+
 With --faults none, a change of leader counts as a failure, because only the load can have caused
 it. Partitions need no privileges, but they need the address 127.0.0.2. Linux has it; on other
 systems, add it first. Ctrl-C ends the run early and still prints the report. A second Ctrl-C ends
 it at once. The data of the members is removed if the run finds no problem, and is otherwise kept
-for inspection. Every flag except -o can be set by an environment variable, such as TOCSIN_FOR for
---for.
+for inspection. Every flag from --nodes to --storm can be set by an environment variable, such as
+TOCSIN_FOR for --for.
 
 Exit codes:
   0  all guarantees held
   1  an acknowledged alert was lost, a repeated notification was not marked as a possible duplicate,
-     a process exited unexpectedly, or the replays of the logs disagree
+     a process exited unexpectedly, or the replays of the logs disagree; or --config has a mistake,
+     or one of its ports is in use
   2  invalid command line
   4  no guarantee was broken, but the cluster did not start or converge in time, or changed its
      leader without a fault
@@ -119,11 +187,15 @@ Examples:
   tocsin chaos --nodes 3 --for 10m
   tocsin chaos --for 5m --faults kill,kill-leader
   tocsin chaos --storm --faults none
+  tocsin chaos --config tocsin.yml --for 1h --faults kill,partition,replace
   tocsin chaos --nodes 5 --for 1h --every 5s --alerts 50 -o json
   tocsin chaos --for 2m --seed 42 --dir /tmp/chaos --keep`;
 
 async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitCode> {
   const diagnostics = new Output(stderr);
+  const shadow = shadowOf(flags);
+  const problem = shadow === null ? null : await problemOfShadow(shadow, flags.nodes);
+  if (problem !== null) return diagnostics.fail(EXIT.refused, problem);
   const directory = await directoryFor(flags.dir);
   if (directory === null) {
     return diagnostics.fail(EXIT.refused, `${flags.dir} is not empty: give an empty directory`);
@@ -139,6 +211,7 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
     alertsPerSecond: flags.alerts,
     readingsPerSecond: flags.readings,
     storm: flags.storm,
+    shadow,
   };
   const ran = await runChaos(options, { signal, print: (line) => void diagnostics.lines([line]) });
   if (!ran.ok) {
@@ -156,6 +229,12 @@ async function chaos(flags: Flags, { stdout, stderr }: Terminals): Promise<ExitC
   );
   await new Output(stdout).lines(lines);
   return exitOf(verdict);
+}
+
+function shadowOf({ carbon, config, configExpandEnv, http, pickle }: Flags): ShadowOptions | null {
+  if (config === undefined) return null;
+  const addresses = { http, carbon, ...(pickle && { pickle }) };
+  return { file: config, expandsEnv: configExpandEnv, addresses };
 }
 
 /** Creates the directory for the run and returns its path. Returns null if the given directory is not empty. */
@@ -194,6 +273,19 @@ function duration(text: string): number {
   const parsed = parseDuration(text);
   if (parsed.ok && parsed.value > 0) return parsed.value;
   throw new InvalidArgumentError('write for example 8s or 10m.');
+}
+
+function firstAddress(text: string): HostPort {
+  const address = parseAddress(text);
+  if (address.port > 0 && address.port <= 65_536 - NODES_MAX) return address;
+  throw new InvalidArgumentError(`write a port from 1 to ${65_536 - NODES_MAX}.`);
+}
+
+/** The command and the members reach each HTTP port at 127.0.0.1, so the port must listen there. */
+function httpAddress(text: string): HostPort {
+  const address = firstAddress(text);
+  if (['127.0.0.1', '0.0.0.0'].includes(address.host)) return address;
+  throw new InvalidArgumentError('write 127.0.0.1:PORT, or :PORT to listen on all addresses.');
 }
 
 function faultKinds(text: string): readonly FaultKind[] {

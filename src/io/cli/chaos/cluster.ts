@@ -5,23 +5,32 @@
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
+import type { HostPort } from '../../daemon/options.ts';
+import { addressText } from '../../net/addresses.ts';
 import type { Random } from '../../ports/system.ts';
 import { CHAOS_GUARD } from '../programs.ts';
-import { Member, type MemberLocation, type UnexpectedExit } from './member.ts';
+import { Member, type MemberLocation, type MemberModules, type UnexpectedExit } from './member.ts';
 import { alertsOf, hasPendingNotifications, statusOf, type MemberStatus } from './member-status.ts';
 import { canListen, freePorts } from './ports.ts';
-import { PROXY_HOST, PeerProxies } from './peer-proxies.ts';
+import { HIDDEN_HOST, PeerProxies } from './peer-proxies.ts';
 
 export interface ClusterOptions {
   readonly nodes: number;
   readonly directory: string;
-  /** The text of the configuration file of all members. */
-  readonly config: string;
+  /** The flags of `tocsin start` that all members share, such as `--config`. */
+  readonly flags: readonly string[];
+  /** Null lets the members listen on random ports of 127.0.0.1. */
+  readonly fixed: FixedAddresses | null;
   readonly random: Random;
+}
+
+/** The addresses on which the first member takes input. Each further member listens on the next port. */
+export interface FixedAddresses {
+  readonly http: HostPort;
+  readonly carbon: HostPort;
+  readonly pickle?: HostPort;
 }
 
 /** How often the members are polled for the leader and its term. */
@@ -32,7 +41,10 @@ const POLL_MS = 200;
 const REVIVE_MS = 1_000;
 
 export class Cluster {
-  readonly members: readonly Member[];
+  /** The present members. A successor takes the position of the member that it replaces. */
+  readonly members: Member[];
+  /** The members that were replaced, the earliest first. */
+  readonly replaced: Member[] = [];
   /**
    * The proxies that create partitions. Null if the machine has no second loopback address, or if there is only one
    * member.
@@ -44,6 +56,7 @@ export class Cluster {
   readonly leaders = new Map<number, string>();
   readonly #agent = new Agent({ connections: 4 });
   readonly #guard: ChildProcess;
+  readonly #modules: MemberModules;
   readonly #killAll = (): void => {
     for (const member of this.members) member.killNow();
   };
@@ -52,8 +65,7 @@ export class Cluster {
   private constructor(
     locations: readonly MemberLocation[],
     proxies: PeerProxies | null,
-    directory: string,
-    configFile: string,
+    { directory, flags }: ClusterOptions,
   ) {
     this.proxies = proxies;
     this.#guard = spawn(process.execPath, [CHAOS_GUARD], {
@@ -61,9 +73,9 @@ export class Cluster {
       detached: true,
     });
     this.#guard.stdin?.on('error', () => undefined);
-    const modules = {
+    this.#modules = {
       directory,
-      config: configFile,
+      flags,
       watch: (name: string, pid?: number) =>
         void this.#guard.stdin?.write(pid === undefined ? `${name}\n` : `${name} ${pid}\n`),
       onUnexpectedExit: (end: UnexpectedExit) => {
@@ -71,23 +83,17 @@ export class Cluster {
         setTimeout(() => this.#revive(end.name), REVIVE_MS).unref();
       },
     };
-    this.members = locations.map((location) => new Member(location, modules));
+    this.members = locations.map((location) => new Member(location, this.#modules));
     process.on('exit', this.#killAll);
   }
 
   /** Starts all members. The first member creates the cluster, and the others join it. */
   static async start(options: ClusterOptions): Promise<Cluster> {
-    const { nodes, directory, config, random } = options;
-    const hasProxies = nodes > 1 && (await canListen(PROXY_HOST, 0));
-    const proxyHosts = hasProxies ? [PROXY_HOST] : [];
-    const ports = await freePorts(3 * nodes, ['127.0.0.1', ...proxyHosts], random);
-    const locations = locationsOf(ports, hasProxies);
-    const configFile = path.join(directory, 'tocsin.yml');
-    await mkdir(directory, { recursive: true });
-    await writeFile(configFile, config);
-    const proxies = hasProxies ? new PeerProxies(locations.map(({ name }) => name)) : null;
-    for (const { name, peer } of locations) await proxies?.open(name, Number(peer.split(':')[1]));
-    const cluster = new Cluster(locations, proxies, directory, configFile);
+    const hasProxies = options.nodes > 1 && (await canListen(HIDDEN_HOST, 0));
+    const locations = await locationsOf(options, hasProxies ? HIDDEN_HOST : '127.0.0.1');
+    const proxies = hasProxies ? new PeerProxies() : null;
+    for (const { name, peerPort } of locations) await proxies?.open(name, peerPort);
+    const cluster = new Cluster(locations, proxies, options);
     for (const member of cluster.members) member.start();
     void cluster.#watchElections();
     return cluster;
@@ -109,7 +115,7 @@ export class Cluster {
 
   /** Returns the leader of the newest term that any member reports, or null if that term has no reachable leader. */
   async leader(): Promise<Member | null> {
-    const statuses = await Promise.all(this.members.map((member) => this.statusOf(member)));
+    const statuses = await this.#statuses();
     const newest = statuses
       .filter((status) => status !== null)
       .reduce((max, { term }) => Math.max(max, term), 0);
@@ -141,6 +147,48 @@ export class Cluster {
     return settledAt;
   }
 
+  /**
+   * Waits until all members are ready, and have applied everything that any member knew to be committed at that moment.
+   * Returns that index, or null after a timeout. Unlike `untilSettled`, this also ends while input keeps arriving.
+   */
+  async untilCaughtUp(limitMs: number): Promise<number | null> {
+    let index: number | null = null;
+    const isCaughtUp = async (): Promise<boolean> => {
+      const statuses = await this.#statuses();
+      const ready = statuses.filter((status) => status !== null).filter((status) => status.ready);
+      if (ready.length < statuses.length) return false;
+      const wanted = (index ??= Math.max(...ready.map(({ commitIndex }) => commitIndex)));
+      return ready.every(({ appliedIndex }) => appliedIndex >= wanted);
+    };
+    return (await until(isCaughtUp, limitMs)) ? index : null;
+  }
+
+  /**
+   * Waits until every member is ready, and reports that the present members are the only members and all vote. Returns
+   * false after `limitMs`, or if `signal` is aborted.
+   */
+  untilWhole(limitMs: number, signal: AbortSignal): Promise<boolean> {
+    const isVoter = ({ name, role }: MemberStatus['members'][number]): boolean =>
+      role !== 'learner' && this.members.some((member) => member.name === name);
+    const isWhole = (status: MemberStatus | null): boolean =>
+      status?.ready === true &&
+      status.members.length === this.members.length &&
+      status.members.every(isVoter);
+    return until(async () => (await this.#statuses()).every(isWhole), limitMs, signal);
+  }
+
+  /** Puts a member with a new name at the position and the addresses of a dead member. Does not start it. */
+  async replace(dead: Member): Promise<Member> {
+    this.replaced.push(dead);
+    const name = `node${this.members.length + this.replaced.length}`;
+    const others = this.members.filter((member) => member !== dead);
+    const join = others.map(({ location }) => location.peerPort);
+    const successor = new Member({ ...dead.location, name, join }, this.#modules);
+    this.members[this.members.indexOf(dead)] = successor;
+    await this.proxies?.open(name, dead.location.peerPort);
+    return successor;
+  }
+
   /** Ends all faults: reconnects members, continues stopped ones, and restarts dead ones. */
   heal(): void {
     this.proxies?.heal();
@@ -167,6 +215,10 @@ export class Cluster {
     await this.#agent.destroy();
   }
 
+  #statuses(): Promise<readonly (MemberStatus | null)[]> {
+    return Promise.all(this.members.map((member) => this.statusOf(member)));
+  }
+
   #revive(name: string): void {
     if (this.#isOver) return;
     this.members.find((member) => member.name === name)?.start();
@@ -174,13 +226,13 @@ export class Cluster {
 
   async #watchElections(): Promise<void> {
     while (!this.#isOver) {
-      await Promise.all(this.members.map((member) => this.statusOf(member)));
+      await this.#statuses();
       await sleep(WATCH_MS, undefined, { ref: false });
     }
   }
 
   async #commonIndex(): Promise<number | null> {
-    const statuses = await Promise.all(this.members.map((member) => this.statusOf(member)));
+    const statuses = await this.#statuses();
     const index = statuses[0]?.appliedIndex ?? 0;
     const isSettled = statuses.every(
       (status) =>
@@ -195,20 +247,46 @@ export class Cluster {
   }
 }
 
-/** Returns the addresses of each member. A member uses three consecutive entries of `ports`: HTTP, peer and carbon. */
-function locationsOf(ports: readonly number[], hasProxies: boolean): readonly MemberLocation[] {
-  const [, founderPeer] = ports;
-  // The advertised host also applies to HTTP. HTTP has no proxy, so members listen on that host directly.
-  const host = hasProxies ? PROXY_HOST : '127.0.0.1';
-  return Array.from({ length: ports.length / 3 }, (_, i) => {
-    const [http, peer, carbon] = ports.slice(3 * i);
+/** Returns the fixed addresses of all members, each with the flag that sets it. */
+export function fixedAddresses(
+  fixed: FixedAddresses,
+  nodes: number,
+): readonly (HostPort & { readonly flag: string; readonly position: number })[] {
+  return Object.entries<HostPort>({ ...fixed }).flatMap(([name, { host, port }]) =>
+    Array.from({ length: nodes }, (_, i) => ({
+      flag: `--${name}`,
+      position: i,
+      host,
+      port: port + i,
+    })),
+  );
+}
+
+/** Chooses the addresses of each member. The peer ports listen on `peerHost`. */
+async function locationsOf(
+  { fixed, nodes, random }: ClusterOptions,
+  peerHost: string,
+): Promise<readonly MemberLocation[]> {
+  const given = fixed === null ? [] : fixedAddresses(fixed, nodes);
+  const reserved = given.map(({ port }) => port);
+  const ports = await freePorts(3 * nodes, [...new Set(['127.0.0.1', peerHost])], random, reserved);
+  return Array.from({ length: nodes }, (_, i) => {
+    const [peerPort = 0, httpPort, carbonPort] = ports.slice(3 * i);
+    const http = `127.0.0.1:${fixed === null ? httpPort : fixed.http.port + i}`;
+    const carbon = `127.0.0.1:${fixed === null ? carbonPort : fixed.carbon.port + i}`;
+    const own = given.filter(({ position }) => position === i);
+    const inputFlags =
+      fixed === null
+        ? ['--http', http, '--carbon', carbon]
+        : own.flatMap((address) => [address.flag, addressText(address)]);
+    const peerFlags = ['--peer', `${peerHost}:${peerPort}`, '--advertise', '127.0.0.1'];
     return {
       name: `node${i + 1}`,
-      http: `${host}:${http}`,
-      peer: `127.0.0.1:${peer}`,
-      carbon: `127.0.0.1:${carbon}`,
-      advertise: hasProxies ? PROXY_HOST : null,
-      join: i === 0 ? null : `${host}:${founderPeer}`,
+      http,
+      carbon,
+      peerPort,
+      listenFlags: [...inputFlags, ...peerFlags],
+      join: i === 0 ? [] : ports.slice(0, 1),
     };
   });
 }

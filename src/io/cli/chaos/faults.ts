@@ -6,13 +6,15 @@
  * members have been started again, before the next begins.
  */
 
+import { rename, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../ports/system.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member } from './member.ts';
 import type { LinkFault } from './peer-proxies.ts';
 
-export const FAULT_KINDS = [
+/** The kinds of faults that are injected unless the user names others. */
+export const DEFAULT_KINDS = [
   'kill',
   'kill-leader',
   'kill-all',
@@ -20,6 +22,8 @@ export const FAULT_KINDS = [
   'restart',
   'partition',
 ] as const;
+
+export const FAULT_KINDS = [...DEFAULT_KINDS, 'replace'] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -31,6 +35,7 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   freeze: 3,
   restart: 1,
   partition: 3,
+  replace: 1,
 };
 
 /** One fault, with all of its random choices made. */
@@ -59,6 +64,14 @@ const APART_MS = { min: 1_000, max: 8_000 };
  * time.
  */
 const READY_LIMIT_MS = 15_000;
+/** How long a replacement waits for the membership. A cluster removes a dead member after a minute of silence. */
+const WHOLE_LIMIT_MS = 180_000;
+
+/** With fewer members, the loss of one member is the loss of the majority. */
+export const REPLACE_NODES_MIN = 3;
+
+/** Added to the name of a destroyed member's data directory, if the verdict still needs its log. */
+export const DESTROYED_SUFFIX = '.destroyed';
 
 export function nextFault(random: Random, kinds: readonly FaultKind[], nodes: number): Fault {
   const kind = chooseKind(random, kinds);
@@ -76,18 +89,31 @@ export function nextPauseMs(random: Random, everyMs: number): number {
 
 export class FaultMaker {
   readonly counts = new Map<FaultKind, number>();
+  /** Why no further fault may be injected, or null if faults may go on. */
+  obstacle: string | null = null;
   readonly #cluster: Cluster;
+  readonly #keepsLogs: boolean;
   readonly #report: (line: string) => void;
   readonly #signal: AbortSignal;
 
-  /** Aborting `signal` ends the current fault early. */
-  constructor(cluster: Cluster, report: (line: string) => void, signal: AbortSignal) {
+  /**
+   * Aborting `signal` ends the current fault early. With `keepsLogs`, the data of a destroyed member is moved out of the
+   * cluster's reach instead of being deleted.
+   */
+  constructor(
+    cluster: Cluster,
+    report: (line: string) => void,
+    signal: AbortSignal,
+    keepsLogs: boolean,
+  ) {
     this.#cluster = cluster;
+    this.#keepsLogs = keepsLogs;
     this.#report = report;
     this.#signal = signal;
   }
 
   async make(fault: Fault): Promise<void> {
+    if (fault.kind === 'replace' && !(await this.#untilWhole())) return;
     const leader = await this.#cluster.leader();
     const victim = this.#cluster.members[fault.victim];
     if (victim === undefined || this.#signal.aborted) return;
@@ -116,7 +142,35 @@ export class FaultMaker {
           `${PARTITION_WORDS[fault.partition]} ${nameOf(victim, leader)}, ${fault.broken}, ${lasts}`,
         );
         return this.#separate(victim, fault);
+      case 'replace':
+        this.#report(`destroy ${nameOf(victim, leader)} and its data`);
+        return this.#replace(victim, fault.lengthMs);
     }
+  }
+
+  /**
+   * The fault lasts until the cluster has removed the destroyed member. Until then that member still counts as a voter,
+   * so a second fault could take the majority.
+   */
+  async #replace(victim: Member, deadMs: number): Promise<void> {
+    await victim.kill();
+    const successor = await this.#cluster.replace(victim);
+    const data = victim.dataDirectory;
+    await (this.#keepsLogs ? rename(data, data + DESTROYED_SUFFIX) : rm(data, { recursive: true }));
+    await this.#pause(deadMs);
+    successor.start();
+    this.#report(`start ${successor.name}, and wait until the cluster removes ${victim.name}`);
+    if (await this.#untilWhole()) this.#report(`${successor.name} has replaced ${victim.name}`);
+  }
+
+  /** Waits until the running members are the only voters. Returns false if the run ends first, or after a timeout. */
+  async #untilWhole(): Promise<boolean> {
+    if (await this.#cluster.untilWhole(WHOLE_LIMIT_MS, this.#signal)) return true;
+    if (this.#signal.aborted) return false;
+    const names = this.#cluster.members.map(({ name }) => name).join(', ');
+    this.obstacle = `${names} did not become the only voters in time, so no further fault was injected`;
+    this.#report(this.obstacle);
+    return false;
   }
 
   async #kill(victims: readonly Member[], deadMs: number): Promise<void> {

@@ -13,6 +13,7 @@ const statusSchema = nodeStatusSchema.pick({
   ready: true,
   commitIndex: true,
   appliedIndex: true,
+  members: true,
 });
 
 export type MemberStatus = z.infer<typeof statusSchema>;

@@ -13,14 +13,15 @@ import { MAIN } from '../programs.ts';
 
 export interface MemberLocation {
   readonly name: string;
-  /** The three addresses that the member listens on, each as HOST:PORT. */
+  /** The HTTP address and the carbon address at which the command reaches the member, each as HOST:PORT. */
   readonly http: string;
-  readonly peer: string;
   readonly carbon: string;
-  /** The host at which other members reach the peer port. Null means the host that the member listens on. */
-  readonly advertise: string | null;
-  /** The peer address of the member to join. Null for the member that creates the cluster. */
-  readonly join: string | null;
+  /** The member's peer port. The other members reach it at 127.0.0.1. */
+  readonly peerPort: number;
+  /** The flags of `tocsin start` that give the member its addresses. */
+  readonly listenFlags: readonly string[];
+  /** The peer ports of the members to join. Empty for the member that creates the cluster. */
+  readonly join: readonly number[];
 }
 
 /** A member process that exited although the command did not stop or kill it. */
@@ -32,7 +33,8 @@ export interface UnexpectedExit {
 
 export interface MemberModules {
   readonly directory: string;
-  readonly config: string;
+  /** The flags of `tocsin start` that all members share. */
+  readonly flags: readonly string[];
   /** Called with the process id when the member starts, and without one when it has exited. */
   readonly watch: (name: string, pid?: number) => void;
   readonly onUnexpectedExit: (end: UnexpectedExit) => void;
@@ -133,11 +135,10 @@ export class Member {
   }
 
   #arguments(): readonly string[] {
-    const { name, http, peer, carbon, advertise, join } = this.location;
-    const args = ['start', '--config', this.#modules.config, '--data-dir', this.dataDirectory];
-    args.push('--name', name, '--http', http, '--peer', peer, '--carbon', carbon);
-    if (advertise !== null) args.push('--advertise', advertise);
-    if (join !== null) args.push('--join', join);
+    const { name, listenFlags, join } = this.location;
+    const args = ['start', ...this.#modules.flags, '--data-dir', this.dataDirectory];
+    args.push('--name', name, ...listenFlags);
+    if (join.length > 0) args.push('--join', join.map((port) => `127.0.0.1:${port}`).join(','));
     return args;
   }
 }
@@ -146,7 +147,7 @@ export class Member {
  * Returns the environment without the `TOCSIN_` variables. They set flags of this command, and must not apply to the
  * members.
  */
-function ownEnvironment(): NodeJS.ProcessEnv {
+export function ownEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(([name]) => !name.startsWith('TOCSIN_'));
   return Object.fromEntries(kept);
 }

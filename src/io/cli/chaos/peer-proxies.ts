@@ -1,6 +1,6 @@
 /**
- * Creates network partitions without privileges, by means of proxies. The peer port of each member has a proxy on a
- * second loopback address, and the other members connect to that proxy. Each proxied connection can be held or cut.
+ * Creates network partitions without privileges, by means of proxies. The peer port of each member is on a
+ * second loopback address, and the other members connect to a proxy on 127.0.0.1. Each proxied connection can be held or cut.
  *
  * The proxy learns which member is dialling from the first bytes of a connection, which contain its name. Held bytes
  * are delivered when the partition ends, as in a network that retransmits lost packets.
@@ -10,9 +10,10 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
 /**
- * The address of the proxies. On Linux all of 127.0.0.0/8 is local; on other systems this address must be added first.
+ * The address on which the members' peer ports listen behind the proxies. On Linux all of 127.0.0.0/8 is local; on other
+ * systems this address must be added first.
  */
-export const PROXY_HOST = '127.0.0.2';
+export const HIDDEN_HOST = '127.0.0.2';
 
 /** How a link is broken. `held` delays all data until the link is healed. `cut` closes existing and new connections. */
 export type LinkFault = 'held' | 'cut';
@@ -30,21 +31,24 @@ interface Connection {
 const NOTHING = (): void => undefined;
 
 export class PeerProxies {
-  readonly #names: readonly string[];
+  /** The name of the member behind each proxy, by port. */
+  readonly #names = new Map<number, string>();
   readonly #servers: Server[] = [];
   readonly #connections = new Set<Connection>();
   /** The broken links. The key is `FROM>TO`, with the names of two members. */
   readonly #broken = new Map<string, LinkFault>();
 
-  constructor(names: readonly string[]) {
-    this.#names = names;
-  }
-
-  /** Opens the proxy of a member whose peer port is `port` of 127.0.0.1. */
+  /**
+   * Opens the proxy of a member whose peer port is `port` of {@link HIDDEN_HOST}. If that proxy is already open, the
+   * member takes it over from the member that it replaces.
+   */
   async open(name: string, port: number): Promise<void> {
-    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket, name, port));
+    const isOpen = this.#names.has(port);
+    this.#names.set(port, name);
+    if (isOpen) return;
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket, port));
     this.#servers.push(server);
-    server.listen(port, PROXY_HOST);
+    server.listen(port, '127.0.0.1');
     await once(server, 'listening');
   }
 
@@ -66,7 +70,8 @@ export class PeerProxies {
     for (const connection of this.#connections) end(connection);
   }
 
-  #accept(socket: Socket, to: string, port: number): void {
+  #accept(socket: Socket, port: number): void {
+    const to = this.#names.get(port) ?? '';
     const connection: Connection = { to, from: '', ends: [socket], dial: NOTHING };
     this.#connections.add(connection);
     const over = (): void => {
@@ -76,10 +81,12 @@ export class PeerProxies {
     socket.on('error', over).on('close', over);
     socket.once('data', (first) => {
       socket.pause();
-      connection.from = this.#names.find((name) => first.includes(name)) ?? '';
+      // Try long names first, because `node10` contains `node1`.
+      const names = [...this.#names.values()].toSorted((a, b) => b.length - a.length);
+      connection.from = names.find((name) => first.includes(name)) ?? '';
       connection.dial = () => {
         connection.dial = NOTHING;
-        const member = connect({ host: '127.0.0.1', port, noDelay: true });
+        const member = connect({ host: HIDDEN_HOST, port, noDelay: true });
         member.on('error', over).on('close', over);
         connection.ends.push(member);
         member.write(first);

@@ -11,18 +11,19 @@ const FIRST_PORT = 10_000;
 const LAST_PORT = 30_000;
 const TRIES_MAX = 1_000;
 
-/** Returns `count` ports that are free on every one of `hosts`. */
+/** Returns `count` ports that are free on every one of `hosts`, and are not `reserved`. */
 export async function freePorts(
   count: number,
   hosts: readonly string[],
   random: Random,
+  reserved: readonly number[],
 ): Promise<readonly number[]> {
   const ports = new Set<number>();
   for (let tries = 0; ports.size < count; tries++) {
     if (tries === TRIES_MAX) throw new Error('there are no free ports on 127.0.0.1');
     const port = FIRST_PORT + Math.floor(random.next() * (LAST_PORT - FIRST_PORT));
     const free = await Promise.all(hosts.map((host) => canListen(host, port)));
-    if (free.every(Boolean)) ports.add(port);
+    if (free.every(Boolean) && !reserved.includes(port)) ports.add(port);
   }
   return [...ports];
 }

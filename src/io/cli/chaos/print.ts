@@ -1,7 +1,7 @@
 /** Formats the report of `tocsin chaos` as a table or as JSON. */
 
 import { tableLines, type Column } from '../shared/render-table.ts';
-import type { Percentiles, ChaosReport } from './report.ts';
+import type { Percentiles, ChaosReport, ClusterReport, ShadowReport } from './report.ts';
 import { counted, withCommas } from '../../lib/text/counted.ts';
 
 export interface Run {
@@ -15,19 +15,27 @@ export interface Run {
 }
 
 export function verdictLines(
-  verdict: ChaosReport,
+  verdict: ChaosReport | ShadowReport,
   run: Run,
   format: 'table' | 'json',
 ): readonly string[] {
   if (format === 'json') return [JSON.stringify({ ...run, ...verdict }, null, 2)];
   return [
-    ...tableLines(COLUMNS, rowsOf(verdict, run)),
+    ...tableLines(COLUMNS, 'probes' in verdict ? shadowRows(verdict, run) : rowsOf(verdict, run)),
     '',
+    ...('probes' in verdict ? SHADOW_SCOPE : []),
     verdict.isClean
       ? 'verdict: clean'
       : `verdict: not clean\n${verdict.problems.map((each) => `  ${each}`).join('\n')}`,
   ];
 }
+
+const SHADOW_SCOPE = [
+  'The verdict covers the probes, which this command pushed beside your traffic, and the replays.',
+  'Your traffic shares the log with the probes, but is only counted. Carbon has no acknowledgement,',
+  'so lines on their way to a failing member can be lost unnoticed. No receiver was tested.',
+  '',
+];
 
 /** Formats a duration as `m:ss`, for the start of a progress line. */
 export function clockText(ms: number): string {
@@ -49,9 +57,7 @@ const COLUMNS: readonly Column<Row>[] = [
 ];
 
 function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
-  const { alerts, pages, twice, elections, faults, replays, ownEnds } = verdict;
-  const roots = new Set(replays.map(({ root, chain }) => `${root} ${chain}`));
-  const areEqual = roots.size === 1 && replays.every(({ problems }) => problems.length === 0);
+  const { alerts, pages, twice } = verdict;
   return [
     guaranteeRow('alerts', alerts.lost.length === 0, [
       `${withCommas(alerts.acknowledged)} acknowledged`,
@@ -69,6 +75,44 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
       `${withCommas(twice.marked)} of ${withCommas(twice.messages)} messages marked`,
       `${withCommas(twice.underNewKey)} under another key`,
     ]),
+    ...clusterRows(verdict, run),
+    figureRow('notification after its 200', percentileTexts(verdict.delayMs)),
+    figureRow('notification after its push', percentileTexts(verdict.delayFromPushMs)),
+    figureRow('no push acknowledged', [`for ${secondsText(verdict.silenceMsMax)} at most`]),
+    figureRow('readings sent', [withCommas(verdict.readingsSent)]),
+    runRow(run),
+  ];
+}
+
+function shadowRows(verdict: ShadowReport, run: Run): readonly Row[] {
+  const { probes, traffic } = verdict;
+  return [
+    guaranteeRow('probes', probes.lost.length === 0, [
+      `${withCommas(probes.acknowledged)} acknowledged`,
+      `${withCommas(probes.lost.length)} lost`,
+      `${withCommas(probes.sent - probes.acknowledged)} refused or not answered`,
+    ]),
+    ...clusterRows(verdict, run),
+    figureRow('your readings in the log', countTexts(traffic.readings, 'from ')),
+    figureRow('your readings dropped', countTexts(traffic.dropped, 'as ')),
+    figureRow('your other input in the log', [
+      counted(traffic.alerts, 'pushed alert'),
+      counted(traffic.intakeRequests, 'intake request'),
+      counted(traffic.pings, 'ping'),
+      counted(traffic.ruleResults, 'rule result'),
+    ]),
+    figureRow('notifications withheld', [withCommas(traffic.notifications)]),
+    runRow(run),
+  ];
+}
+
+function clusterRows(
+  { elections, faults, replays, ownEnds }: ClusterReport,
+  run: Run,
+): readonly Row[] {
+  const roots = new Set(replays.map(({ root, chain }) => `${root} ${chain}`));
+  const areEqual = roots.size === 1 && replays.every(({ problems }) => problems.length === 0);
+  return [
     guaranteeRow('replay', areEqual, [
       `${replays.length} logs ${areEqual ? 'equal' : 'not equal'} at index ${withCommas(run.index)}`,
       `root ${replays[0]?.root?.slice(0, 12) ?? 'unknown'}`,
@@ -77,24 +121,24 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
     guaranteeRow('processes', ownEnds.length === 0, [
       ownEnds.length === 0 ? 'no unexpected exit' : ownEnds.join(', '),
     ]),
-    figureRow('faults', [
-      ...Object.entries(faults).map(([kind, count]) => `${count} ${kind}`),
-      ...(Object.keys(faults).length === 0 ? ['none'] : []),
-    ]),
+    figureRow('faults', countTexts(faults)),
     figureRow('elections', [
       withCommas(elections.seen),
       `terms ${elections.firstTerm} to ${elections.lastTerm}`,
     ]),
-    figureRow('notification after its 200', percentileTexts(verdict.delayMs)),
-    figureRow('notification after its push', percentileTexts(verdict.delayFromPushMs)),
-    figureRow('no push acknowledged', [`for ${secondsText(verdict.silenceMsMax)} at most`]),
-    figureRow('readings sent', [withCommas(verdict.readingsSent)]),
-    figureRow('run', [
-      counted(run.nodes, 'node'),
-      `seed ${run.seed}`,
-      `took ${clockText(run.tookMs)}`,
-    ]),
   ];
+}
+
+function runRow({ nodes, seed, tookMs }: Run): Row {
+  return figureRow('run', [counted(nodes, 'node'), `seed ${seed}`, `took ${clockText(tookMs)}`]);
+}
+
+/** Returns each count followed by `link` and its name, such as `12 from carbon`. */
+function countTexts(counts: Readonly<Record<string, number>>, link = ''): readonly string[] {
+  const texts = Object.entries(counts).map(
+    ([name, count]) => `${withCommas(count)} ${link}${name}`,
+  );
+  return texts.length === 0 ? ['none'] : texts;
 }
 
 function guaranteeRow(what: string, isGood: boolean, figures: readonly string[]): Row {

@@ -2,6 +2,7 @@
  * Replays the log of a member up to a given index, so that the report can check that all members reach the same state.
  */
 
+import type { Folded } from '../../replay/recording/fold.ts';
 import { openRecording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import type { Member } from './member.ts';
@@ -23,10 +24,14 @@ export interface ReplayResult {
   readonly problems: readonly string[];
 }
 
-/** Replays the log of a stopped member, from its first entry to `index`. */
+/**
+ * Replays the log of a stopped member to `index`. The log of a member that joined late begins at a snapshot. `onEntry` is
+ * called with each entry that has commands.
+ */
 export async function replayTo(
   index: number,
   { name, dataDirectory }: Pick<Member, 'name' | 'dataDirectory'>,
+  onEntry?: (folded: Folded, replay: Pick<Replay, 'chain' | 'seriesId'>) => void,
 ): Promise<ReplayResult> {
   const nothing = { name, index: 0, root: null, chain: null, entries: 0, compared: 0, matched: 0 };
   const opened = await openRecording(dataDirectory);
@@ -34,7 +39,13 @@ export async function replayTo(
   const { recording } = opened;
   try {
     const range = { from: null, to: { kind: 'index', index } } as const;
-    const run = new Replay(recording, { range, alertFilter: null, onProgress: () => undefined });
+    const run: Replay = new Replay(recording, {
+      range,
+      alertFilter: null,
+      hasEvents: false,
+      onEvents: (folded) => onEntry?.(folded, run),
+      onProgress: () => undefined,
+    });
     const moments = run.events();
     while ((await moments.next()).done !== true);
     const { proof, tally } = run;

@@ -8,13 +8,29 @@ import { groupBy } from '../../../projections/store/collections.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
+import type { Ledger, Traffic } from './ledger.ts';
 import type { Push } from './load.ts';
 import type { UnexpectedExit } from './member.ts';
+import type { Probes } from './probes.ts';
 import type { ReplayResult } from './replays.ts';
 import { counted } from '../../lib/text/counted.ts';
 
-/** Everything that was observed during one run. */
-export interface Observations {
+/** What is observed of the cluster in every run, whatever its input. */
+export interface ClusterObservations {
+  /** The index at which all members agreed; null if they did not. */
+  readonly settledAt: number | null;
+  readonly terms: readonly number[];
+  /** The number of leaders elected since the first push. */
+  readonly electionsUnderLoad: number;
+  readonly faults: ReadonlyMap<FaultKind, number>;
+  /** Why the faults ended early, or null if they did not. */
+  readonly obstacle: string | null;
+  readonly ownEnds: readonly UnexpectedExit[];
+  readonly replayed: readonly ReplayResult[];
+}
+
+/** Everything that was observed during a run with the built-in configuration. */
+export interface Observations extends ClusterObservations {
   readonly pushes: readonly Push[];
   readonly notifications: readonly ReceivedNotification[];
   /**
@@ -23,14 +39,6 @@ export interface Observations {
   readonly listed: ReadonlyMap<string, ReadonlySet<string> | null>;
   /** When the members were asked for `listed`, in epoch milliseconds. */
   readonly listedAt: number;
-  /** The index at which all members agreed; null if they did not. */
-  readonly settledAt: number | null;
-  readonly terms: readonly number[];
-  /** The number of leaders elected since the first push. */
-  readonly electionsUnderLoad: number;
-  readonly faults: ReadonlyMap<FaultKind, number>;
-  readonly ownEnds: readonly UnexpectedExit[];
-  readonly replayed: readonly ReplayResult[];
   /** When the load started and ended, from `performance.now()`. */
   readonly loadMs: { readonly from: number; readonly to: number };
   readonly readingsSent: number;
@@ -43,10 +51,35 @@ export interface Percentiles {
   readonly max: number;
 }
 
-export interface ChaosReport {
+/** The part of the report that every run has. */
+export interface ClusterReport {
   readonly isClean: boolean;
   /** A sentence for each broken guarantee, and for each observation that is missing. */
   readonly problems: readonly string[];
+  readonly elections: {
+    readonly seen: number;
+    readonly firstTerm: number;
+    readonly lastTerm: number;
+  };
+  readonly faults: Readonly<Record<string, number>>;
+  /** The members that exited unexpectedly, each with its exit code or signal. */
+  readonly ownEnds: readonly string[];
+  readonly replays: readonly ReplayResult[];
+}
+
+/** The report of a run with `--config`. */
+export interface ShadowReport extends ClusterReport {
+  readonly probes: {
+    readonly sent: number;
+    readonly acknowledged: number;
+    /** The acknowledged probes that are not in the cluster's log. */
+    readonly lost: readonly string[];
+  };
+  readonly traffic: Traffic;
+}
+
+/** The report of a run with the built-in configuration. */
+export interface ChaosReport extends ClusterReport {
   readonly alerts: {
     readonly pushed: number;
     readonly acknowledged: number;
@@ -75,21 +108,12 @@ export interface ChaosReport {
     readonly underNewKey: number;
     readonly unmarked: readonly string[];
   };
-  readonly elections: {
-    readonly seen: number;
-    readonly firstTerm: number;
-    readonly lastTerm: number;
-  };
-  readonly faults: Readonly<Record<string, number>>;
   /** The time from the 200 response to the notification. It counts as 0 if the notification arrived first. */
   readonly delayMs: Percentiles;
   /** The time from the first attempt to push an alert to its notification. */
   readonly delayFromPushMs: Percentiles;
   /** The longest time in which no push was acknowledged. */
   readonly silenceMsMax: number;
-  /** The members that exited unexpectedly, each with its exit code or signal. */
-  readonly ownEnds: readonly string[];
-  readonly replays: readonly ReplayResult[];
 }
 
 /**
@@ -120,49 +144,75 @@ export function chaosReportOn(seen: Observations): ChaosReport {
       unacknowledged: byAlert.size - (acknowledged.length - neverNotified.length),
     },
     twice,
-    elections: electionsOf(seen.terms),
-    faults: Object.fromEntries(seen.faults),
     delayMs: percentilesOf(delaysOf(acknowledged, byAlert, ({ ackedAtMs }) => ackedAtMs)),
     delayFromPushMs: percentilesOf(delaysOf(acknowledged, byAlert, ({ firstAtMs }) => firstAtMs)),
     silenceMsMax: longestUnacknowledgedMs(acknowledged, seen.loadMs),
-    ownEnds: seen.ownEnds.map(({ name, how }) => `${name}: ${how}`),
-    replays: seen.replayed,
   };
-  const problems = problemsOf(found, seen);
-  return { isClean: problems.length === 0, problems, ...found };
+  const problems = [
+    ...listing(found.alerts.lost, 'acknowledged, and lost'),
+    ...listing(found.pages.lost, 'acknowledged, but never notified'),
+    ...listing(twice.unmarked, 'notified twice, and not marked'),
+    ...[...seen.listed]
+      .filter(([, alertsThere]) => alertsThere === null)
+      .map(([name]) => `${name} did not report its alerts`),
+    ...(acknowledged.length === 0 ? ['no alert was acknowledged: nothing was tested'] : []),
+  ];
+  return { ...clusterReportOn(seen, problems), ...found };
 }
+
+export function shadowReportOn(
+  seen: ClusterObservations,
+  { sent, acknowledged }: Pick<Probes, 'sent' | 'acknowledged'>,
+  { probes: logged, traffic }: Pick<Ledger, 'probes' | 'traffic'>,
+): ShadowReport {
+  const lost = acknowledged.filter((probe) => !logged.has(probe)).map((probe) => `probe ${probe}`);
+  const problems = [
+    ...listing(lost, 'acknowledged, and lost'),
+    ...(acknowledged.length === 0 ? [NO_PROBE] : []),
+  ];
+  const probes = { sent, acknowledged: acknowledged.length, lost };
+  return { ...clusterReportOn(seen, problems), probes, traffic };
+}
+
+const NO_PROBE =
+  'no probe was acknowledged, so nothing was tested: run for longer, or raise max_alerts or max_series';
 
 /**
  * Returns the exit code for a report. A broken guarantee takes precedence over a cluster that did not converge in time.
  */
-export function exitOf({ alerts, pages, twice, ownEnds, replays, isClean }: ChaosReport): ExitCode {
-  if (isClean) return EXIT.ok;
-  const isBroken =
-    alerts.lost.length + pages.lost.length + twice.unmarked.length + ownEnds.length > 0 ||
-    disagreements(replays).length > 0;
-  return isBroken ? EXIT.refused : EXIT.unavailable;
+export function exitOf(report: ChaosReport | ShadowReport): ExitCode {
+  if (report.isClean) return EXIT.ok;
+  const ofInput =
+    'probes' in report
+      ? [report.probes.lost]
+      : [report.alerts.lost, report.pages.lost, report.twice.unmarked];
+  const broken = [...ofInput, report.ownEnds, disagreements(report.replays)];
+  return broken.some(({ length }) => length > 0) ? EXIT.refused : EXIT.unavailable;
 }
 
-function problemsOf(
-  found: Omit<ChaosReport, 'isClean' | 'problems'>,
-  seen: Observations,
-): readonly string[] {
-  const { alerts, pages, twice, ownEnds, replays } = found;
-  return [
-    ...listing(alerts.lost, 'acknowledged, and lost'),
-    ...listing(pages.lost, 'acknowledged, but never notified'),
-    ...listing(twice.unmarked, 'notified twice, and not marked'),
+function clusterReportOn(
+  seen: ClusterObservations,
+  inputProblems: readonly string[],
+): ClusterReport {
+  const ownEnds = seen.ownEnds.map(({ name, how }) => `${name}: ${how}`);
+  const problems = [
+    ...inputProblems,
     ...ownEnds.map((end) => `exited unexpectedly: ${end}`),
-    ...disagreements(replays),
+    ...disagreements(seen.replayed),
+    ...(seen.obstacle === null ? [] : [seen.obstacle]),
     ...(seen.settledAt === null ? ['the members did not converge in time'] : []),
-    ...[...seen.listed]
-      .filter(([, alertsThere]) => alertsThere === null)
-      .map(([name]) => `${name} did not report its alerts`),
     ...(seen.faults.size === 0 && seen.electionsUnderLoad > 0
       ? [`another leader was elected ${counted(seen.electionsUnderLoad, 'time')} without a fault`]
       : []),
-    ...(alerts.acknowledged === 0 ? ['no alert was acknowledged: nothing was tested'] : []),
   ];
+  return {
+    isClean: problems.length === 0,
+    problems,
+    elections: electionsOf(seen.terms),
+    faults: Object.fromEntries(seen.faults),
+    ownEnds,
+    replays: seen.replayed,
+  };
 }
 
 function listing(alerts: readonly string[], what: string): readonly string[] {

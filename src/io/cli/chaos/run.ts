@@ -6,16 +6,18 @@
  * left running.
  */
 
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '../../lib/seeded-random.ts';
 import { Cluster } from './cluster.ts';
-import { ALERT_LABEL, configText } from './config.ts';
+import { configText } from './config.ts';
 import { FaultMaker, nextFault, nextPauseMs, type FaultKind } from './faults.ts';
 import { Inbox } from './inbox.ts';
-import { Load } from './load.ts';
 import { clockText, type Run } from './print.ts';
-import { replayTo, type ReplayResult } from './replays.ts';
-import { chaosReportOn, type ChaosReport } from './report.ts';
+import type { ChaosReport, ShadowReport } from './report.ts';
+import { addressLines, shadowFlags, type ShadowOptions } from './shadow.ts';
+import { builtInWorkload, shadowWorkload, type Workload } from './workloads.ts';
 import { counted } from '../../lib/text/counted.ts';
 
 export interface ChaosOptions {
@@ -28,6 +30,8 @@ export interface ChaosOptions {
   readonly alertsPerSecond: number;
   readonly readingsPerSecond: number;
   readonly storm: boolean;
+  /** The user's configuration and ports. Null runs the built-in configuration and load. */
+  readonly shadow: ShadowOptions | null;
 }
 
 export interface ChaosModules {
@@ -37,31 +41,56 @@ export interface ChaosModules {
 }
 
 export type RunResult =
-  | { readonly ok: true; readonly verdict: ChaosReport; readonly run: Omit<Run, 'directory'> }
+  | {
+      readonly ok: true;
+      readonly verdict: ChaosReport | ShadowReport;
+      readonly run: Omit<Run, 'directory'>;
+    }
   | { readonly ok: false; readonly message: string };
 
 const UP_LIMIT_MS = 30_000;
-/** How long the end of a run waits for pushes that are still unanswered. */
-const PUSH_LIMIT_MS = 30_000;
-const SETTLE_LIMIT_MS = 90_000;
 /** These values are mixed into the seed, so that faults, load and ports have independent random generators. */
 const LOAD_SEED = 1;
 const PORT_SEED = 2;
 
 export async function runChaos(options: ChaosOptions, modules: ChaosModules): Promise<RunResult> {
+  const { directory, seed, shadow } = options;
+  const random = new SeededRandom(seed ^ LOAD_SEED);
+  if (shadow !== null) {
+    return runWith(options, modules, shadowFlags(shadow), (cluster) =>
+      shadowWorkload(cluster, random),
+    );
+  }
   const inbox = await Inbox.listen();
+  try {
+    const file = path.join(directory, 'tocsin.yml');
+    await writeFile(file, configText(inbox.url));
+    return await runWith(options, modules, ['--config', file], (cluster) =>
+      builtInWorkload(cluster, inbox, { ...options, random }),
+    );
+  } finally {
+    inbox.close();
+  }
+}
+
+async function runWith(
+  options: ChaosOptions,
+  modules: ChaosModules,
+  flags: readonly string[],
+  startWorkload: (cluster: Cluster) => Workload,
+): Promise<RunResult> {
   const cluster = await Cluster.start({
     nodes: options.nodes,
     directory: options.directory,
-    config: configText(inbox.url),
+    flags,
+    fixed: options.shadow?.addresses ?? null,
     // Two runs with one seed may share a machine, and must not choose the same ports.
     random: new SeededRandom(options.seed ^ process.pid ^ PORT_SEED),
   });
   try {
-    return await new ChaosRun(options, modules, cluster, inbox).run();
+    return await new ChaosRun(options, modules, cluster).run(startWorkload);
   } finally {
     await cluster.close();
-    inbox.close();
   }
 }
 
@@ -69,63 +98,45 @@ class ChaosRun {
   readonly #options: ChaosOptions;
   readonly #signal: AbortSignal;
   readonly #cluster: Cluster;
-  readonly #inbox: Inbox;
   readonly #say: (line: string) => void;
   readonly #beganMs = performance.now();
 
-  constructor(
-    options: ChaosOptions,
-    { print, signal }: ChaosModules,
-    cluster: Cluster,
-    inbox: Inbox,
-  ) {
+  constructor(options: ChaosOptions, { print, signal }: ChaosModules, cluster: Cluster) {
     this.#options = options;
     this.#signal = signal;
     this.#cluster = cluster;
-    this.#inbox = inbox;
     this.#say = (line) => print(`${clockText(performance.now() - this.#beganMs)}  ${line}`);
   }
 
-  async run(): Promise<RunResult> {
-    const { nodes, seed } = this.#options;
+  async run(startWorkload: (cluster: Cluster) => Workload): Promise<RunResult> {
+    const { nodes, seed, shadow } = this.#options;
     this.#say(`${counted(nodes, 'node')}, seed ${seed}, in ${this.#options.directory}`);
+    for (const line of shadow === null ? [] : addressLines(shadow, nodes)) this.#say(line);
     const notReady = await this.#bringUp();
     if (this.#signal.aborted) return { ok: false, message: 'ended before the cluster was up' };
     if (notReady.length > 0) {
       const names = notReady.join(', ');
       return { ok: false, message: `${names} did not become ready; see the logs of the members` };
     }
-    const from = performance.now();
     const termsBefore = this.#cluster.leaders.size;
-    const load = this.#load();
-    const faults = await this.#faults(load);
-    const to = performance.now();
+    if (shadow !== null) this.#say('the shadow is ready');
+    const workload = startWorkload(this.#cluster);
+    const { counts: faults, obstacle } = await this.#faults(workload);
     this.#say(this.#signal.aborted ? 'interrupted: healing all faults' : 'healing all faults');
     this.#cluster.heal();
-    await load.stop(PUSH_LIMIT_MS);
-    const settledAt = await this.#cluster.untilSettled(SETTLE_LIMIT_MS);
+    const settledAt = await workload.finish();
     this.#say(settledAt === null ? 'did not converge' : `all agree at index ${settledAt}`);
-    const listedAt = Date.now();
-    const listed = await this.#listed();
     const index = settledAt ?? (await this.#lowestIndex());
     const electionsUnderLoad = this.#cluster.leaders.size - termsBefore;
     const late = await this.#cluster.stop();
     for (const name of late) this.#say(`${name} did not stop: killed`);
-    const replayed = await this.#replays(index);
-    const verdict = chaosReportOn({
-      pushes: load.pushes,
-      notifications: this.#inbox.notifications,
-      listed,
-      listedAt,
+    const verdict = await workload.judge(index, this.#say, {
       settledAt,
       terms: [...this.#cluster.leaders.keys()],
       electionsUnderLoad,
       faults,
+      obstacle,
       ownEnds: this.#cluster.ownEnds,
-      replayed,
-      loadMs: { from, to },
-      readingsSent: load.readingsSent,
-      leftOut: load.leftOut,
     });
     const tookMs = Math.round(performance.now() - this.#beganMs);
     return { ok: true, verdict, run: { nodes, seed, tookMs, index } };
@@ -143,20 +154,9 @@ class ChaosRun {
     return members.filter((_, i) => ready[i] === false).map(({ name }) => name);
   }
 
-  #load(): Load {
-    const { alertsPerSecond, readingsPerSecond, seed, storm } = this.#options;
-    return new Load({
-      alertsPerSecond,
-      readingsPerSecond,
-      storm,
-      targets: this.#cluster.members.map(({ location }) => location),
-      random: new SeededRandom(seed ^ LOAD_SEED),
-    });
-  }
-
-  /** Injects faults until the time is over; returns the number of each kind. */
-  async #faults(load: Load): Promise<ReadonlyMap<FaultKind, number>> {
-    const { everyMs, forMs, kinds: wanted, nodes, seed } = this.#options;
+  /** Injects faults until the time is over. */
+  async #faults(workload: Workload): Promise<Pick<FaultMaker, 'counts' | 'obstacle'>> {
+    const { everyMs, forMs, kinds: wanted, nodes, seed, shadow } = this.#options;
     const random = new SeededRandom(seed);
     const untilMs = performance.now() + forMs;
     // `AbortSignal.timeout` is avoided: Node 20 garbage-collects such a signal if only `AbortSignal.any` refers to it.
@@ -166,29 +166,20 @@ class ChaosRun {
     this.#signal.addEventListener('abort', end);
     if (this.#signal.aborted) end();
     const over = ending.signal;
-    const report = (line: string): void =>
-      this.#say(`${line}  (${load.acknowledged} of ${load.pushes.length} acknowledged)`);
-    const maker = new FaultMaker(this.#cluster, report, over);
+    const report = (line: string): void => this.#say(`${line}  (${workload.progress()})`);
+    const maker = new FaultMaker(this.#cluster, report, over, shadow !== null);
     const kinds = wanted.filter((kind) => this.#isPossible(kind));
-    while (!over.aborted) {
+    while (!over.aborted && maker.obstacle === null) {
       const pauseMs = Math.min(nextPauseMs(random, everyMs), untilMs - performance.now());
       await sleep(Math.max(0, pauseMs), undefined, { signal: over }).catch(() => undefined);
       if (!over.aborted && kinds.length > 0) await maker.make(nextFault(random, kinds, nodes));
     }
     clearTimeout(timer);
-    return maker.counts;
+    return maker;
   }
 
   #isPossible(kind: FaultKind): boolean {
     return kind !== 'partition' || this.#cluster.proxies !== null;
-  }
-
-  async #listed(): Promise<ReadonlyMap<string, ReadonlySet<string> | null>> {
-    const listed = new Map<string, ReadonlySet<string> | null>();
-    for (const member of this.#cluster.members) {
-      listed.set(member.name, await this.#cluster.alertsOf(member, ALERT_LABEL));
-    }
-    return listed;
   }
 
   /** Returns the last index that all answering members have applied. Their logs can be compared up to that index. */
@@ -198,15 +189,5 @@ class ChaosRun {
     );
     const indexes = statuses.flatMap((status) => (status === null ? [] : [status.appliedIndex]));
     return indexes.length === 0 ? 0 : Math.min(...indexes);
-  }
-
-  /** Replays the logs one at a time, because each replay holds the whole state in memory. */
-  async #replays(index: number): Promise<readonly ReplayResult[]> {
-    const replayed: ReplayResult[] = [];
-    for (const member of this.#cluster.members) {
-      this.#say(`replaying the log of ${member.name}`);
-      replayed.push(await replayTo(index, member));
-    }
-    return replayed;
   }
 }
