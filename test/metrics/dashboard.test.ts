@@ -1,10 +1,11 @@
-/** The published Grafana dashboard uses only metrics that a node has. */
+/** The published Grafana dashboards use only metrics that a node has. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { graphiteLines } from '../../src/io/metrics/graphite-lines.ts';
 import { createMetrics } from '../../src/io/metrics/metrics.ts';
 import { StandingClock } from '../monitors/world.ts';
 import { InstantNode } from '../support/instant-node.ts';
@@ -77,7 +78,25 @@ function askedIn(expression: string): readonly Asked[] {
   );
 }
 
-describe('the Grafana dashboard', () => {
+describe('the Grafana dashboard for Graphite', () => {
+  it('names only paths that --graphite pushes', async () => {
+    const pushed = graphiteLines((await figures()).join('\n'), 'root', 0);
+    const text = await readFile(path.join(path.dirname(file), 'tocsin-graphite.json'), 'utf8');
+    const paths = [...text.matchAll(/(?:\$cluster\.(?:\*|\$node)|%)\.((?:[\w.*]|\{.*?\})+)/g)];
+    expect(paths.length).toBeGreaterThan(20);
+    const isPushed = (glob: string): boolean => {
+      const pattern = glob
+        .replaceAll('*', '[\\w-]+')
+        .replace('{', '(')
+        .replace(',', '|')
+        .replace('}', ')');
+      return new RegExp(`^root\\.${pattern} `, 'm').test(pushed);
+    };
+    expect(paths.map(([, glob = '']) => glob).filter((glob) => !isPushed(glob))).toEqual([]);
+  });
+});
+
+describe('the Grafana dashboard for Prometheus', () => {
   it('names only metrics that /metrics has', async () => {
     const shown = new Set((await figures()).map((line) => /^\w+/.exec(line)?.[0]));
     const named = questions.flatMap((text) => text.match(/\b(?:tocsin|alertmanager)_\w+/g) ?? []);

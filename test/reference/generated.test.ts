@@ -8,6 +8,7 @@ import {
   historyCommandsPage,
   onCallCommandsPage,
 } from './cli-page.ts';
+import { dashboardText } from './dashboards.ts';
 import { metricsPage } from './metrics-page.ts';
 import { CONFIGURATION, schemaText, WEB_CONFIGURATION } from './schemas.ts';
 
@@ -19,6 +20,8 @@ test.each([
   ['reference/api.md', apiPage],
   ['reference/api-parameters.md', apiParametersPage],
   ['reference/metrics.md', metricsPage],
+  ['grafana/tocsin.json', () => dashboardText('prometheus')],
+  ['grafana/tocsin-graphite.json', () => dashboardText('graphite')],
   ['schema/configuration.json', () => `${schemaText(CONFIGURATION.schema)}\n`],
   ['schema/web-configuration.json', () => `${schemaText(WEB_CONFIGURATION.schema)}\n`],
 ])('docs/%s is what `npm run docs` writes', async (name, generate) => {
