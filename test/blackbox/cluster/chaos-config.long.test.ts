@@ -4,9 +4,9 @@ import { readdir, rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { Ledger } from '../../../src/io/cli/chaos/ledger.ts';
 import { PROBE_SERIES } from '../../../src/io/cli/chaos/probes.ts';
-import { scratch, start, together, until, type Daemon } from '../program.ts';
+import { command, scratch, start, together, until, type Daemon } from '../program.ts';
 import { PLAIN, shadowRun, written } from './chaos-config.ts';
-import { LIMIT_MS, logOf } from './chaos.ts';
+import { LIMIT_MS } from './chaos.ts';
 
 type Run = Awaited<ReturnType<typeof shadowRun>>;
 
@@ -27,7 +27,7 @@ it(
     await untilApplied(run, 30);
 
     // The command restarts its only member, which then begins with an empty log.
-    const [, pid] = /"pid":(\d+)/.exec(await logOf(run.directory, 'node1')) ?? [];
+    const { stdout: pid } = await command('pgrep', '-P', `${run.pid}`, '-f', 'node1');
     process.kill(Number(pid), 'SIGSTOP');
     await rm(`${run.directory}/node1`, { recursive: true });
     process.kill(Number(pid), 'SIGKILL');

@@ -50,6 +50,7 @@ export async function shadowRun(config: string, nodes: number, ...flags: readonl
     carbon,
     directory,
     http,
+    pid: command.pid,
     printed,
     says,
     /** Returns the body of an answer of the member at `position`, or an empty string unless the answer is 2xx. */
