@@ -66,50 +66,48 @@ checks:
   });
 }
 
-it(
-  'polls, takes traffic, and contacts no receiver',
-  { timeout: LIMIT_MS },
-  async () => {
-    const [receivers, sources] = [await recordingServer(), await recordingServer()];
-    const config = path.relative('.', await company(receivers.url, sources.url));
-    const nodes = thorough(3, 1);
-    const run = await shadowRun(config, nodes, '--faults', thorough('kill-all', 'none'));
-    expect(run.printed.stderr).toContain(`send http to 127.0.0.1:${run.http}`);
-    expect(run.printed.stderr).toContain(`send carbon to 127.0.0.1:${run.carbon}`);
+it('polls, takes traffic, and contacts no receiver', { timeout: LIMIT_MS }, async () => {
+  const [receivers, sources] = [await recordingServer(), await recordingServer()];
+  const config = path.relative('.', await company(receivers.url, sources.url));
+  const nodes = thorough(3, 1);
+  const run = await shadowRun(config, nodes, '--faults', thorough('kill-all', 'none'));
+  expect(run.printed.stderr).toContain(`send http to 127.0.0.1:${run.http}`);
+  expect(run.printed.stderr).toContain(`send carbon to 127.0.0.1:${run.carbon}`);
 
-    if (nodes > 1) await run.says('kill -9 all');
-    await until(async () => (await run.ask('/api/v2/alerts', [{ labels: { alertname: 'Own' } }])) !== '');
-    await until(async () => {
-      const socket = connect(run.carbon, '127.0.0.1').end('rack.a 40\n');
-      await once(socket, 'close').catch(() => undefined);
-      return (await run.ask('/api/v2/alerts')).includes('rack.a');
-    });
-    await until(async () => {
-      const delivered = await run.ask('/tocsin/v1/notifications?status=delivered');
-      const channels = [
-        'team/webhook',
-        'team/slack',
-        'team/telegram',
-        'team/twilio',
-        'switch/webhook',
-      ];
-      return [...channels, 'central/forward'].every((channel) => delivered.includes(channel));
-    });
-    await until(() => sources.paths.some((each) => each.includes('/api/v1/query')));
-    const { code, report } = await run.end();
+  if (nodes > 1) await run.says('kill -9 all');
+  await until(
+    async () => (await run.ask('/api/v2/alerts', [{ labels: { alertname: 'Own' } }])) !== '',
+  );
+  await until(async () => {
+    const socket = connect(run.carbon, '127.0.0.1').end('rack.a 40\n');
+    await once(socket, 'close').catch(() => undefined);
+    return (await run.ask('/api/v2/alerts')).includes('rack.a');
+  });
+  await until(async () => {
+    const delivered = await run.ask('/tocsin/v1/notifications?status=delivered');
+    const channels = [
+      'team/webhook',
+      'team/slack',
+      'team/telegram',
+      'team/twilio',
+      'switch/webhook',
+    ];
+    return [...channels, 'central/forward'].every((channel) => delivered.includes(channel));
+  });
+  await until(() => sources.paths.some((each) => each.includes('/api/v1/query')));
+  const { code, report } = await run.end();
 
-    expect(receivers.connections).toBe(0);
-    expect(report).toMatchObject({ problems: [], probes: { lost: [] } });
-    expect(report.traffic.readings['carbon']).toBeGreaterThan(0);
-    expect(report.probes.acknowledged).toBeGreaterThan(0);
-    expect(report.traffic.readings['shop']).toBeGreaterThan(0);
-    expect(report.traffic.readings).not.toHaveProperty('push');
-    expect(report.traffic.alerts).toBeGreaterThan(0);
-    expect(report.traffic.notifications).toBeGreaterThanOrEqual(CHANNELS.length);
-    expect(report.replays).toHaveLength(nodes);
-    expect(code).toBe(0);
-  },
-);
+  expect(receivers.connections).toBe(0);
+  expect(report).toMatchObject({ problems: [], probes: { lost: [] } });
+  expect(report.traffic.readings['carbon']).toBeGreaterThan(0);
+  expect(report.probes.acknowledged).toBeGreaterThan(0);
+  expect(report.traffic.readings['shop']).toBeGreaterThan(0);
+  expect(report.traffic.readings).not.toHaveProperty('push');
+  expect(report.traffic.alerts).toBeGreaterThan(0);
+  expect(report.traffic.notifications).toBeGreaterThanOrEqual(CHANNELS.length);
+  expect(report.replays).toHaveLength(nodes);
+  expect(code).toBe(0);
+});
 
 longIt('a normal node with the same file does contact every receiver', async () => {
   const [receivers, sources] = [await recordingServer(), await recordingServer()];

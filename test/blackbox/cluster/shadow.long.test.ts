@@ -1,10 +1,27 @@
 /** A shadow with another configuration, and what keeps shadows and other nodes apart. */
 
+import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { Page } from '../manual-page.ts';
 import { refused, start, tocsin, until } from '../program.ts';
 import { open, PATIENCE_MS, push, untilComparable, untilDelivered } from './shadow.ts';
 
 describe('a shadow', () => {
+  it('gets the silences and definitions of production by the commands of shadow.md', async () => {
+    const page = await Page.open('guides/shadow.md');
+    await writeFile(`${page.folder}/new.yml`, 'route: {receiver: team}\nreceivers: [{name: team}]');
+    await page.run('tocsin start --config new.yml');
+    await page.nodes[0]?.define('checks/Hot', { series: 'rack.*', above: 30 });
+    await page.run('tocsin silence add Hot --duration 1h --comment repairs');
+
+    await page.follow('Start a shadow');
+    await page.follow('Copy silences and definitions');
+
+    const [, shadow] = page.nodes;
+    expect(await shadow?.get('/api/v2/silences')).toMatchObject([{ comment: 'repairs' }]);
+    expect(await shadow?.get('/tocsin/v1/checks/Hot')).toMatchObject({ owner: 'api' });
+  });
+
   it(
     'another configuration on the shadow shows the difference before production uses it',
     async () => {

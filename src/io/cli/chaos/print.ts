@@ -94,7 +94,10 @@ function shadowRows(verdict: ShadowReport, run: Run): readonly Row[] {
     ]),
     ...clusterRows(verdict, run),
     figureRow('your readings in the log', countTexts(traffic.readings, 'from ')),
-    figureRow('your readings dropped', countTexts(traffic.dropped, 'as ')),
+    figureRow('your readings dropped', [
+      ...countTexts(traffic.dropped, 'as '),
+      'not counting the last minute of each process',
+    ]),
     figureRow('your other input in the log', [
       counted(traffic.alerts, 'pushed alert'),
       counted(traffic.intakeRequests, 'intake request'),
