@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { TROUBLE_KINDS } from '../../src/io/ports/troubles.ts';
 import {
   configFile,
   Receiver,
@@ -121,6 +122,7 @@ it.skipIf(!hasPrograms)(
       'silences.active': 0,
     });
     expect(await legend('Attempts to notify')).toContain('webhook.delivered');
+    expect(await legend('Trouble')).toEqual(TROUBLE_KINDS.toSorted());
     expect(await legend('Readings lost')).toContain('queue-full');
     expect(await legend('Roles')).toEqual(expect.arrayContaining(['a.leader', 'b.follower']));
     for (const title of [

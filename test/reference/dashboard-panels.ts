@@ -126,6 +126,17 @@ export const ROWS: readonly {
         prometheus: [[`min(tocsin_config_last_reload_successful{${JOB}})`, '']],
         graphite: [`minSeries(${ALL}.config_last_reload_successful)`],
       },
+      {
+        id: 27,
+        title: 'Trouble',
+        description:
+          'How many nodes have each kind of trouble. tocsin status shows the consequence and the remedy.',
+        isWide: true,
+        prometheus: [[`sum by (kind) (tocsin_trouble{${INSTANCES}})`, '{{kind}}']],
+        graphite: [
+          `aliasByNode(consolidateBy(groupByNode(${CHOSEN}.trouble.*, -1, 'sum'), 'max'), 0)`,
+        ],
+      },
     ],
   },
   {

@@ -1,6 +1,7 @@
 /** The verdict of `tocsin chaos --config` can fail, holds at the user's limits, and sees past destroyed members. */
 
 import { readdir, rm } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { Ledger } from '../../../src/io/cli/chaos/ledger.ts';
 import { PROBE_SERIES } from '../../../src/io/cli/chaos/probes.ts';
@@ -94,15 +95,20 @@ it(
         .index;
     };
     const [old, stranger] = [await node('old'), await node('stranger')];
-    await probe(old, 1);
-    while ((await probe(stranger, 9)) < 100);
-    await until(
-      async () =>
-        ((await old.get('/tocsin/v1/status')) as { snapshotIndex: number }).snapshotIndex > 0,
-    );
+    const firstIndex = await probe(old, 1);
+    // A node takes a snapshot at its first entry in each minute. After two snapshots, a new member gets no older entry.
+    const snapshots = new Set<number>();
+    await until(async () => {
+      await old.carbon('other 1\n');
+      await sleep(3_000);
+      const { snapshotIndex } = (await old.get('/tocsin/v1/status')) as { snapshotIndex: number };
+      if (snapshotIndex > firstIndex) snapshots.add(snapshotIndex);
+      return snapshots.size === 2;
+    });
     const successor = await node('new', '--join', old.addresses.peer);
     await together([old, successor]);
     const index = await probe(successor, 2);
+    await until(async () => (await probe(stranger, 9)) > index);
     await Promise.all([old, stranger, successor].map((each) => each.kill('SIGKILL')));
     const ledger = new Ledger();
 
