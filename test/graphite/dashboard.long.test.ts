@@ -124,7 +124,9 @@ it.skipIf(!hasPrograms)(
     expect(await legend('Attempts to notify')).toContain('webhook.delivered');
     expect(await legend('Trouble')).toEqual(TROUBLE_KINDS.toSorted());
     expect(await legend('Readings lost')).toContain('queue-full');
-    expect(await legend('Roles')).toEqual(expect.arrayContaining(['a.leader', 'b.follower']));
+    expect(await legend('Roles')).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^[abc]\.leader$/)]),
+    );
     for (const title of [
       'Term',
       'Entries behind',

@@ -125,6 +125,9 @@ async function startWeb(carbon: Carbon, port: number): Promise<void> {
     WHISPER_DIR: carbon.whisperFolder,
     CARBONLINK_HOSTS: [`127.0.0.1:${carbon.queryPort}`],
     TAGDB_CACHE_DURATION: 0,
+    // On a busy machine, a query over hundreds of series exceeds the default limits of a few seconds.
+    FIND_TIMEOUT: 120,
+    FETCH_TIMEOUT: 120,
   };
   const lines = Object.entries(settings).map(
     ([name, value]) => `${name} = ${JSON.stringify(value)}\n`,
