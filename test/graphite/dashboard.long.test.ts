@@ -104,7 +104,7 @@ it.skipIf(!hasPrograms)(
     await expect.poll(snapshotsShown, POLL).toEqual(['a', 'b', 'c']);
 
     for (const { title } of panels.filter(({ targets }) => targets !== undefined)) {
-      expect(await legend(title), title).not.toEqual([]);
+      expect([title, await legend(title)]).not.toEqual([title, []]);
     }
     const glance = [
       'Leaders',
@@ -134,7 +134,7 @@ it.skipIf(!hasPrograms)(
       'Time until an entry is durable',
       'Lateness of the event loop',
     ]) {
-      expect(await legend(title, '{a,c}'), title).toEqual(['a', 'c']);
+      expect([title, await legend(title, '{a,c}')]).toEqual([title, ['a', 'c']]);
     }
     const choices = async (name: string): Promise<readonly string[]> => {
       const query = filled(templating.list.find((each) => each.name === name)?.query ?? '');

@@ -21,7 +21,7 @@ async function recordingServer() {
   });
   server.on('connection', () => ledger.connections++);
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   ledger.port = (server.address() as AddressInfo).port;
   ledger.url = `http://127.0.0.1:${ledger.port}`;
   return ledger;

@@ -31,10 +31,9 @@ export async function written(files: Readonly<Record<string, string>>): Promise<
 export async function shadowRun(config: string, nodes: number, ...flags: readonly string[]) {
   const directory = await scratch();
   const [http, carbon] = [await portsInARow(nodes), await portsInARow(nodes)];
-  const command = begun(
-    ...['--config', config, '--nodes', `${nodes}`, '--for', '1h', '--dir', directory, '-o', 'json'],
-    ...['--http', `127.0.0.1:${http}`, '--carbon', `127.0.0.1:${carbon}`, ...flags],
-  );
+  const ports = ['--http', `127.0.0.1:${http}`, '--carbon', `127.0.0.1:${carbon}`];
+  const run = ['--nodes', `${nodes}`, '--for', '1h', '--dir', directory, '-o', 'json'];
+  const command = begun('--config', config, ...run, ...ports, ...flags);
   const printed = { stdout: '', stderr: '' };
   command.stdout?.on('data', (chunk: Buffer) => (printed.stdout += chunk.toString()));
   command.stderr?.on('data', (chunk: Buffer) => (printed.stderr += chunk.toString()));
