@@ -127,8 +127,7 @@ export class EffectHandler {
   }
 
   *#apply(entries: readonly Entry[]): Steps<void> {
-    const { cluster, housekeeping, leadership, machine, membership, proposer, seriesExpiry } =
-      this.#modules;
+    const { housekeeping, leadership, machine, membership, proposer, seriesExpiry } = this.#modules;
     const { members: table } = machine.state;
     for (const entry of entries) {
       const { index, term } = entry;
@@ -141,7 +140,6 @@ export class EffectHandler {
     }
     this.#modules.raft.step({ type: 'applied', index: machine.appliedIndex });
     if (machine.state.members !== table) membership.refreshPeers();
-    if (entries.some(({ type }) => type === 'config')) cluster.noteRemoval();
     this.#afterApply();
   }
 

@@ -3,7 +3,7 @@
  * the log.
  *
  * The observer is notified when the other members change, except while this node has no Raft configuration or may have
- * lost the newest. If this node is removed from the cluster, that is logged once.
+ * lost the newest.
  */
 
 import type { State } from '../../../projections/state.ts';
@@ -11,12 +11,10 @@ import { get } from '../../../projections/store/table.ts';
 import { members } from '../../../raft/confchange.ts';
 import type { ConfigAt, ConfState, NodeId } from '../../../raft/types.ts';
 import type { NodeObserver } from '../../ports/node.ts';
-import type { Logger } from '../../ports/system.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
 
 export interface ClusterViewModules {
-  readonly logger: Logger;
   readonly observer: NodeObserver;
   readonly raft: RaftDriver;
   readonly state: () => State;
@@ -39,8 +37,6 @@ export class ClusterView {
   #known: ReadonlySet<NodeId> = new Set();
   /** The other members as last reported to the observer, in JSON. */
   #othersNotified: string | null = null;
-  /** Whether this node was in the applied Raft configuration at the last check. */
-  #isMember = false;
   /** Cached for each Raft configuration, because the lists are read on every tick. */
   #lists: Lists | null = null;
 
@@ -117,19 +113,5 @@ export class ClusterView {
     if (text === this.#othersNotified) return;
     this.#othersNotified = text;
     observer.membersChanged?.(others);
-  }
-
-  /**
-   * Logs an error if this node has just been removed. It is an error because this process can never become a member
-   * again.
-   */
-  noteRemoval(): void {
-    const isMember = members(this.configApplied().confState).includes(this.#self.nodeId);
-    if (this.#isMember && !isMember) {
-      this.#modules.logger.error('this node was removed from the cluster', {
-        hint: 'stop it; to make it a member again, start it with an empty data directory and --join',
-      });
-    }
-    this.#isMember = isMember;
   }
 }
