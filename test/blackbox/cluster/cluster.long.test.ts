@@ -173,6 +173,24 @@ interface Audit {
 
 describe('--standalone', () => {
   it(
+    'is refused on a removed member while its cluster runs',
+    async () => {
+      const site = await Site.open();
+      const [n1, , n3] = await site.three();
+      await n3.kill('SIGKILL');
+      await until(async () => {
+        await tocsin('members', 'remove', 'n3', '--url', n1.url(''));
+        return (await members(n1)).length === 2;
+      });
+
+      const guarded = await refused(site.options('n3', '--standalone'));
+
+      expect(guarded.stderr).toContain('this one is available');
+    },
+    PATIENCE_MS,
+  );
+
+  it(
     'two of three are lost permanently: the last one continues as a cluster of one, with the whole state, and grows again',
     async () => {
       const site = await Site.open();

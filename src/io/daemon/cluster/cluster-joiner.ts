@@ -11,6 +11,7 @@ import { pause } from '../../lib/time/within.ts';
 import { LogLimiter } from '../../lib/log-limiter.ts';
 import type { Node } from '../../node/node.ts';
 import { newClusterId } from '../../node/cluster/cluster-id.ts';
+import { isRemovalRefusal } from '../../node/cluster/isolation.ts';
 import type { FoundCluster } from '../../node/peer-list/creation.ts';
 import type { PeerList } from '../../node/peer-list/peer-list.ts';
 import type { JoinRequest } from '../../ports/membership.ts';
@@ -92,8 +93,10 @@ export class ClusterJoiner {
   async findReachableMember(): Promise<string | null> {
     const asked = (await this.#targets()).map(async ({ address, nodeIds }) => {
       const answer = await this.#modules.peerList.guard.askToJoin(address, nodeIds);
-      if (!answer.ok) throw new Error(answer.message);
-      return address;
+      // Only a leader answers a join request with the refusal of a removed node.
+      if (answer.ok || isRemovalRefusal(answer.message, this.#options.self().nodeId))
+        return address;
+      throw new Error(answer.message);
     });
     return Promise.any(asked).catch(() => null);
   }

@@ -35,6 +35,11 @@ export function removalRefusal(node: NodeId): string {
   return `${removalSentence(node)} ${HOW_TO_JOIN_AGAIN}`;
 }
 
+/** Whether `message` is the refusal of a member that knows that `node` was removed. */
+export function isRemovalRefusal(message: string, node: NodeId): boolean {
+  return message.startsWith(removalSentence(node));
+}
+
 /** A removed node recognizes its refusal by this sentence. Every release sends it, so it must never change. */
 function removalSentence(node: NodeId): string {
   return `node ${node} was removed from this cluster.`;
@@ -68,7 +73,7 @@ export class Isolation {
 
   /** Call with the message of each peer that refuses a connection or a join request of this node. */
   onRefused(message: string): void {
-    this.#isRefused ||= message.startsWith(removalSentence(this.#modules.raft().id));
+    this.#isRefused ||= isRemovalRefusal(message, this.#modules.raft().id);
   }
 
   trouble(): Trouble | null {
