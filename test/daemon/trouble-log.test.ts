@@ -25,9 +25,9 @@ test('a trouble is logged when it begins, at growing intervals while it lasts, a
   clock.advance(60 * 60_000);
   // then
   expect(lines).toEqual([
-    ...[0, 1, 2, 4, 8, 16, 26, 36].map((minute) => `${minute}m error trouble: no leader`),
-    '40m info trouble ended: no leader',
-    '40m warn trouble: etcd is unreachable',
+    ...[0, 1, 2, 4, 8, 16, 26, 36].map((minute) => `${minute}m error this node has no leader`),
+    '40m info trouble ended',
+    '40m warn etcd unreachable',
   ]);
-  expect(details[0]).toEqual({ ...WORDS, kind: 'no-leader', since: '1970-01-01T00:00:01.000Z' });
+  expect(details[0]).toEqual({ ...WORDS, trouble: 'no-leader', since: '1970-01-01T00:00:01.000Z' });
 });

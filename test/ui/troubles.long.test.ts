@@ -92,7 +92,7 @@ alerting:
       daemon.log.join('\n').match(/trouble(?: ended)?: a sender is refused/g) ?? [];
     await until(() => lines().at(-1)?.includes('ended') === true);
     expect(lines().filter((line) => line.includes('ended'))).toHaveLength(1);
-    expect(daemon.log.join('\n')).toMatch(/error.*trouble: the file of a secret is unusable/);
+    expect(daemon.log.join('\n')).toMatch(/error.*the file of a secret is unusable/);
   },
   300_000,
 );
@@ -142,7 +142,7 @@ it.runIf(CHROMIUM !== '')(
     await page.goto(a.url('/'));
     await page.getByRole('alert').getByText('a has no leader.').waitFor();
     expect(await page.locator('.stale[role=alert]').count()).toBe(1);
-    await until(() => /error.*trouble: no leader/.test(a.log.join('\n')));
+    await until(() => /error.*this node has no leader/.test(a.log.join('\n')));
   },
   300_000,
 );

@@ -66,7 +66,7 @@ describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
     expect(shown).toContain(`The key ${IDENTITY} in etcd names the cluster "other"`);
     expect(shown).toContain(`etcdctl --endpoints ${etcd.url} del ${IDENTITY}`);
     await etcd.client.delete().key(IDENTITY);
-    await member.logged('trouble ended: etcd names another cluster');
+    await member.logged('trouble ended');
     expect(await etcd.client.get(IDENTITY).json()).toMatchObject({
       clusterId: await clusterOf(member),
     });
@@ -93,7 +93,7 @@ describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
       // The new node is already asking when etcd returns, and etcd is empty then.
       await etcd.wipe();
       await etcd.start();
-      await member.logged('trouble ended: etcd is unreachable');
+      await member.logged('etcd reachable again');
       await until(async () => (await clusterOf(fresh)) !== '');
       expect(await clusterOf(fresh)).toBe(await clusterOf(member));
       expect([...shown, ...member.log, ...fresh.log].join()).not.toContain('sesame');

@@ -10,14 +10,21 @@ const CHECK_EVERY_MS = 1_000;
 /** The pause before a trouble is logged again is as long as the trouble has lasted, within these bounds. */
 const PAUSE_MS = { min: MINUTE_MS, max: 10 * MINUTE_MS } as const;
 
-/** The level is `error` if pages are lost, or will be lost. A running cluster needs no etcd to page. */
-const LINES: Readonly<Record<TroubleKind, readonly [level: 'error' | 'warn', phrase: string]>> = {
-  'no-leader': ['error', 'no leader'],
-  removed: ['error', 'removed from the cluster'],
-  'etcd-unreachable': ['warn', 'etcd is unreachable'],
-  'etcd-other-cluster': ['warn', 'etcd names another cluster'],
-  'refused-sender': ['error', 'a sender is refused'],
-  'secret-file': ['error', 'the file of a secret is unusable'],
+interface Lines {
+  /** The level is `error` if pages may be lost or doubled. A running cluster needs no etcd to page. */
+  readonly level: 'error' | 'warn';
+  readonly lasts: string;
+  readonly ended?: string;
+}
+
+/** Users filter their logs by these messages, so a message never changes. */
+const LINES: Readonly<Record<TroubleKind, Lines>> = {
+  'no-leader': { level: 'error', lasts: 'this node has no leader' },
+  removed: { level: 'error', lasts: 'this node was removed from the cluster' },
+  'etcd-unreachable': { level: 'warn', lasts: 'etcd unreachable', ended: 'etcd reachable again' },
+  'etcd-other-cluster': { level: 'error', lasts: 'etcd lists a different cluster' },
+  'refused-sender': { level: 'error', lasts: 'a sender is refused' },
+  'secret-file': { level: 'error', lasts: 'the file of a secret is unusable' },
 };
 
 interface Modules {
@@ -35,15 +42,15 @@ export function logTroubles({ clock, logger, troubles }: Modules): () => void {
     for (const kind of logged.keys()) {
       if (present.some((trouble) => trouble.kind === kind)) continue;
       logged.delete(kind);
-      logger.info(`trouble ended: ${LINES[kind][1]}`, { kind });
+      logger.info(LINES[kind].ended ?? 'trouble ended', { trouble: kind });
     }
     const due = present.filter(({ kind }) => nowMs >= (logged.get(kind)?.dueMs ?? nowMs));
-    for (const trouble of due) {
-      const [level, phrase] = LINES[trouble.kind];
-      logger[level](`trouble: ${phrase}`, { ...trouble, since: timeText(trouble.since) });
-      const firstMs = logged.get(trouble.kind)?.firstMs ?? nowMs;
+    for (const { kind, since, ...words } of due) {
+      const { lasts, level } = LINES[kind];
+      logger[level](lasts, { trouble: kind, since: timeText(since), ...words });
+      const firstMs = logged.get(kind)?.firstMs ?? nowMs;
       const pauseMs = Math.min(Math.max(nowMs - firstMs, PAUSE_MS.min), PAUSE_MS.max);
-      logged.set(trouble.kind, { firstMs, dueMs: nowMs + pauseMs });
+      logged.set(kind, { firstMs, dueMs: nowMs + pauseMs });
     }
     cancel = clock.after(CHECK_EVERY_MS, check);
   };
