@@ -24,5 +24,5 @@ export function toleranceSentence(members: readonly Member[]): string {
   if (members.length === 1) return 'If it fails, nobody is notified: start two more with --join.';
   const spare = failureTolerance(members);
   if (spare === 0) return 'No more members may fail: without a majority, nobody is notified.';
-  return `${spare} more ${spare === 1 ? 'member' : 'members'} may fail, and everybody is still notified.`;
+  return `${spare} more ${spare === 1 ? 'member' : 'members'} may fail.`;
 }

@@ -32,7 +32,8 @@ export function joinProblem(name: string, theirs: string, clusterId: string): st
   if (theirs === emptyClusterId(true)) {
     return (
       `node ${name} is a shadow, and cluster ${clusterId} is not: a shadow that led it would notify ` +
-      'nobody. Start the first shadow without --join, and have the others join that one.'
+      'nobody. With --etcd, give the shadows a --cluster of their own. Otherwise start the first ' +
+      'shadow without --join, and let the other shadows join it.'
     );
   }
   if (theirs === emptyClusterId(false)) {
