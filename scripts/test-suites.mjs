@@ -24,6 +24,7 @@ export const PARTS = {
   browser: ['ui/'],
   operator: ['blackbox/operator/'],
   clusters: ['blackbox/cluster/', 'answers/chat/', 'answers/phone/'],
+  story: ['blackbox/story/'],
   compatibility: ['blackbox/alertmanager/', 'graphite/'],
   // Each of these files keeps a core busy for minutes, and nears its time limit beside the files of `program`.
   security: ['blackbox/hostile-bodies.', 'blackbox/secrets.'],
