@@ -4,11 +4,13 @@
  *
  * Each figure is the median of the ratios of seven pairs of runs, and the builds take turns at beginning a pair.
  * It also compares the processor time of all members for one reading, which depends less on other work on the machine.
+ * `--failover` compares the time from `kill -9` of the leader to the next commit instead.
  * `--pairs=3` runs fewer pairs, and `--against=COMMIT` compares with the commit that has this hash.
  */
 
 import path from 'node:path';
 import { buildFromGit } from '../test/released/from-git.ts';
+import { measureFailover } from './cluster/failover.ts';
 import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { measurePushes } from './cluster/pushes.ts';
@@ -19,6 +21,8 @@ const RELEASE =
   '044f716f';
 const SERIES = 100_000;
 const MEASURE_MS = 3_000;
+/** The time of one failover depends on a random election timeout, so each run takes the median of several. */
+const KILLS = 5;
 const PAIRS = Number(
   process.argv.find((arg) => arg.startsWith('--pairs='))?.slice('--pairs='.length) ?? 7,
 );
@@ -48,9 +52,36 @@ if (!/^[0-9a-f]{7,40}$/.test(RELEASE)) {
 }
 const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
 if (released === null) console.log(`skipped: the git history of this checkout lacks ${RELEASE}`);
-else await compare(path.resolve('dist/io/bundle/main.js'), released);
+else if (process.argv.includes('--failover')) await compareFailovers(released);
+else await compare(released);
 
-async function compare(ourMain: string, theirMain: string): Promise<void> {
+/** Measures both builds once for each pair, and yields the pair. The builds take turns at beginning a pair. */
+async function* pairsOf<Figure>(
+  theirMain: string,
+  run: (main: string) => Promise<Figure>,
+): AsyncGenerator<{ readonly ours: Figure; readonly theirs: Figure }> {
+  for (let i = 0; i < PAIRS; i++) {
+    const early = i % 2 === 0 ? null : await run(theirMain);
+    const ours = await run(path.resolve('dist/io/bundle/main.js'));
+    yield { ours, theirs: early ?? (await run(theirMain)) };
+  }
+}
+
+async function compareFailovers(theirMain: string): Promise<void> {
+  row('FAILOVER MS', `OF ${RELEASE}`, 'RATIO');
+  const failoverMs = (main: string): Promise<number> =>
+    withCluster(main, async (cluster) => (await measureFailover(cluster, KILLS, 3_000)).p50Ms);
+  const ratios: number[] = [];
+  for await (const { ours, theirs } of pairsOf(theirMain, failoverMs)) {
+    ratios.push(ours / theirs);
+    row(whole(ours), whole(theirs), (ours / theirs).toFixed(2));
+  }
+  const failoverRatio = percentile(ratios, 0.5);
+  console.log(`median: ${failoverRatio.toFixed(2)} × the time`);
+  console.log(JSON.stringify({ bench: 'release', release: RELEASE, failoverRatio, ratios }));
+}
+
+async function compare(theirMain: string): Promise<void> {
   row(
     'READINGS/S',
     `OF ${RELEASE}`,
@@ -61,10 +92,7 @@ async function compare(ourMain: string, theirMain: string): Promise<void> {
     'REFRESHED',
   );
   const pairs: { readonly ours: Run; readonly theirs: Run }[] = [];
-  while (pairs.length < PAIRS) {
-    const early = pairs.length % 2 === 0 ? null : await measure(theirMain);
-    const ours = await measure(ourMain);
-    const theirs = early ?? (await measure(theirMain));
+  for await (const { ours, theirs } of pairsOf(theirMain, measure)) {
     pairs.push({ ours, theirs });
     row(
       whole(ours.perSecond),
@@ -91,13 +119,22 @@ async function compare(ourMain: string, theirMain: string): Promise<void> {
 }
 
 function measure(main: string): Promise<Run> {
+  return withCluster(main, async (cluster) => {
+    const { cores, readingsPerSecond } = await measureReadings(cluster, SERIES, MEASURE_MS);
+    const cpuNs = ((cores.leader + cores.followers) * 1e9) / readingsPerSecond;
+    const urls = cluster.members.map(({ url }) => url);
+    return { perSecond: readingsPerSecond, cpuNs, ...(await measurePushes(urls, MEASURE_MS)) };
+  });
+}
+
+function withCluster<Figure>(
+  main: string,
+  use: (cluster: Cluster) => Promise<Figure>,
+): Promise<Figure> {
   return inScratch(async (folder) => {
     const cluster = await Cluster.start(folder, CONFIG, [], 3, main);
     try {
-      const { cores, readingsPerSecond } = await measureReadings(cluster, SERIES, MEASURE_MS);
-      const cpuNs = ((cores.leader + cores.followers) * 1e9) / readingsPerSecond;
-      const urls = cluster.members.map(({ url }) => url);
-      return { perSecond: readingsPerSecond, cpuNs, ...(await measurePushes(urls, MEASURE_MS)) };
+      return await use(cluster);
     } finally {
       await cluster.stop();
     }
