@@ -162,9 +162,17 @@ export class Daemon {
   /** Sends carbon lines as `nc` does: connects, writes, closes. */
   async carbon(lines: string): Promise<void> {
     const { host, port } = hostPort(this.addresses.carbon);
-    const socket = connect(port, host);
-    socket.end(lines);
-    await once(socket, 'close');
+    // A node that has been without a leader opens its port a moment after it is ready again.
+    await until(async () => {
+      const socket = connect(port, host).end(lines);
+      const failure = await once(socket, 'close').then(
+        () => null,
+        (error: NodeJS.ErrnoException) => error,
+      );
+      const mayOpen = failure?.code === 'ECONNREFUSED' && !this.process.killed;
+      if (failure !== null && !(mayOpen && this.process.exitCode === null)) throw failure;
+      return failure === null;
+    });
   }
 
   /** Ends it and waits for the end. */
