@@ -26,12 +26,15 @@ export const SCENARIOS = {
     await run.expectVoters([...rest, first, ...(await run.arrive(1))]);
   },
 
-  async 'a successor that becomes the leader removes its predecessor'(run: Turnover) {
+  async 'successors that lead in turns remove their predecessors'(run: Turnover) {
     const [a, b, ...rest] = await run.form(5);
     await run.kill(a, b);
     const arrived = await run.arrive(2);
-    await run.moveLeadershipTo(arrived[0]);
-    await run.expectVoters([...rest, ...arrived], 70_000);
+    for (const leader of [...arrived, ...arrived]) {
+      await run.moveLeadershipTo(leader);
+      await run.pass(10_000);
+    }
+    await run.expectVoters([...rest, ...arrived], 20_000);
   },
 
   async 'a successor that has died replaces nobody'(run: Turnover) {

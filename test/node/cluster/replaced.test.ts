@@ -16,7 +16,8 @@ function roster(voters: readonly string[], learners: readonly string[] = []): Ro
     config: { ...EMPTY_CONFIG, voters, learners },
     rows: new Map([...voters, ...learners].map((node) => [node, rowOf(node)])),
     silentTicks: (node) => (isSilent(node) ? 600 : 0),
-    silentSince: () => SILENT_SINCE,
+    longestSilenceMs: (node) => (isSilent(node) ? 60_000 : 0),
+    now: SILENT_SINCE + 60_000,
     hasList: false,
     isGone: isSilent,
     mayRemove: () => true,
@@ -27,6 +28,11 @@ test('with a list of peers, a new member is no successor', () => {
   const five = roster(['a', 'b', 'c', 'dead', 'new']);
   expect(findReplaced(five)).toBe('dead');
   expect(findReplaced({ ...five, hasList: true })).toBeNull();
+});
+
+test('a leader that was just elected gives a silent member time to answer', () => {
+  const five = roster(['a', 'b', 'c', 'dead', 'new']);
+  expect(findReplaced({ ...five, silentTicks: () => 10 })).toBeNull();
 });
 
 test('a successor that does not vote yet replaces nobody', () => {

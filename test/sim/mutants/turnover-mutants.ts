@@ -21,7 +21,7 @@ export const TURNOVER_MUTANTS: readonly Mutant[] = [
   mutant(
     'a successor does not wait for a minute of silence',
     'two of five die, and two new names replace them after a minute',
-    ['replaced.ts', 'silentTicks(node) < DEAD_TICKS', 'silentTicks(node) < 300'],
+    ['replaced.ts', 'const DEAD_MS = 60_000', 'const DEAD_MS = 30_000'],
   ),
   mutant('a successor counts twice', 'a successor counts once, also for the next leader', [
     'replaced.ts',
@@ -29,9 +29,9 @@ export const TURNOVER_MUTANTS: readonly Mutant[] = [
     '',
   ]),
   mutant(
-    'a new leader counts a silence from its election',
-    'a successor that becomes the leader removes its predecessor',
-    ['member-health.ts', 'this.#sinceMs(heardAtMs(node) ?? this.#startedAtMs)', '0'],
+    'a new leader forgets a silence that it has not heard begin',
+    'successors that lead in turns remove their predecessors',
+    ['member-health.ts', ' ?? this.#reportedHeardAtMs(node)', ''],
   ),
   mutant('a dead successor counts', 'a successor that has died replaces nobody', [
     'replaced.ts',
@@ -40,8 +40,8 @@ export const TURNOVER_MUTANTS: readonly Mutant[] = [
   ]),
   mutant('an early successor waits for only a minute', 'a reboot after growing removes nobody', [
     'replaced.ts',
-    'deadTicks: 6_000',
-    'deadTicks: 600',
+    'deadMs: 600_000',
+    'deadMs: 60_000',
   ]),
   mutant(
     'an early successor does not count',

@@ -60,8 +60,8 @@ export function createCluster(
       onOthers: () => cluster.notifyMembers(),
       isLeaving: (node) => parts().departures.isLeaving(node),
       hasList: () => modules.peerList?.()?.isWanted === true,
-      silentSince: (node) =>
-        parts().logTime.time(machine.appliedAt).at - parts().health.longestSilenceMs(node),
+      longestSilenceMs: (node) => parts().health.contactOf(node).silentMs ?? 0,
+      now: () => parts().logTime.time(machine.appliedAt).at,
       switchReducers: () => upgrade.switchIfDue(),
     },
   );

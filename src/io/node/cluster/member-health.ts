@@ -97,16 +97,6 @@ export class MemberHealth {
     return (this.contactOf(id).silentMs ?? Infinity) <= DOWN_TICKS * this.#tickMs;
   }
 
-  /**
-   * On the leader: returns for how many milliseconds `node` has been silent. Unlike Raft, this also counts the time
-   * before the election, as far back as the start of this process.
-   */
-  longestSilenceMs(node: NodeId): number {
-    const { heardAtMs, raft } = this.#modules;
-    const ticks = raft().peers[node]?.ticksSinceContact ?? 0;
-    return Math.max(ticks * this.#tickMs, this.#sinceMs(heardAtMs(node) ?? this.#startedAtMs));
-  }
-
   /** Returns the leader's view of the other members. Empty unless this node leads. */
   #ownView(): readonly Progress[] {
     const { id, lastIndex, leader, peers } = this.#modules.raft();
@@ -117,12 +107,19 @@ export class MemberHealth {
       if (match > 0) return { node, lag, silentMs };
       // Raft counts the silence only from the election. Use the last frame too, so that an election does not make a
       // dead member look alive.
-      const heardAtMs = this.#modules.heardAtMs(node);
+      const heardAtMs = this.#modules.heardAtMs(node) ?? this.#reportedHeardAtMs(node);
       const longestMs =
         heardAtMs === null ? silentMs : Math.max(silentMs, this.#sinceMs(heardAtMs));
       const isAnswering = longestMs <= FIRST_ANSWER_TICKS * this.#tickMs;
       return { node, lag: isAnswering ? lag : null, silentMs: longestMs };
     });
+  }
+
+  /** Returns when the previous leader last heard `node`. A new member may never have heard a dead member itself. */
+  #reportedHeardAtMs(node: NodeId): number | null {
+    const report = this.#report;
+    const silentMs = report?.members.find((each) => each.node === node)?.silentMs;
+    return report === null || silentMs === undefined ? null : report.atMs - silentMs;
   }
 
   #reportedView(): readonly Progress[] {

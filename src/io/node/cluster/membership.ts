@@ -44,8 +44,10 @@ export interface MembershipModules {
   readonly isLeaving: (node: NodeId) => boolean;
   /** Whether this node has a peer list that defines the desired membership. */
   readonly hasList: () => boolean;
-  /** On the leader: returns the log time at which the silence of `node` began. */
-  readonly silentSince: (node: NodeId) => number;
+  /** On the leader: returns for how many milliseconds `node` has been silent, also before the election. */
+  readonly longestSilenceMs: (node: NodeId) => number;
+  /** Returns the current log time. */
+  readonly now: () => number;
 }
 
 interface Self {
@@ -315,7 +317,7 @@ export class Membership {
   ): Promise<MembershipAnswer> {
     const name = this.#nameOf(node);
     const answer = await this.#remove(node, actor);
-    if (answer.code === 'ok') this.#modules.logger.warn(message, { node, name });
+    if (answer.code === 'ok') this.#modules.logger.warn(message, { nodeId: node, name });
     return answer;
   }
 
@@ -437,12 +439,13 @@ export class Membership {
   }
 
   #dropReplaced(): Promise<unknown> | null {
-    const { hasList, raft, silentSince, state } = this.#modules;
+    const { hasList, longestSilenceMs, now, raft, state } = this.#modules;
     const node = findReplaced({
       config: raft().config.confState,
       rows: new Map(entries(state().members)),
       silentTicks: (each) => this.#silentTicks(each),
-      silentSince,
+      longestSilenceMs,
+      now: now(),
       hasList: hasList(),
       isGone: (each) => this.#isGone(each),
       mayRemove: (each) => this.#problemOfRemoving(each) === null,

@@ -11,8 +11,10 @@ export interface Roster {
   readonly rows: ReadonlyMap<NodeId, Member>;
   /** Returns the ticks since this leader last heard from `node`, or since its election if that is shorter. */
   readonly silentTicks: (node: NodeId) => number;
-  /** Returns the log time at which the silence of `node` began. It may be before the election of this leader. */
-  readonly silentSince: (node: NodeId) => number;
+  /** Returns for how many milliseconds `node` has been silent, also before the election of this leader. */
+  readonly longestSilenceMs: (node: NodeId) => number;
+  /** The current log time. */
+  readonly now: number;
   /** Whether a list of peers defines the membership. The list then says which members have left. */
   readonly hasList: boolean;
   /** Whether `node` has been silent for long enough that a node with the same name may replace it. */
@@ -23,13 +25,15 @@ export interface Roster {
 
 /** A member that has sent no frame for this long may be replaced by a node with the same name. */
 export const SILENT_TICKS = 50;
-/** A member that has sent no frame for this long is removed once a new voter has replaced it. */
+/** Of an even number of voters, a voter that has sent no frame for this long is removed. */
 const DEAD_TICKS = 600;
+/** A member that has been silent for this long is removed once a voter that joined meanwhile has replaced it. */
+const DEAD_MS = 60_000;
 /**
  * A voter that joined up to `aheadMs` before a member fell silent may be its successor too. But the cluster may also
- * have grown just before a reboot, so the member must then be silent for `deadTicks`, which is longer than a reboot.
+ * have grown just before a reboot, so the member must then be silent for `deadMs`, which is longer than a reboot.
  */
-const EARLY_SUCCESSOR = { aheadMs: 600_000, deadTicks: 6_000 } as const;
+const EARLY_SUCCESSOR = { aheadMs: 600_000, deadMs: 600_000 } as const;
 /** A successor replaces a member only if this many voters remain, because fewer voters survive no failure. */
 const VOTERS_MIN = 3;
 
@@ -53,13 +57,15 @@ function replacedByName({ config, isGone, mayRemove, rows: all }: Roster): NodeI
 
 /** Returns a member that has long been silent and has a successor, or null. */
 function replacedBySuccessor(roster: Roster): NodeId | null {
-  const { config, hasList, mayRemove, silentSince, silentTicks } = roster;
+  const { config, hasList, longestSilenceMs, mayRemove, now, silentTicks } = roster;
   if (hasList) return null;
   const isReplaced = (node: NodeId): boolean => {
-    if (silentTicks(node) < DEAD_TICKS) return false;
+    // An election does not restart the wait. But the member gets time to answer a leader that was itself cut off.
+    const silentMs = longestSilenceMs(node);
+    if (silentMs < DEAD_MS || silentTicks(node) < SILENT_TICKS) return false;
     if (config.voters.filter((voter) => voter !== node).length < VOTERS_MIN) return false;
-    const aheadMs = silentTicks(node) >= EARLY_SUCCESSOR.deadTicks ? EARLY_SUCCESSOR.aheadMs : 0;
-    return freeSuccessors(roster, silentSince(node) - aheadMs) > 0 && mayRemove(node);
+    const aheadMs = silentMs >= EARLY_SUCCESSOR.deadMs ? EARLY_SUCCESSOR.aheadMs : 0;
+    return freeSuccessors(roster, now - silentMs - aheadMs) > 0 && mayRemove(node);
   };
   // Voters come first, because a silent voter counts against the majority, and a silent learner does not.
   return [...config.voters, ...config.learners].find(isReplaced) ?? null;
