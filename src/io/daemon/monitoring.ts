@@ -10,7 +10,7 @@ import { readingConditionsOf } from '../../projections/conditions/reading-condit
 import { monitorsOf, needsPollers, shareOf } from '../../projections/monitors/placement.ts';
 import type { IngestCounters } from '../monitors/ingest-counters.ts';
 import { Monitors } from '../monitors/monitors.ts';
-import { parseAddress } from '../net/addresses.ts';
+import { parseAddress } from '../lib/net/addresses.ts';
 import type { NodeHandle } from '../ports/node.ts';
 import type { MonitorReport } from '../ports/status.ts';
 import type { Logger } from '../ports/system.ts';

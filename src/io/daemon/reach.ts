@@ -3,7 +3,7 @@
 import { networkInterfaces } from 'node:os';
 import type { Reach } from '../api/forms.ts';
 import { isPrivateUrl } from '../lib/net/private-hosts.ts';
-import { isLoopback, parseAddress, type HostPort } from '../net/addresses.ts';
+import { isLoopback, parseAddress, type HostPort } from '../lib/net/addresses.ts';
 
 /**
  * `externalUrl` is the URL to which the links in notifications lead. `bound` has the bound addresses as HOST:PORT, and

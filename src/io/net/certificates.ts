@@ -12,7 +12,7 @@
 import { X509Certificate } from 'node:crypto';
 import { connect, createSecureContext, createServer, TLSSocket, type Server } from 'node:tls';
 import type { Socket } from 'node:net';
-import type { HostPort } from './addresses.ts';
+import type { HostPort } from '../lib/net/addresses.ts';
 
 /** The contents of the PEM files. */
 export interface TlsOptions {

@@ -8,7 +8,7 @@
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../ports/system.ts';
 import { lookUp } from '../lib/net/look-up.ts';
-import { parseAddress, type HostPort } from './addresses.ts';
+import { parseAddress, type HostPort } from '../lib/net/addresses.ts';
 import {
   BlockReader,
   hasChecksum,

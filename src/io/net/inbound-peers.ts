@@ -6,7 +6,7 @@
  */
 
 import type { Channel, FrameProblem } from '../ports/transport.ts';
-import { reachableAt } from './addresses.ts';
+import { reachableAt } from '../lib/net/addresses.ts';
 import type { Seen } from './admission.ts';
 import { HEADER_BYTES, plainSeals, type BlockProblem, type Seals } from './blocks.ts';
 import { frameTag, framesLevelOf, type PeerHello } from './hello.ts';

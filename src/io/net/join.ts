@@ -4,7 +4,7 @@
  */
 
 import type { JoinRequest, JoinAnswer } from '../ports/membership.ts';
-import { reachableAt } from './addresses.ts';
+import { reachableAt } from '../lib/net/addresses.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello } from './hello.ts';
 

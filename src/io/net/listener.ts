@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { Server as TlsServer } from 'node:tls';
 import type { Clock, Logger } from '../ports/system.ts';
-import { boundAddress, remoteHostOf, type HostPort } from './addresses.ts';
+import { boundAddress, remoteHostOf, type HostPort } from '../lib/net/addresses.ts';
 import { hasChecksum, type BlockProblem, type Seals } from './blocks.ts';
 import type { TlsSide } from './certificates.ts';
 import {

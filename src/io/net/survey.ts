@@ -12,7 +12,7 @@ import { within } from '../lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../ports/membership.ts';
 import type { Respondent, SurveyAnswer, SurveyResult } from '../ports/peer-list.ts';
 import type { Clock } from '../ports/system.ts';
-import { addressText, parseAddress } from './addresses.ts';
+import { addressText, parseAddress } from '../lib/net/addresses.ts';
 import type { Named } from './certificates.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello } from './hello.ts';

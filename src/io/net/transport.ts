@@ -19,7 +19,7 @@ import type {
 import type { Respondent, SurveyResult } from '../ports/peer-list.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
 import type { Channel, PeerAddress, PeerReceiver, Transport } from '../ports/transport.ts';
-import { addressText, parseAddress } from './addresses.ts';
+import { addressText, parseAddress } from '../lib/net/addresses.ts';
 import { isOutdated, refusalOf } from './admission.ts';
 import { createTlsSide, type TlsOptions, type TlsSide } from './certificates.ts';
 import { dial, type Dialled, type DialModules } from './dial.ts';

@@ -1,6 +1,6 @@
 /** Checks that the peer port requires authentication, and words the error or warning if it does not. */
 
-import { isLoopback } from '../../net/addresses.ts';
+import { isLoopback } from '../../lib/net/addresses.ts';
 import type { LogFields } from '../../ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 

@@ -1,6 +1,6 @@
 /** Begins a merge: records it on disk, and prepares the daemon to restart within the same process. */
 
-import { parseAddress } from '../../net/addresses.ts';
+import { parseAddress } from '../../lib/net/addresses.ts';
 import { isShadowCluster } from '../../node/cluster/cluster-id.ts';
 import type { MergeVerdict } from '../../ports/peer-list.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
