@@ -12,6 +12,7 @@ export const SCENARIOS = {
     await run.kill(a, b);
     const diedAtMs = run.cluster.time.nowMs;
     const arrived = await run.arrive(2);
+    for (const host of arrived) await run.expectReady(host);
     await run.expectMembersFor(diedAtMs + 55_000 - run.cluster.time.nowMs, 7);
     await run.expectVoters([...rest, ...arrived], 20_000);
   },
@@ -35,6 +36,17 @@ export const SCENARIOS = {
       await run.pass(10_000);
     }
     await run.expectVoters([...rest, ...arrived], 20_000);
+  },
+
+  async 'each old machine is stopped as soon as the last new machine is ready'(run: Turnover) {
+    const arrived = [];
+    for (const old of await run.form(3)) {
+      await run.stop(old);
+      await run.pass(1_500);
+      arrived.push(...(await run.arrive(1)));
+      await run.expectReady(arrived.at(-1)!, 70_000);
+    }
+    await run.expectVoters(arrived);
   },
 
   async 'a successor that has died replaces nobody'(run: Turnover) {

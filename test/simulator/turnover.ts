@@ -8,6 +8,7 @@ import { nodeDigest } from '../../src/io/disk/digest.ts';
 import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 import { localTimeIn } from '../../src/io/lib/time/zone.ts';
 import type { Node } from '../../src/io/node/node.ts';
+import { get } from '../../src/projections/store/table.ts';
 import { members } from '../../src/raft/confchange.ts';
 import { config, route } from '../support/scenario-config.ts';
 import { Checker, LawBroken } from './checker.ts';
@@ -83,7 +84,7 @@ export class Turnover {
       .map(({ host }) => host);
   }
 
-  /** Starts machines with new names, and waits until they vote. */
+  /** Starts machines with new names, and waits until they vote and the log has their names. */
   async arrive(count: number): Promise<Host[]> {
     const { cluster } = this;
     const hosts = Array.from({ length: count }, () => this.#addHost(false));
@@ -95,8 +96,10 @@ export class Turnover {
       }
       await cluster.time.until(cluster.boot(host));
     }
-    const areReady = (): boolean => hosts.every((host) => nodeOf(host).unreadiness() === null);
-    await this.until('new members get ready', areReady);
+    const hasArrived = (host: Host): boolean =>
+      nodeOf(host).raftStatus().config.confState.voters.includes(host.nodeId) &&
+      get(nodeOf(host).view().state.members, host.nodeId) !== undefined;
+    await this.until('new members vote', () => hosts.every(hasArrived));
     return hosts;
   }
 
@@ -164,6 +167,15 @@ export class Turnover {
       if (found === null || found.length === count) return false;
       throw new LawBroken('only a replaced member is removed', `${found.join()} are not ${count}`);
     });
+  }
+
+  /** Waits until `/-/ready` of `host` would answer 200. */
+  async expectReady(host: Host, withinMs = SETTLE_MS): Promise<void> {
+    await this.until(
+      `${host.name} gets ready`,
+      () => nodeOf(host).unreadiness() === null,
+      withinMs,
+    );
   }
 
   /** Waits until each of `hosts` has the trouble `kind`, or no trouble if `kind` is null. */

@@ -33,6 +33,11 @@ export const TURNOVER_MUTANTS: readonly Mutant[] = [
     'successors that lead in turns remove their predecessors',
     ['member-health.ts', ' ?? this.#reportedHeardAtMs(node)', ''],
   ),
+  mutant(
+    'a successor is ready while the next stop would cost the majority',
+    'each old machine is stopped as soon as the last new machine is ready',
+    ['readiness.ts', 'const SUCCESSOR_WAIT_MS = 90_000', 'const SUCCESSOR_WAIT_MS = 0'],
+  ),
   mutant('a dead successor counts', 'a successor that has died replaces nobody', [
     'replaced.ts',
     'config.voters.includes(node) && silentTicks(node) < SILENT_TICKS',

@@ -56,6 +56,7 @@ export function createRollout(
     isLeaving: (node) => departures.isLeaving(node),
     ticksSinceNotice: () => departures.ticksSinceNotice(),
     isAwaitingJournal: () => modules.isAwaitingJournal?.() ?? false,
+    now: () => parts().logTime.time(parts().machine.appliedAt).at,
     unlisted: (config) => unlisted.due(config),
   });
   const isolation = new Isolation(options.name, {

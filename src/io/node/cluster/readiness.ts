@@ -3,7 +3,8 @@
  *
  * A node becomes ready only when all of these hold:
  * - It is a voter in a committed Raft configuration.
- * - The dead members that it replaces, or that its peer list no longer names, have been removed.
+ * - The dead members that have its name, or that its peer list no longer names, have been removed.
+ * - If it is a successor, the cluster can lose another voter, or has had long enough to remove the predecessor.
  * - Listed nodes of other clusters have had time to notice its cluster.
  * - If it has joined without data, it has copied the journal, or has tried for long enough.
  *
@@ -16,6 +17,7 @@ import { isJoint, members } from '../../../raft/confchange.ts';
 import type { ConfState, NodeId, RaftStatus } from '../../../raft/types.ts';
 import type { PeerListView } from '../../ports/peer-list.ts';
 import type { Contact } from './member-health.ts';
+import { VOTERS_MIN } from './replaced.ts';
 
 export interface ReadinessModules {
   readonly state: () => State;
@@ -34,6 +36,8 @@ export interface ReadinessModules {
   /** Returns the silent members that the peer list no longer names. */
   readonly unlisted: (config: ConfState) => readonly NodeId[];
   readonly isAwaitingJournal: () => boolean;
+  /** Returns the current log time. */
+  readonly now: () => number;
 }
 
 /** How long a node stays ready without a leader while a stopping leader transfers leadership. */
@@ -42,6 +46,10 @@ const HANDOVER_TICKS = 15;
 const STOP_TICKS_MAX = 100;
 /** A member that is silent for this long may have moved to another cluster. */
 const SILENT_MS = 2_000;
+/** A voter that the leader has missed for this long may just have been stopped. */
+const MISSED_MS = 1_000;
+/** A successor waits at most this long after its join for the removal of its predecessor, which takes a minute. */
+const SUCCESSOR_WAIT_MS = 90_000;
 
 export class Readiness {
   readonly #name: string;
@@ -147,8 +155,26 @@ export class Readiness {
       return `the member that this node replaces (node ${replaced}) has not been removed yet`;
     }
     const dropped = unlisted(config);
-    if (dropped.length === 0) return null;
+    if (dropped.length === 0) return this.#predecessors(config);
     const names = dropped.map(nameOf).join(', ');
     return `members that the list of peers does not name have not been removed yet: ${names}`;
+  }
+
+  /**
+   * Returns a reason while this node has just joined, and silent voters leave no vote to spare. Of three members, one
+   * is dead and has a successor: until the dead member is removed, a stop of the next member would leave two of four.
+   */
+  #predecessors({ voters }: ConfState): string | null {
+    const { contactOf, list, nameOf, now, raft, state } = this.#modules;
+    const { id, leader } = raft();
+    const joinedAt = get(state().members, id)?.since ?? -Infinity;
+    if (list()?.isWanted === true || now() - joinedAt >= SUCCESSOR_WAIT_MS) return null;
+    const silent = voters.filter(
+      (node) =>
+        node !== id && node !== leader && (contactOf(node).silentMs ?? Infinity) > MISSED_MS,
+    );
+    const canLoseOne = voters.length - silent.length - 1 > voters.length / 2;
+    if (canLoseOne || voters.length <= VOTERS_MIN) return null;
+    return `no further member may stop until the silent members are removed: ${silent.map(nameOf).join(', ')}`;
   }
 }

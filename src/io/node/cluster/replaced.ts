@@ -35,7 +35,7 @@ const DEAD_MS = 60_000;
  */
 const EARLY_SUCCESSOR = { aheadMs: 600_000, deadMs: 600_000 } as const;
 /** A successor replaces a member only if this many voters remain, because fewer voters survive no failure. */
-const VOTERS_MIN = 3;
+export const VOTERS_MIN = 3;
 
 /** Returns a member that should be removed, or null if there is none. */
 export function findReplaced(roster: Roster): NodeId | null {
@@ -73,7 +73,7 @@ function replacedBySuccessor(roster: Roster): NodeId | null {
 
 /**
  * Returns how many running voters have joined since the log time `from`, and have replaced nobody yet. Each removal, for
- * whatever reason, uses up one earlier join. The count comes from the log alone, so every leader gets the same count.
+ * whatever reason, uses up one earlier join. These times are in the log, so a successor does not count again for the next leader.
  */
 function freeSuccessors({ config, rows, silentTicks }: Roster, from: number): number {
   const changes: { readonly at: number; readonly by: 1 | -1 }[] = [];
