@@ -84,7 +84,7 @@ export interface PeerListView {
   /** Whether listed nodes belong to a cluster that outranks this cluster. */
   readonly isOutranked: boolean;
   /** Whether an operator has recovered the cluster on this node with `--standalone`. */
-  readonly isStandalone: boolean;
+  readonly isRecoveredByHand: boolean;
   /** The listed addresses whose nodes belong to another cluster and may not have noticed this cluster yet. */
   readonly contenders: readonly string[];
 }

@@ -96,7 +96,7 @@ export class Readiness {
     if (view?.isOutranked) return 'the list of peers has another cluster that outranks this one';
     if (view === null || !view.isWanted) return null;
     // With `--standalone`, the operator has declared the other listed nodes lost.
-    if (view.isStandalone) return null;
+    if (view.isRecoveredByHand) return null;
     // Count the live members too, because the survey may be seconds old.
     const present = members(raft().config.confState).filter(
       (node) => !isLeaving(node) && (contactOf(node).silentMs ?? 0) < SILENT_MS,

@@ -50,7 +50,7 @@ export function nodesToJoin({ others }: Survey): readonly ListedNode[] {
 export function viewOf(
   survey: Survey,
   local: LocalNode,
-): Omit<PeerListView, 'contenders' | 'isStandalone'> {
+): Omit<PeerListView, 'contenders' | 'isRecoveredByHand'> {
   const { isElastic, others } = survey;
   const ids = others.map(({ answer }) => answer?.nodeId ?? '');
   const { own, rivals } = localAndRivals(survey, local);

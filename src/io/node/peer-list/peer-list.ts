@@ -134,9 +134,9 @@ export class PeerList implements Respondent {
     this.#contestedSinceMs = new Map(noticing.map((listed) => [listed, sinceMs(listed)]));
     const contenders = others.filter((listed) => nowMs - sinceMs(listed) < NOTICED_MS);
     const { recovery } = this.#modules.store.facts;
-    const isStandalone =
+    const isRecoveredByHand =
       recovery?.reason === '' && isLaterEpoch(local.self.clusterId, recovery.from);
-    this.#view = { ...viewOf(survey, local), isStandalone, contenders };
+    this.#view = { ...viewOf(survey, local), isRecoveredByHand, contenders };
   }
 
   async #survey(): Promise<Survey> {
