@@ -44,8 +44,10 @@ export async function bindCarbon(
   const isNewAndBehind = (): boolean => {
     // A node that has been a member before finds its own row in its data.
     if (get(node.view().state.members, nodeId) !== undefined || canEvaluate()) return false;
-    const { leader, role } = node.status();
-    return leader !== null && role !== 'leader';
+    const { clusterId, leader, members, role } = node.status();
+    // A node that was just admitted knows no leader yet, and no voter. A node that loads its data has no cluster id yet.
+    const isAdmitted = clusterId !== '' && members.every((member) => member.role === 'learner');
+    return isAdmitted || (leader !== null && role !== 'leader');
   };
   const started = await listenCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
