@@ -36,6 +36,7 @@ describe('the address of a client', () => {
     ['a proxy whose header is no address', '192.0.2.1', 'unknown', '192.0.2.1'],
     ['an entry with a port', '192.0.2.1', '198.51.100.7:4711', '198.51.100.7'],
     ['an IPv6 entry with a port', 'fd00::1', '[2001:db8::7]:4711', '2001:db8::7'],
+    ['an entry with any text as its zone', '192.0.2.1', '::1%call-555-0100', '::1'],
     ['IPv4 on a socket of IPv6', '::ffff:10.0.0.3', '::ffff:198.51.100.7', '198.51.100.7'],
     ['a connection that is gone', undefined, '198.51.100.7', 'unknown'],
   ])('%s', (_, remote, forwarded, client) => {

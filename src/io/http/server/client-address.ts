@@ -82,6 +82,7 @@ function withoutMapping(address: string): string {
  */
 function addressIn(entry: string): string | null {
   const [, bracketed, v4] = /^(?:\[([^\]]+)\](?::\d+)?|([\d.]+):\d+)$/.exec(entry) ?? [];
-  const address = withoutMapping(bracketed ?? v4 ?? entry);
+  // The zone of an IPv6 address may be any text, and logs and troubles show the address.
+  const address = withoutMapping((bracketed ?? v4 ?? entry).replace(/%.*/, ''));
   return isIP(address) === 0 ? null : address;
 }
