@@ -35,6 +35,8 @@ export interface HttpEnv {
        */
       readonly behind: Extract<Proposed, { readonly ok: false }> | null;
     };
+    /** Whether an intake has refused the request for a key that a real sender may have. */
+    hasUnknownKey?: boolean;
     /** The parsed JSON body. Set only for an operation of Tocsin's own API that has a body, unless the body is large. */
     body?: unknown;
     /** The authenticated actor. */

@@ -52,7 +52,7 @@ async function send(
     method === 'GET'
       ? null
       : path.includes('/in/')
-        ? '{"title":"Down"}'
+        ? `{"title":"Down","routing_key":"${STALE}","service_key":"${STALE}"}`
         : '[{"labels":{"alertname":"Down"}}]';
   return (
     await desk.request(path, {
@@ -92,12 +92,12 @@ test.each([
   [
     `GET /ping/${STALE}`,
     {},
-    'pings of a heartbeat from a sender at 127.0.0.1, which sends a missing or unknown key',
+    'pings of a heartbeat from a sender at 127.0.0.1, which sends an unknown name or key',
   ],
   [
     `POST /in/webhook/${STALE}`,
     {},
-    'events for an intake from a sender at 127.0.0.1, which sends a missing or unknown key',
+    'events for an intake from a sender at 127.0.0.1, which sends an unknown key',
   ],
 ])('a refused %s names the sender and the reason', async (route, headers, words) => {
   const desk = await securedDesk();
@@ -127,6 +127,7 @@ test('every route that carries input reports a request without valid credentials
     await send(
       desk,
       route.replaceAll(/:(\w+)/g, (_, name: string) => values[name] ?? 'x'),
+      { authorization: `GenieKey ${STALE}` },
     );
     expect([route, (await troubleAfter(desk, 5_000))?.kind]).toEqual([route, 'refused-sender']);
   }
@@ -141,6 +142,7 @@ test('people, scanners, and a client that answers the 401 with its password are 
   await send(desk, 'POST /tocsin/v1/observations', { origin: desk.url });
   await send(desk, 'POST /wp-login.php');
   await send(desk, 'GET /ping/admin');
+  await send(desk, 'POST /in/webhook/x');
   for (let i = 0; i < 2; i++) {
     expect(await send(desk, PUSH)).toBe(401);
     expect(await troubleAfter(desk, 1_000)).toBeUndefined();
@@ -204,4 +206,47 @@ test('many senders are one trouble of a bounded size', () => {
   expect(senders.troubles('n1').map(({ problem }) => problem)).toEqual([
     expect.stringMatching(/^n1 refuses (?:alerts from [^;]*; ){3}and 97 more\.$/),
   ]);
+});
+
+test('a 401 that a password answers is no refusal, also after a repair and for two clients at once', async () => {
+  const desk = await securedDesk();
+  await send(desk, PUSH, basic('ann:typo'));
+  expect(await troubleAfter(desk, MINUTE)).toBeDefined();
+  await send(desk, PUSH, basic('ann:ann-pass'));
+  for (const clients of [1, 2, 1]) {
+    for (let i = 0; i < clients; i++) expect(await send(desk, PUSH)).toBe(401);
+    expect(await troubleAfter(desk, 1_000)).toBeUndefined();
+    for (let i = 0; i < clients; i++) await send(desk, PUSH, basic('ann:ann-pass'));
+    expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+  }
+});
+
+test('a 401 that a password answers does not renew the quiet time', async () => {
+  const desk = await securedDesk();
+  for (const password of ['typo', 'ann-pass', 'typo'])
+    await send(desk, PUSH, basic(`ann:${password}`));
+  expect(await troubleAfter(desk, 9 * MINUTE)).toBeDefined();
+  await send(desk, PUSH);
+  await send(desk, PUSH, basic('ann:ann-pass'));
+  expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+});
+
+test.each([
+  [`POST /in/webhook/${STALE}`, `POST /in/webhook/${KEY}`, 'the key of its intake'],
+  ['GET /ping/backup-of-the-databse', 'GET /ping/backup', 'correct the name or the key'],
+])('only the quiet time ends the trouble of %s', async (broken, good, remedy) => {
+  const desk = await securedDesk();
+  await send(desk, broken, bearer('push'));
+  expect(await send(desk, good, bearer('push'))).toBeLessThan(300);
+  expect((await troubleAfter(desk, 59 * MINUTE))?.remedy).toContain(remedy);
+  expect(await troubleAfter(desk, MINUTE)).toBeUndefined();
+});
+
+test('a known program is named first, and equal sentences are said once', async () => {
+  const desk = await securedDesk();
+  for (const program of ['a', 'b', 'c']) await send(desk, PUSH, { 'user-agent': program });
+  await send(desk, PUSH, PROMETHEUS);
+  expect((await troubleAfter(desk, 5_000))?.problem).toMatch(
+    /^n1 refuses alerts from Prometheus [^;]*; alerts from a sender [^;]*$/,
+  );
 });

@@ -6,6 +6,7 @@
  * but its IP address.
  */
 
+import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Trouble } from '../../ports/troubles.ts';
@@ -15,8 +16,8 @@ const SENDERS_MAX = 100;
 /** The trouble names this many senders, and counts the others. */
 const NAMED_MAX = 3;
 /**
- * Some clients, such as wget, send their password only after a 401. So a refusal shows only after this time, and not at
- * all if the password has followed.
+ * Some clients, such as wget, send their password only after a 401. So a request without credentials counts as refused
+ * only after this time, and not at all if the password has followed.
  */
 const CHALLENGE_MS = 5_000;
 
@@ -51,7 +52,8 @@ const REASONS = {
   missing: 'no credentials',
   wrong: 'wrong credentials',
   scope: 'credentials that lack the scope',
-  key: 'a missing or unknown key',
+  key: 'an unknown key',
+  name: 'an unknown name or key',
 } as const;
 
 /** How the trouble names the programs that it knows. The name of any other program is never shown. */
@@ -74,9 +76,8 @@ export interface Sender {
 interface Refusals {
   readonly sender: Sender;
   readonly reason: Reason;
-  /** When the refusals began, in epoch milliseconds and in monotonic milliseconds. */
+  /** When the refusals began, in epoch milliseconds. */
   readonly since: number;
-  readonly sinceMs: number;
   /** When the last refusal was, in monotonic milliseconds. */
   readonly lastMs: number;
   /**
@@ -84,6 +85,15 @@ interface Refusals {
    * senders share an address. An accepted request then proves nothing, and must not make the trouble flap.
    */
   readonly state: 'refused' | 'repaired' | 'mixed';
+  /** The latest requests without credentials: when the first came, and how many no password has followed. */
+  readonly challenge?: Challenge | undefined;
+}
+
+interface Challenge {
+  readonly atMs: number;
+  readonly unanswered: number;
+  /** What remains of the refusals if a password follows each of these requests. */
+  readonly before: Refusals | undefined;
 }
 
 export class RefusedSenders {
@@ -100,18 +110,21 @@ export class RefusedSenders {
   }
 
   noteRefused(sender: Sender, reason: Reason): void {
-    const [key, lastMs] = [keyOf(sender), this.#clock.monotonicMs()];
+    // An accepted request does not repair a wrong key, because one host often runs several scripts with their own keys.
+    const key = keyOf(sender) + (reason === 'key' || reason === 'name' ? ' key' : '');
+    const lastMs = this.#clock.monotonicMs();
     const found = this.#senders.get(key);
     const earlier = found === undefined || this.#isQuiet(found) ? undefined : found;
-    const { since = this.#clock.now(), sinceMs = lastMs, state = 'refused' } = earlier ?? {};
+    const before = earlier && { ...earlier, challenge: undefined };
+    const open = this.#openChallenge(earlier) ?? { atMs: lastMs, unanswered: 0, before };
     this.#senders.delete(key);
     this.#senders.set(key, {
       sender,
       reason,
-      since,
-      sinceMs,
+      since: earlier?.since ?? this.#clock.now(),
       lastMs,
-      state: state === 'refused' ? state : 'mixed',
+      state: earlier === undefined || earlier.state === 'refused' ? 'refused' : 'mixed',
+      challenge: reason === 'missing' ? { ...open, unanswered: open.unanswered + 1 } : undefined,
     });
     const [oldest = key] = this.#senders.keys();
     if (this.#senders.size > SENDERS_MAX) this.#senders.delete(oldest);
@@ -119,35 +132,49 @@ export class RefusedSenders {
 
   noteAccepted(sender: Sender, hasPassword: boolean): void {
     const key = keyOf(sender);
-    const refusals = this.#senders.get(key);
-    if (refusals?.state !== 'refused') return;
-    const isPrompt = this.#clock.monotonicMs() - refusals.lastMs < CHALLENGE_MS;
-    if (hasPassword && isPrompt && refusals.reason === 'missing') this.#senders.delete(key);
-    else this.#senders.set(key, { ...refusals, state: 'repaired' });
+    let refusals = this.#senders.get(key);
+    const open = hasPassword ? this.#openChallenge(refusals) : undefined;
+    if (refusals !== undefined && open !== undefined) {
+      const challenge = { ...open, unanswered: open.unanswered - 1 };
+      refusals = challenge.unanswered === 0 ? open.before : { ...refusals, challenge };
+    }
+    if (refusals?.state === 'refused') refusals = { ...refusals, state: 'repaired' };
+    if (refusals === undefined) this.#senders.delete(key);
+    else this.#senders.set(key, refusals);
   }
 
   /** Returns one trouble for all refused senders, or none. `member` is the name of this node. */
   troubles(member: string): readonly Trouble[] {
     for (const [key, refusals] of this.#senders)
       if (this.#isQuiet(refusals)) this.#senders.delete(key);
-    const nowMs = this.#clock.monotonicMs();
     const shown = [...this.#senders.values()]
-      .filter(({ sinceMs, state }) => state !== 'repaired' && nowMs - sinceMs >= CHALLENGE_MS)
-      .sort((a, b) => a.sinceMs - b.sinceMs);
-    if (shown[0] === undefined) return [];
-    const named = shown.slice(0, NAMED_MAX);
-    const others = shown.length > NAMED_MAX ? `; and ${shown.length - NAMED_MAX} more` : '';
-    const inputs = named.map(({ sender }) => INPUTS[sender.input]);
+      .flatMap((refusals) => (this.#openChallenge(refusals) ?? { before: refusals }).before ?? [])
+      .filter(({ state }) => state !== 'repaired');
+    if (shown.length === 0) return [];
+    const rank = ({ sender }: Refusals): number => (PROGRAMS.has(sender.program) ? 0 : 1);
+    shown.sort((a, b) => rank(a) - rank(b) || compareStrings(refusalText(a), refusalText(b)));
+    const texts = new Map(shown.map((refusals) => [refusalText(refusals), refusals]));
+    const named = [...texts.values()].slice(0, NAMED_MAX);
+    const others = texts.size > NAMED_MAX ? `; and ${texts.size - NAMED_MAX} more` : '';
+    const inputs = named.map(({ reason, sender }) => ({
+      ...INPUTS[sender.input],
+      ...(reason === 'name' && { remedy: 'correct the name or the key in its URL' }),
+    }));
     const remedies = [...new Set(inputs.map(({ remedy }) => remedy))].join('; or ');
     return [
       {
         kind: 'refused-sender',
-        since: shown[0].since,
-        problem: `${member} refuses ${named.map(refusalText).toSorted().join('; ')}${others}.`,
+        since: Math.min(...shown.map(({ since }) => since)),
+        problem: `${member} refuses ${named.map(refusalText).join('; ')}${others}.`,
         consequence: [...new Set(inputs.map(({ consequence }) => consequence))].join(' '),
         remedy: `If the sender is yours, ${remedies}. Otherwise block its address.`,
       },
     ];
+  }
+
+  #openChallenge(refusals: Refusals | undefined): Challenge | undefined {
+    const ageMs = this.#clock.monotonicMs() - (refusals?.challenge?.atMs ?? -Infinity);
+    return ageMs < CHALLENGE_MS ? refusals?.challenge : undefined;
   }
 
   #isQuiet({ lastMs, sender }: Refusals): boolean {

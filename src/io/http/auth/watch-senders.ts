@@ -3,7 +3,6 @@
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
 import type { State } from '../../../projections/state.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { API } from '../../api/operations.ts';
@@ -23,9 +22,6 @@ const INPUT_ROUTES = new Map<string, Input>([
   ),
 ]);
 
-/** The longest text of an IPv6 address. Only the zone of an address can be longer. */
-const ADDRESS_MAX = 45;
-
 /** Returns the middleware, which must come before the check of credentials. `prefix` is the server's path prefix. */
 export function watchSenders(
   prefix: string,
@@ -39,7 +35,7 @@ export function watchSenders(
     const input = inputOf(c, prefix);
     if (input === undefined || isFromBrowser(c)) return;
     const [program = ''] = /^[\w.-]{0,32}/.exec(c.req.header('user-agent') ?? '') ?? [];
-    const sender = { input, program, address: c.get('clientAddress').slice(0, ADDRESS_MAX) };
+    const sender = { input, program, address: c.get('clientAddress') };
     const reason = reasonOf(c, input, node.view().state);
     if (ok) senders.noteAccepted(sender, c.get('login') !== undefined);
     else if (reason !== null) senders.noteRefused(sender, reason);
@@ -66,10 +62,10 @@ function isFromBrowser({ req }: Context<HttpEnv>): boolean {
 /** Returns why the request was refused. Returns null if its credentials were not the reason, or if it has no target. */
 function reasonOf(c: Context<HttpEnv>, input: Input, state: State): Reason | null {
   const { status } = c.res;
-  if (input === 'intake') return status === 401 && intakesOf(state).size > 0 ? 'key' : null;
+  if (input === 'intake') return c.get('hasUnknownKey') === true ? 'key' : null;
   const ping = c.get('ping');
   if (ping?.heartbeat === null)
-    return status === 404 && ping.isKey && heartbeatsOf(state).size > 0 ? 'key' : null;
+    return status === 404 && ping.isKey && heartbeatsOf(state).size > 0 ? 'name' : null;
   if (status === 401) return c.req.header('authorization') === undefined ? 'missing' : 'wrong';
   return status === 403 ? 'scope' : null;
 }

@@ -225,7 +225,10 @@ export class IntakeRequests {
   /** Refuses a request whose intake is not known. */
   #refuseUnknown(c: Context<HttpEnv>, route: IntakeRoute, failure: Failure, key = ''): Response {
     if (failure.status === 401)
-      this.#parts.unknownKeys.note(c.get('clientAddress'), route, key.length);
+      c.set(
+        'hasUnknownKey',
+        this.#parts.unknownKeys.note(c.get('clientAddress'), route, key.length),
+      );
     this.#modules.counters.intakeRequest(null, resultOf(failure));
     return failureAnswer(c, route, failure);
   }

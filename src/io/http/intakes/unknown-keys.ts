@@ -29,19 +29,20 @@ export class UnknownKeys {
     this.#limitedLog = new LogLimiter(modules);
   }
 
-  /** Notes a request that got 401. `keyLength` is 0 if the request had no key. */
-  note(address: string, format: IntakeRoute, keyLength: number): void {
+  /** Notes a request that got 401, and returns whether it counts. `keyLength` is 0 if the request had no key. */
+  note(address: string, format: IntakeRoute, keyLength: number): boolean {
     const { clock, node } = this.#modules;
     const isPlausible = keyLength >= KEY_LENGTH_MIN && intakesOf(node.view().state).size > 0;
     // Implausible requests, as from scanners, share one line per interval. So they cannot hide the line of a real sender.
     const sender = isPlausible ? `${format} ${address}` : '';
     const message = 'intake request refused: missing or unknown key';
     this.#limitedLog.warn(message, { address, format }, sender);
-    if (!isPlausible) return;
+    if (!isPlausible) return false;
     const lastAt = timeText(clientTime(node));
     const { count = 0, since = lastAt } = this.recent() ?? {};
     this.#requests = { count: count + 1, since, lastAt, lastAddress: address, lastFormat: format };
     this.#lastAtMs = clock.monotonicMs();
+    return true;
   }
 
   /** Returns the requests that need attention, or null if there are none. */
