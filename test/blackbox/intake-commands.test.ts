@@ -37,9 +37,8 @@ it('a person applies an intake, sees that it is full, and closes its alert', asy
   expect(status.stdout).toContain('1 intake is at max_open, and refuses new alerts: zabbix');
   expect(status).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining(
-      'refused 1 request with a key that no intake has, the last from 127.0.0.1 (webhook)',
-    ),
+    stdout: expect.stringContaining('at 127.0.0.1, which sends an unknown key'),
+    stderr: expect.not.stringContaining('a key that no intake has'),
   });
   expect(status.stdout).toMatch(/firing: .*Disk \{\{ 1 \}\}/);
   expect(list.stdout).toMatch(/Disk \{\{ 1 \}\}.*full \(zabbix, critical, db-1\)/);

@@ -176,6 +176,32 @@ describe('status', () => {
     expect(code).toBe(4);
   });
 
+  test('does not repeat a trouble in other words', async () => {
+    const members = [1, 2, 3].map((n) => memberRow(`node-${n}`, `a${n}`, '127.0.0.1:1'));
+    const words = { member: 'node-1', since: '', consequence: 'C.', remedy: 'R.' };
+    const troubles = [
+      { kind: 'no-leader', problem: 'It reaches 1 of 3 voters.', ...words },
+      { kind: 'refused-sender', problem: 'It refuses 10.0.0.7.', ...words },
+    ];
+    const none = { count: 0, names: [] };
+    const last = { lastAt: NODE.appliedAt, lastAddress: '10.0.0.7', lastFormat: 'webhook' };
+    const unknownIntakeKeys = { count: 1, since: NODE.appliedAt, ...last };
+    const attention = {
+      unmatchedChecks: none,
+      failingMonitors: none,
+      failingRules: none,
+      unknownIntakeKeys,
+    };
+    const alone = { ...NODE, role: 'candidate', leader: null, members, attention };
+
+    const { lines, talk } = await asked(await node(answering({ ...alone, troubles })));
+
+    expect(lines[0]).toBe('It reaches 1 of 3 voters.');
+    expect(talk).toBe('error: node-1 knows no leader\n');
+    // A member of an earlier release reports no troubles.
+    expect((await asked(await node(answering(alone)))).talk).toContain('a key that no intake has');
+  });
+
   test('a member without an address does not get the row of the node that was asked', async () => {
     const members = [...NODE.members, memberRow('node-2', 'a2', '')];
 

@@ -134,7 +134,7 @@ it.runIf(CHROMIUM !== '')(
     await expect.poll(() => status(a), PATIENT).toMatch(/^a has no leader/);
     expect(await ask(a, 'status')).toMatchObject({
       code: 4,
-      stderr: expect.stringContaining('1 of 3 voting members answers'),
+      stdout: expect.stringMatching(/1 of 3 voters.*Nobody is notified.*The majority is lost/s),
     });
     expect((await ask(a, 'silence', 'ls')).stderr).toContain('tocsin snapshot show now');
     expect((await ask(a, 'snapshot', 'show', 'now')).code).toBe(0);

@@ -40,16 +40,23 @@ export function removalOf({ troubles }: Pick<Status, 'troubles'>): TroubleAnswer
 
 /**
  * Returns the error for a `node` that knows no leader. `answers` has the status of each member that has answered this
- * command, so the error can tell a lost majority from a member that is only cut off.
+ * command, so the error can tell a lost majority from a member that is only cut off. If the command
+ * `printsTroubles`, the error leaves the diagnosis and the remedy to the trouble `no-leader`, once the node reports it.
  */
-export function leaderlessLines(node: Status, answers: readonly Status[]): readonly string[] {
+export function leaderlessLines(
+  node: Status,
+  answers: readonly Status[],
+  printsTroubles: boolean,
+): readonly string[] {
   const error = `error: ${node.name} knows no leader`;
   if (removalOf(node) !== undefined) return [`${error}, because it was removed from the cluster`];
   const leader = answers.find(({ role }) => role === 'leader');
   if (leader !== undefined)
     return [error, `  ${cellText(leader.name)} leads the cluster without it.`];
   const { majority, voters } = votersOf(node.members);
-  if (voters.length === 0) return [error];
+  const isExplained =
+    printsTroubles && node.troubles?.some(({ kind }) => kind === 'no-leader') === true;
+  if (isExplained || voters.length === 0) return [error];
   const running = voters.filter(({ nodeId }) =>
     answers.some((each) => each.nodeId === nodeId),
   ).length;

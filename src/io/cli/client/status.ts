@@ -98,7 +98,8 @@ export async function status(
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   // What needs attention comes first, and the worst of it at the top: notifications that cannot be sent outrank a
   // warning about a check.
-  if (node.leader === null) await diagnostics.lines(leaderlessLines(node, answers));
+  if (node.leader === null)
+    await diagnostics.lines(leaderlessLines(node, answers, format === 'table'));
   if (format === 'table') {
     await out.lines([...troubleLines(answers.toSorted(byName)), ...attentionLines(seen, answers)]);
     if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
@@ -368,10 +369,14 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
   });
 }
 
-/** Each member knows only the requests that it has refused itself. */
-function unknownKeyWarnings({ attention, name }: NodeAnswer): readonly string[] {
+/** Each member knows only the requests that it has refused itself. A trouble that names the sender replaces this warning. */
+function unknownKeyWarnings({ attention, name, troubles = [] }: NodeAnswer): readonly string[] {
   if (attention?.unknownIntakeKeys === undefined) return [];
   const { count, lastAddress, lastAt, lastFormat } = attention.unknownIntakeKeys;
+  if (
+    troubles.some(({ kind, problem }) => kind === 'refused-sender' && problem.includes(lastAddress))
+  )
+    return [];
   const last = cellText(`the last from ${lastAddress} (${lastFormat}) at ${lastAt}`);
   return [
     `warning: ${name} has refused ${counted(count, 'request')} with a key that no intake has, ${last}: correct the key in the sender`,
