@@ -4,11 +4,16 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { formsBelow } from '../../src/io/config/definitions/tree.ts';
 import { readConfigFile } from '../../src/io/config/files/file.ts';
-import { flawOfFile } from '../../src/io/config/files/named-files.ts';
+import { flawOfFile, namesFiles } from '../../src/io/config/files/named-files.ts';
 import { globalIn } from '../../src/io/config/read.ts';
+import { SECTIONS } from '../../src/io/config/sections.ts';
 import { realClock } from '../../src/io/daemon/process/system-ports.ts';
 import { SecretFiles } from '../../src/io/daemon/troubles/secret-files.ts';
+import { readHttpSettings } from '../../src/io/http-client/settings.ts';
+import type { HttpConfig } from '../../src/io/schema/http-config.ts';
+import { jsonSchemaOf, type JsonSchema } from '../../src/io/schema/json-schema.ts';
 import { InstantNode } from '../support/instant-node.ts';
 
 async function scratch(): Promise<string> {
@@ -43,6 +48,11 @@ test.each([
   ['token_file', '', 'is empty'],
   ['token_file', ' \r\n\t', 'has only white space'],
   ['token_file', Buffer.from([0x73, 0xff]), 'is not text in UTF-8'],
+  [
+    'basic_auth.password_file',
+    '',
+    'is empty, so an empty password is sent (if you want that, remove the key)',
+  ],
   ['api_key_file', 'secret', null],
   ['url_file', 'https://a.example/secret\n', null],
   ['url_file', '{{ .CommonLabels.url }}', null],
@@ -110,4 +120,40 @@ test('a round reads at most 100 files, and the next round goes on with the other
   await apply(`receivers: [{name: team}, ${more.join(', ')}]`);
   expect(await problem()).toMatch(/; and 97 more\.$/);
   expect(await problem()).toMatch(/; and 127 more\.$/);
+});
+
+test('a key names a file if the schema knows it, and never in a map whose keys the user chooses', () => {
+  const wrong = new Set<string>();
+  const walk = (own: readonly JsonSchema[], path: readonly string[]): void => {
+    const forms = [...own, ...formsBelow(own, null)];
+    const keys = new Set(forms.flatMap(({ properties = {} }) => Object.keys(properties)));
+    // A value of any shape has no type.
+    const isFree =
+      formsBelow(forms, 'log_file').some(({ properties }) => properties === undefined) ||
+      own.some((form) => !['type', 'enum', 'const', '$ref'].some((key) => key in form));
+    if (isFree && namesFiles([...path, 'log_file'])) wrong.add(`${path.slice(-2).join('.')}.*`);
+    for (const key of keys) {
+      if (key.endsWith('_file') && !namesFiles([...path, key])) wrong.add([...path, key].join('.'));
+      if (key !== 'routes') walk(formsBelow(forms, key), [...path, key]);
+    }
+  };
+  for (const section of ['global', 'receivers', 'people', 'monitors'] as const)
+    walk(formsBelow([{ items: jsonSchemaOf(SECTIONS[section]) }], null), [section]);
+  expect([...wrong]).toEqual([]);
+});
+
+test('without its empty password_file, basic_auth sends the same header, and the trouble ends', async () => {
+  const folder = await scratch();
+  const { apply, problem } = await watched(folder);
+  const file = join(folder, 'empty');
+  await writeFile(file, '');
+  for (const basic_auth of [{ username: 'key', password_file: file }, { username: 'key' }]) {
+    const webhook = { url: 'http://a.example', http_config: { basic_auth } };
+    await apply(`receivers: [{name: team, webhook_configs: [${JSON.stringify(webhook)}]}]`);
+    expect((await problem())?.includes('remove the key') ?? false).toBe(
+      'password_file' in basic_auth,
+    );
+    const settings = await readHttpSettings({ basic_auth } as HttpConfig);
+    expect(settings.headers).toEqual({ authorization: `Basic ${btoa('key:')}` });
+  }
 });

@@ -25,6 +25,7 @@ const FREE_MAPS: ReadonlySet<unknown> = new Set([
   'details',
   'endpoint_params',
   'external_labels',
+  'fields',
   'headers',
   'labels',
   'metadata',
@@ -114,6 +115,8 @@ export async function flawOfFile(file: string, key: string): Promise<string | nu
     if (!found.isFile()) return found.isDirectory() ? 'is a directory' : null;
     if (found.size > FILE_BYTES_MAX) return 'is too large to be a secret';
     const text = await readSecretFile(key, file);
+    if (text === '' && key.endsWith('basic_auth.password_file'))
+      return 'is empty, so an empty password is sent (if you want that, remove the key)';
     if (text === '') return found.size === 0 ? 'is empty' : 'has only white space';
     const content = CONTENTS.find((row) => row.key.test(key));
     return content === undefined || content.isValid(text) ? null : content.flaw;

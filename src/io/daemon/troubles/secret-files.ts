@@ -98,7 +98,7 @@ export class SecretFiles {
         since,
         problem: `${member} cannot use ${named.join('; ')}${others}.`,
         consequence:
-          'This member cannot send the notifications, or make the polls, that need such a file.',
+          'If a notification or a poll needs what such a file should hold, it fails on this member.',
         remedy:
           'Repair the file on this member, or remove its key. A repaired file needs no reload.',
       },
