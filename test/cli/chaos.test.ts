@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Agent } from 'undici';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   DEFAULT_KINDS,
   FAULT_KINDS,
@@ -17,6 +17,7 @@ import {
 import type { ReceivedNotification } from '../../src/io/cli/chaos/inbox.ts';
 import { Ledger } from '../../src/io/cli/chaos/ledger.ts';
 import type { Push } from '../../src/io/cli/chaos/load.ts';
+import { ownEnvironment } from '../../src/io/cli/chaos/member.ts';
 import { alertsOf } from '../../src/io/cli/chaos/member-status.ts';
 import { verdictLines } from '../../src/io/cli/chaos/print.ts';
 import type { ReplayResult } from '../../src/io/cli/chaos/replays.ts';
@@ -232,6 +233,15 @@ test('a membership that does not become whole after a replacement is not clean: 
 test('replace is not among the default faults', () => {
   expect(FAULT_KINDS.filter((kind) => !DEFAULT_KINDS.some((each) => each === kind))).toEqual([
     'replace',
+  ]);
+});
+
+test('members inherit every variable that sets no flag of tocsin start', () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const name of ['HOOK_URL', 'ETCD', 'DATA_DIR', 'STANDALONE'])
+    vi.stubEnv(`TOCSIN_${name}`, 'yes');
+  expect(Object.keys(ownEnvironment()).filter((name) => name.startsWith('TOCSIN_'))).toEqual([
+    'TOCSIN_HOOK_URL',
   ]);
 });
 

@@ -10,6 +10,7 @@ import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { MAIN } from '../programs.ts';
+import { startCommand } from '../run/start.ts';
 
 export interface MemberLocation {
   readonly name: string;
@@ -143,11 +144,9 @@ export class Member {
   }
 }
 
-/**
- * Returns the environment without the `TOCSIN_` variables. They set flags of this command, and must not apply to the
- * members.
- */
+/** Returns the environment without the variables that set flags of `tocsin start`. They may be meant for a real node. */
 export function ownEnvironment(): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(([name]) => !name.startsWith('TOCSIN_'));
+  const flags = new Set(startCommand(() => undefined).options.map(({ envVar }) => envVar));
+  const kept = Object.entries(process.env).filter(([name]) => !flags.has(name));
   return Object.fromEntries(kept);
 }
