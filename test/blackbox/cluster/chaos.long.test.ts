@@ -47,3 +47,15 @@ it(
     expect(code).toBe(0);
   },
 );
+
+it('a replacement is finished even if --for ends first', { timeout: LIMIT_MS }, async () => {
+  const command = begun('--faults', 'replace', '--every', '2s', '--for', '8s', '--alerts', '2');
+  let output = '';
+  for (const stream of [command.stdout, command.stderr])
+    stream?.on('data', (chunk: Buffer) => (output += chunk.toString()));
+
+  const [code] = (await once(command, 'close')) as [number];
+
+  expect(output).toMatch(/node4 has replaced node\d.*healing all faults/s);
+  expect(code).toBe(0);
+});

@@ -164,7 +164,7 @@ whether the logs replay to the same state, and how much of your traffic arrived.
 
 The fault replace runs only if --faults names it. It destroys a member and its data, and starts a
 member with a new name on the same ports. It lasts until the cluster has removed the old member,
-which takes about a minute.
+which takes about a minute, and may make the run longer than --for.
 
 With --faults none, a change of leader counts as a failure, because only the load can have caused
 it. Partitions need no privileges, but they need the address 127.0.0.2. Linux has it; on other

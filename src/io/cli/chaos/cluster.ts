@@ -155,7 +155,9 @@ export class Cluster {
     let index: number | null = null;
     const isCaughtUp = async (): Promise<boolean> => {
       const statuses = await this.#statuses();
-      const ready = statuses.filter((status) => status !== null).filter((status) => status.ready);
+      const ready = statuses
+        .filter((status) => status !== null)
+        .filter((status) => this.#isWorking(status));
       if (ready.length < statuses.length) return false;
       const wanted = (index ??= Math.max(...ready.map(({ commitIndex }) => commitIndex)));
       return ready.every(({ appliedIndex }) => appliedIndex >= wanted);
@@ -219,6 +221,11 @@ export class Cluster {
     return Promise.all(this.members.map((member) => this.statusOf(member)));
   }
 
+  /** A successor may stay unready until its predecessor is removed, and an interrupted run must not wait for that. */
+  #isWorking({ leader, members, ready }: MemberStatus): boolean {
+    return ready || (leader !== null && members.length > this.members.length);
+  }
+
   #revive(name: string): void {
     if (this.#isOver) return;
     this.members.find((member) => member.name === name)?.start();
@@ -236,7 +243,10 @@ export class Cluster {
     const index = statuses[0]?.appliedIndex ?? 0;
     const isSettled = statuses.every(
       (status) =>
-        status?.ready === true && status.appliedIndex === index && status.commitIndex === index,
+        status !== null &&
+        this.#isWorking(status) &&
+        status.appliedIndex === index &&
+        status.commitIndex === index,
     );
     return isSettled ? index : null;
   }

@@ -95,25 +95,27 @@ export class FaultMaker {
   readonly #keepsLogs: boolean;
   readonly #report: (line: string) => void;
   readonly #signal: AbortSignal;
+  readonly #interrupt: AbortSignal;
 
   /**
-   * Aborting `signal` ends the current fault early. With `keepsLogs`, the data of a destroyed member is moved out of the
-   * cluster's reach instead of being deleted.
+   * Aborting `over` ends the current fault early, but only `interrupt` ends the wait for a replacement. With `keepsLogs`,
+   * the data of a destroyed member is moved out of the cluster's reach instead of being deleted.
    */
   constructor(
     cluster: Cluster,
     report: (line: string) => void,
-    signal: AbortSignal,
+    { interrupt, over }: Readonly<Record<'interrupt' | 'over', AbortSignal>>,
     keepsLogs: boolean,
   ) {
     this.#cluster = cluster;
     this.#keepsLogs = keepsLogs;
     this.#report = report;
-    this.#signal = signal;
+    this.#signal = over;
+    this.#interrupt = interrupt;
   }
 
   async make(fault: Fault): Promise<void> {
-    if (fault.kind === 'replace' && !(await this.#untilWhole())) return;
+    if (fault.kind === 'replace' && !(await this.#untilWhole(this.#signal))) return;
     const leader = await this.#cluster.leader();
     const victim = this.#cluster.members[fault.victim];
     if (victim === undefined || this.#signal.aborted) return;
@@ -160,13 +162,16 @@ export class FaultMaker {
     await this.#pause(deadMs);
     successor.start();
     this.#report(`start ${successor.name}, and wait until the cluster removes ${victim.name}`);
-    if (await this.#untilWhole()) this.#report(`${successor.name} has replaced ${victim.name}`);
+    const isDone = await this.#untilWhole(this.#interrupt);
+    this.#report(
+      `${successor.name} has ${isDone ? 'replaced' : 'not finished replacing'} ${victim.name}`,
+    );
   }
 
-  /** Waits until the running members are the only voters. Returns false if the run ends first, or after a timeout. */
-  async #untilWhole(): Promise<boolean> {
-    if (await this.#cluster.untilWhole(WHOLE_LIMIT_MS, this.#signal)) return true;
-    if (this.#signal.aborted) return false;
+  /** Waits until the running members are the only voters. Returns false if `signal` is aborted, or after a timeout. */
+  async #untilWhole(signal: AbortSignal): Promise<boolean> {
+    if (await this.#cluster.untilWhole(WHOLE_LIMIT_MS, signal)) return true;
+    if (signal.aborted) return false;
     const names = this.#cluster.members.map(({ name }) => name).join(', ');
     this.obstacle = `${names} did not become the only voters in time, so no further fault was injected`;
     this.#report(this.obstacle);

@@ -167,7 +167,12 @@ class ChaosRun {
     if (this.#signal.aborted) end();
     const over = ending.signal;
     const report = (line: string): void => this.#say(`${line}  (${workload.progress()})`);
-    const maker = new FaultMaker(this.#cluster, report, over, shadow !== null);
+    const maker = new FaultMaker(
+      this.#cluster,
+      report,
+      { over, interrupt: this.#signal },
+      shadow !== null,
+    );
     const kinds = wanted.filter((kind) => this.#isPossible(kind));
     while (!over.aborted && maker.obstacle === null) {
       const pauseMs = Math.min(nextPauseMs(random, everyMs), untilMs - performance.now());
