@@ -197,6 +197,8 @@ export interface StartOptions {
   readonly umask?: string;
   /** File descriptors that it may have. */
   readonly descriptors?: number;
+  /** The working directory of the process. */
+  readonly cwd?: string;
   /** Beside the environment of the test. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -249,6 +251,7 @@ export function spawnDaemon(options: StartOptions): ChildProcess {
   const shell = limits.length === 0 ? [] : ['sh', '-c', `${limits.join('; ')}; exec "$0" "$@"`];
   const [program = '', ...rest] = [...shell, ...call];
   const child = spawn(program, rest, {
+    cwd: options.cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...options.env },
   });

@@ -52,6 +52,8 @@ import { startCommand } from './process/start-command.ts';
 const WEB_FOLDER = path.join(import.meta.dirname, '../../../dist/ui');
 
 export interface HttpPortModules {
+  /** Called with the watch over the files of secrets, once it runs. */
+  readonly onSecretFiles: (files: SecretFiles) => void;
   readonly node: NodeHandle;
   /** The users, tokens and TLS settings from `--web-config`, or null without that flag. */
   readonly web: WebAccess | null;
@@ -110,11 +112,12 @@ type TroubleModules = Required<Pick<HttpModules, 'refusedSenders' | 'troubles'>>
 /** Collects the troubles of all sources, and reports them in the log and the metrics. */
 function watchTroubles(
   { name, shadow: isShadow }: DaemonOptions,
-  { cleanups, globalOf, logger, metrics, node }: HttpPortModules,
+  { cleanups, globalOf, logger, metrics, node, onSecretFiles }: HttpPortModules,
 ): TroubleModules {
   const refusedSenders = new RefusedSenders(realClock);
   const secretFiles = new SecretFiles({ node, clock: realClock, globalOf, isShadow });
   cleanups.add('files of secrets', secretFiles.start());
+  onSecretFiles(secretFiles);
   const troubles = (): readonly Trouble[] => [
     ...node.troubles(),
     ...refusedSenders.troubles(name),

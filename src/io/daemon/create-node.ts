@@ -37,6 +37,7 @@ export interface CreateNodeModules {
   readonly instruments: Instruments;
   readonly journal: NodeJournal;
   readonly logger: Logger;
+  readonly namesUnusableFile: (settings: string) => boolean;
   readonly notifiers: Notifiers;
   readonly onFailure: (error: Error) => void;
   readonly peerList: () => PeerListView | null;
@@ -111,6 +112,7 @@ export async function createNode(
       notifiers: notifiers.byType,
       localTimeIn,
       peerList: modules.peerList,
+      namesUnusableFile: modules.namesUnusableFile,
       ...shareJournal(
         { ...options, clusterId, isJoining: !founds && storedIndex === 0 },
         { clock: realClock, journal: modules.journal, logger, peers: () => node.journalPeers() },

@@ -102,6 +102,7 @@ class Daemon {
   #hasVerdict = false;
   #node: Node | null = null;
   #monitorReports: () => readonly MonitorReport[] = () => [];
+  #namesUnusableFile: (settings: string) => boolean = () => false;
   #web: WebAccess | null = null;
   /** Aborts everything that waits for other nodes. */
   readonly #ending = new AbortController();
@@ -385,6 +386,7 @@ class Daemon {
       externalUrl: () => this.#externalUrl(),
       instruments: this.#instruments,
       logger: this.#logger,
+      namesUnusableFile: this.#namesUnusableFile,
       notifiers: this.#notifiers,
       journal,
       onFailure: (error) => this.#fail(error),
@@ -467,9 +469,8 @@ class Daemon {
       notifiers: this.#notifiers.byType,
       externalUrl: () => this.#externalUrl(),
       reach: (url) => reachOf(url, this.#addresses.bound, this.#options.moreHttp),
-      onAddress: (address) => {
-        this.#addresses.bound.http = address;
-      },
+      onAddress: (address) => (this.#addresses.bound.http = address),
+      onSecretFiles: (files) => (this.#namesUnusableFile = files.namesUnusableFile.bind(files)),
     });
   }
 

@@ -88,6 +88,8 @@ export interface NodeModules {
   readonly serveJournal?: ServeJournal;
   /** Whether `/-/ready` should wait, because this new member still copies the journal. */
   readonly isAwaitingJournal?: () => boolean;
+  /** Whether the settings of an integration name a file that this node cannot use, such as an empty token file. */
+  readonly namesUnusableFile?: (settings: string) => boolean;
   /** Called once when the node cannot continue. The process must then exit. */
   readonly onFailure: (error: Error) => void;
 }

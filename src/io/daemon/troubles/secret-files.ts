@@ -80,6 +80,14 @@ export class SecretFiles {
     }
   }
 
+  /** Whether the settings of a channel, in JSON, name a file that was unusable when it was last read. */
+  namesUnusableFile(settings: string): boolean {
+    if (this.#flaws.size === 0) return false;
+    const named: Files = new Map();
+    addFiles(named, JSON.parse(settings), [], '');
+    return [...named.keys()].some((file) => this.#flaws.has(file));
+  }
+
   /** Returns one trouble for all unusable files, or none. `member` is the name of this node. */
   troubles(member: string): readonly Trouble[] {
     const named: string[] = [];

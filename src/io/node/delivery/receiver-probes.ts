@@ -1,6 +1,7 @@
 /**
  * Tracks which integrations this process can connect to. It learns that from its notifications, and from test
- * connections that a leader requests.
+ * connections that a leader requests. An integration with an unusable file of a secret counts as unreachable, because
+ * another member may have a good file.
  *
  * Test connections are made only on request, one round at a time and at most two rounds a second. A test connection is
  * opened as for a notification, and closed without sending anything. The stored results are limited in number and
@@ -17,6 +18,7 @@ export interface ReceiverProbesModules {
   readonly clock: Clock;
   readonly notifiers: ReadonlyMap<string, Notifier>;
   readonly state: () => State;
+  readonly namesUnusableFile?: (settings: string) => boolean;
 }
 
 /** The most integrations whose result is stored. The least recently used integration is dropped first. */
@@ -43,7 +45,8 @@ export class ReceiverProbes {
   }
 
   /** Records whether a connection to an integration's service succeeded. */
-  note(integration: string, isReached: boolean): void {
+  note(integration: string, isConnected: boolean): void {
+    const isReached = isConnected && !this.#lacksFile(integration);
     this.#failedAtMs.delete(integration);
     this.#failedAtMs.set(integration, isReached ? null : this.#modules.clock.monotonicMs());
     const [oldest] = this.#failedAtMs.keys();
@@ -100,11 +103,17 @@ export class ReceiverProbes {
     return integrations.filter((_, i) => reached[i] !== true);
   }
 
+  #lacksFile(key: string): boolean {
+    const { namesUnusableFile, state } = this.#modules;
+    const settings = integrationAt(state(), key)?.settings;
+    return settings !== undefined && namesUnusableFile?.(settings) === true;
+  }
+
   async #isReached(key: string, signal: AbortSignal): Promise<boolean> {
     const { notifiers, state } = this.#modules;
     const integration = integrationAt(state(), key);
     const notifier = integration === undefined ? undefined : notifiers.get(integration.type);
-    if (integration === undefined || notifier === undefined) return false;
+    if (integration === undefined || notifier === undefined || this.#lacksFile(key)) return false;
     try {
       return await notifier.probe(integration.settings, signal);
     } catch {
