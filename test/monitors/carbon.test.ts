@@ -298,7 +298,11 @@ describe('the carbon ports of a node in trouble', () => {
     const clock = new StandingClock();
     const node = { isNewAndBehind: false };
     const modules = { clock, logger: made.logger, isNewAndBehind: () => node.isNewAndBehind };
-    const endWatch = turnAwayInTrouble(made.carbon, { ...modules, troubles });
+    const endWatch = turnAwayInTrouble(made.carbon, {
+      ...modules,
+      troubles,
+      isBeingRemoved: () => false,
+    });
     /** Lets the node look at its troubles once, and waits until it has acted. */
     const look = async (): Promise<void> => {
       clock.pass(1_000);

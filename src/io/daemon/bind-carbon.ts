@@ -1,5 +1,6 @@
 /** Binds the carbon ports. Closes them with the daemon, and their TCP side while the node has no way to the log. */
 
+import { auditEvents } from '../../projections/cluster/audit.ts';
 import { shardOf } from '../../projections/match/ownership.ts';
 import { get } from '../../projections/store/table.ts';
 import { listenCarbon, type CarbonListener } from '../monitors/carbon/carbon.ts';
@@ -16,6 +17,12 @@ import { senderClock } from './sender-clock.ts';
 import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock } from './process/system-ports.ts';
+
+/**
+ * A member looks for the request to remove it among the newest `events` of the audit. If it still has a leader after
+ * `withinMs`, the request has failed.
+ */
+const REMOVAL = { events: 8, withinMs: 10_000 } as const;
 
 export interface CarbonModules {
   readonly node: NodeHandle;
@@ -49,6 +56,15 @@ export async function bindCarbon(
     const isAdmitted = clusterId !== '' && members.every((member) => member.role === 'learner');
     return isAdmitted || (leader !== null && role !== 'leader');
   };
+  const isBeingRemoved = (): boolean =>
+    auditEvents(node.view().state, { before: Infinity, limit: REMOVAL.events }).some(
+      ({ action, at, subject }) =>
+        action === 'removeMember' &&
+        subject === nodeId &&
+        node.time().at - at < REMOVAL.withinMs &&
+        // The request to remove the only member is recorded too, and then refused.
+        node.status().members.length > 1,
+    );
   const started = await listenCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
@@ -67,7 +83,13 @@ export async function bindCarbon(
   if (!started.ok) throw new StartupError(addressTaken('--carbon', carbon, started.message));
   cleanups.add('carbon', () => started.listener.stop());
   const second = pickle === undefined ? {} : { pickle: await bindPickle(started.listener, pickle) };
-  const watching = { clock: realClock, logger, isNewAndBehind, troubles: () => node.troubles() };
+  const watching = {
+    clock: realClock,
+    logger,
+    isBeingRemoved,
+    isNewAndBehind,
+    troubles: () => node.troubles(),
+  };
   cleanups.add('turning senders away', turnAwayInTrouble(started.listener, watching));
   return { carbon: started.listener.address, ...second };
 }

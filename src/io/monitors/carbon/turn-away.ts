@@ -1,6 +1,6 @@
 /**
  * Turns carbon senders away while this node has no way to the log: it has no leader, was removed, or is a new member
- * that is slow to catch up.
+ * that is slow to catch up. A member also turns them away just before its removal.
  *
  * A relay knows only whether its connection works. If the node kept its TCP ports open, it would keep its share of the
  * series, and their breaches would page nobody, although the other members work. UDP stays open, because a sender of
@@ -18,6 +18,8 @@ export interface TurnAwayModules {
   readonly troubles: () => readonly Trouble[];
   /** Whether this node has joined another member's cluster with an empty disk, and cannot evaluate readings yet. */
   readonly isNewAndBehind: () => boolean;
+  /** Whether the leader has just recorded a request to remove this member. */
+  readonly isBeingRemoved: () => boolean;
 }
 
 /** With any other trouble the node still evaluates its readings. */
@@ -34,13 +36,14 @@ type PortsState = keyof typeof LOOK_MS;
 /** Closes and opens the TCP ports as the troubles change. Returns a function that ends this; call it before `stop`. */
 export function turnAwayInTrouble(
   listener: Pick<CarbonListener, 'closeTcp' | 'reopenTcp'>,
-  { clock, isNewAndBehind, logger, troubles }: TurnAwayModules,
+  { clock, isBeingRemoved, isNewAndBehind, logger, troubles }: TurnAwayModules,
 ): () => Promise<void> {
   const limiter = new LogLimiter({ clock, logger });
   const startedAtMs = clock.monotonicMs();
   const reasonToClose = (): string | null => {
     const trouble = troubles().find(({ kind }) => CLOSING_KINDS.has(kind));
     if (trouble !== undefined) return trouble.kind;
+    if (isBeingRemoved()) return 'removed';
     // A large snapshot can take minutes to arrive. A breach that begins and ends meanwhile would page nobody.
     const isOverdue = clock.monotonicMs() - startedAtMs >= LEADERLESS_MS;
     return isOverdue && isNewAndBehind() ? 'catching-up' : null;

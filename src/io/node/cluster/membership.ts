@@ -18,7 +18,7 @@ import { isJoint, members } from '../../../raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '../../../raft/types.ts';
 import type { Proposed } from '../../ports/ingest.ts';
 import type { Candidate, MembershipAnswer } from '../../ports/membership.ts';
-import type { Logger } from '../../ports/system.ts';
+import type { Clock, Logger } from '../../ports/system.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 import { recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
@@ -26,6 +26,7 @@ import { removalRefusal } from './isolation.ts';
 import { findReplaced, SILENT_TICKS } from './replaced.ts';
 
 export interface MembershipModules {
+  readonly clock: Pick<Clock, 'after'>;
   readonly logger: Logger;
   readonly state: () => State;
   readonly raft: () => RaftStatus;
@@ -83,6 +84,8 @@ const HINTS_MAX = 256;
 const LEFT_TICKS = 5;
 /** A member that has sent no frame for this long does not count as alive when another member is removed. */
 const MISSED_TICKS = 10;
+/** How long the removal of a running member waits for the member's last readings. */
+const DRAIN_MS = 1_500;
 /** How often the leader runs maintenance. */
 const ROUND_TICKS = 10;
 
@@ -296,6 +299,13 @@ export class Membership {
     if (problem !== null) return { code: 'refused', message: problem };
     const failed = await this.#recordRemoval(node, actor);
     if (failed !== null) return failed;
+    // A running member closes its ports for readings when it sees the record. It must still be a member to deliver what
+    // it has received until then.
+    if (this.#silentTicks(node) < MISSED_TICKS && !this.#isGone(node)) {
+      await new Promise<void>((resolve) => this.#modules.clock.after(DRAIN_MS, resolve));
+      const later = this.#problemOfRemoving(node);
+      if (later !== null) return { code: 'refused', message: later };
+    }
     return this.#change([{ op: 'remove', node }], config.index);
   }
 
