@@ -202,7 +202,7 @@ class Daemon {
       clusterLabel: this.#options.clusterLabel ?? '',
       refusedPeers: () => peerList.guard.refusals(),
       etcdTroubles: () => discovery?.troubles() ?? [],
-      isJoining: storage.clusterId === null && !joiner.isAlone,
+      joiner: storage.clusterId === null && !joiner.isAlone ? joiner : null,
     });
     const watching = { node: slot, clock: realClock, logger: this.#logger, ...untilEnd };
     const journal = new NodeJournal(this.#options, watching, this.#configThread);

@@ -31,8 +31,8 @@ export interface PendingNode {
   readonly refusedPeers: () => readonly RefusedPeer[];
   /** Returns the troubles with etcd, which a node can have before and after it has joined. */
   readonly etcdTroubles: () => readonly Trouble[];
-  /** Whether the node has no data, and must find its cluster. Otherwise it is only loading its data. */
-  readonly isJoining: boolean;
+  /** The search of a node without data for its cluster. Null if the node is only loading its data. */
+  readonly joiner: { readonly lastRejection: string | null } | null;
 }
 
 export class NodeProxy implements NodeHandle {
@@ -156,15 +156,18 @@ export class NodeProxy implements NodeHandle {
 
 const OUTSIDE = 'node is waiting to join a cluster';
 
-function joiningTroubles({ isJoining, name, now, startedAt }: PendingNode): readonly Trouble[] {
-  if (!isJoining || now() - startedAt < LEADERLESS_MS) return [];
+function joiningTroubles({ joiner, name, now, startedAt }: PendingNode): readonly Trouble[] {
+  if (joiner === null || now() - startedAt < LEADERLESS_MS) return [];
+  const reason = joiner.lastRejection === null ? '' : ` (${joiner.lastRejection})`;
   return [
     {
       kind: 'no-leader',
       since: startedAt,
-      problem: `${name} has no leader, because it has not joined a cluster yet.`,
-      consequence: 'It cannot evaluate input, and sends no notifications.',
-      remedy: 'Its log has the reason. See "A node does not join" in docs/guides/runbooks.md.',
+      problem: `${name} has no leader, because it has not joined a cluster yet${reason}.`,
+      consequence:
+        'It cannot evaluate input. If the cluster has no leader either, nobody is notified.',
+      remedy:
+        'Run tocsin status on an existing member. See "A node does not join" and "The majority is lost" in docs/guides/runbooks.md.',
     },
   ];
 }

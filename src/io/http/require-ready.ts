@@ -38,7 +38,7 @@ function whyNotReady(node: NodeHandle): string {
   const trouble = node.troubles().find(({ kind }) => kind === 'no-leader');
   const reason =
     trouble === undefined ? 'it has no leader.' : `${trouble.problem} ${trouble.consequence}`;
-  return `${reason} \`tocsin status\` says what to do. For the last known alerts and silences, run \`tocsin snapshot show now\` on its machine.`;
+  return `${reason} \`tocsin status\` says what to do. For the last known alerts and silences, run \`tocsin snapshot show now\` with the same --url.`;
 }
 
 function refuseUnless(node: NodeHandle, mayAnswer: (method: string) => boolean): Middleware {

@@ -42,7 +42,11 @@ export function nodeGauges(
       'The log index of the newest snapshot.',
       () => node.status().snapshotIndex,
     ],
-    tocsin_members: ['Members of the cluster.', () => node.status().members.length],
+    tocsin_members: [
+      'Members of the cluster. It is 0 on a removed member.',
+      () =>
+        node.troubles().some(({ kind }) => kind === 'removed') ? 0 : node.status().members.length,
+    ],
     tocsin_reducer_version: [
       'The reducer version in force.',
       () => node.view().state.reducers.version,

@@ -82,7 +82,7 @@ export function isOutdated({ incarnation, nonce }: PeerHello, seen: Seen): boole
   return incarnation < seen.incarnation || (incarnation === seen.incarnation && isOther);
 }
 
-const START_EMPTY = 'start it with an empty data directory and --join';
+const START_EMPTY = 'start it with an empty data directory and --join, or with its --etcd';
 
 function otherCluster(hello: PeerHello, host: Host): string {
   const theirs = epochOf(hello.clusterId);

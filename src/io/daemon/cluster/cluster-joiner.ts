@@ -60,6 +60,8 @@ export class ClusterJoiner {
   readonly #limitedLog: LogLimiter;
   /** The message with which a member of a later epoch rejected this node, or null if no such member has answered. */
   #superseded: string | null = null;
+  /** Why the latest join request failed, with the address that was asked. Null before the first failure. */
+  lastRejection: string | null = null;
 
   constructor(options: ClusterJoinerOptions, modules: ClusterJoinerModules) {
     this.#options = options;
@@ -181,6 +183,7 @@ export class ClusterJoiner {
   }
 
   #logRejection(address: string, code: 'retry' | 'refused' | 'superseded', problem: string): void {
+    this.lastRejection = address === '' ? problem : `${address}: ${problem}`;
     const key = `${address} ${problem}`;
     if (code !== 'retry')
       this.#limitedLog.error('join request rejected', { address, problem }, key);

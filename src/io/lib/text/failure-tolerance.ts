@@ -23,6 +23,11 @@ export function failureTolerance(members: readonly Member[]): number {
 export function toleranceSentence(members: readonly Member[]): string {
   if (members.length === 1) return 'If it fails, nobody is notified: start two more with --join.';
   const spare = failureTolerance(members);
-  if (spare === 0) return 'No more members may fail: without a majority, nobody is notified.';
+  const none = 'No more members may fail: without a majority, nobody is notified.';
+  // With more than three voters, the cluster has a vote to spare again once the failed voters are removed.
+  if (spare === 0 && votersOf(members).voters.length > 3) {
+    return `${none} Start the members that are down, or remove them with tocsin members remove.`;
+  }
+  if (spare === 0) return none;
   return `${spare} more ${spare === 1 ? 'member' : 'members'} may fail.`;
 }

@@ -121,7 +121,7 @@ export class Isolation {
         'It cannot evaluate input. Nobody is notified, unless a majority of the voters works without it.',
       remedy: hasMajority
         ? 'Check that it can connect to the peer port of every other member, and every other member to its peer port. Its log has the errors.'
-        : 'Start the missing members, or repair the network. If they are lost for good, restart one member with --standalone: see "The majority is lost" in docs/guides/runbooks.md.',
+        : 'If the missing members run, repair the network. Otherwise start them. Only if they are lost for good, restart one member with --standalone: see "The majority is lost" in docs/guides/runbooks.md.',
     };
   }
 }

@@ -199,7 +199,10 @@ export class Proposer {
     this.#refusedAtTick = this.#modules.leadership.tick();
     const code =
       reason === 'config-invalid' ? 'malformed' : reason === 'overloaded' ? 'busy' : 'not-leader';
-    const message = detail ?? `proposal rejected: ${reason}`;
+    const message =
+      reason === 'config-mismatch'
+        ? 'another membership change is in progress'
+        : (detail ?? `proposal rejected: ${reason}`);
     this.#close(pending, { type: 'refused', code, message });
   }
 
