@@ -122,6 +122,12 @@ describe('a member takes the place of the leader', () => {
     expect(chooseSuccessor(own, [{ node: 'b', fitness: FIT }])).toEqual({ to: 'b', because });
   });
 
+  test('that cannot reach one more receiver, beside receivers that are down for all', () => {
+    const other = { ...FIT, unreachable: KEYS.slice(0, 2) };
+    const own = { ...FIT, unreachable: KEYS.slice(0, 3) };
+    expect(chooseSuccessor(own, [{ node: 'b', fitness: other }])?.to).toBe('b');
+  });
+
   test('never for a problem of which it has no figures of its own', () => {
     const unknown = { ...FIT, syncMs: null, descriptorsFree: null };
     const of = (own: Partial<Fitness>): TransferDecision | null =>

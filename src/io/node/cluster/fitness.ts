@@ -110,8 +110,12 @@ function isWorse(fitness: Fitness, own: Fitness): boolean {
 
 function isClearlyBetter(reason: TransferReason, fitness: Fitness, own: Fitness): boolean {
   switch (reason) {
-    case 'receivers':
-      return CLEARLY_MORE_REACHED * fitness.unreachable.length <= own.unreachable.length;
+    case 'receivers': {
+      // An integration that both members fail says nothing about them, and must not keep another page back.
+      const shared = own.unreachable.filter((key) => fitness.unreachable.includes(key)).length;
+      const ownOnly = own.unreachable.length - shared;
+      return ownOnly > 0 && CLEARLY_MORE_REACHED * (fitness.unreachable.length - shared) <= ownOnly;
+    }
     // A missing measurement counts against the member.
     case 'descriptors':
       return (fitness.descriptorsFree ?? 0) >= CLEARLY * DESCRIPTORS_MIN;
