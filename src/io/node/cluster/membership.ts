@@ -299,14 +299,16 @@ export class Membership {
     if (problem !== null) return { code: 'refused', message: problem };
     const failed = await this.#recordRemoval(node, actor);
     if (failed !== null) return failed;
+    let expectedIndex = config.index;
     // A running member closes its ports for readings when it sees the record. It must still be a member to deliver what
     // it has received until then.
     if (this.#silentTicks(node) < MISSED_TICKS && !this.#isGone(node)) {
       await new Promise<void>((resolve) => this.#modules.clock.after(DRAIN_MS, resolve));
       const later = this.#problemOfRemoving(node);
       if (later !== null) return { code: 'refused', message: later };
+      expectedIndex = this.#modules.raft().config.index;
     }
-    return this.#change([{ op: 'remove', node }], config.index);
+    return this.#change([{ op: 'remove', node }], expectedIndex);
   }
 
   async #dropUnlisted(node: NodeId, actor: Actor | undefined): Promise<MembershipAnswer> {
