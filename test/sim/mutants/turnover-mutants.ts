@@ -31,7 +31,7 @@ export const TURNOVER_MUTANTS: readonly Mutant[] = [
   mutant(
     'a new leader forgets a silence that it has not heard begin',
     'successors that lead in turns remove their predecessors',
-    ['member-health.ts', ' ?? this.#reportedHeardAtMs(node)', ''],
+    ['member-health.ts', ', this.#reportedHeardAtMs(node)', ''],
   ),
   mutant(
     'a successor is ready while the next stop would cost the majority',

@@ -107,9 +107,10 @@ export class MemberHealth {
       if (match > 0) return { node, lag, silentMs };
       // Raft counts the silence only from the election. Use the last frame too, so that an election does not make a
       // dead member look alive.
-      const heardAtMs = this.#modules.heardAtMs(node) ?? this.#reportedHeardAtMs(node);
+      const heard = [this.#modules.heardAtMs(node), this.#reportedHeardAtMs(node)];
+      const known = heard.filter((atMs) => atMs !== null);
       const longestMs =
-        heardAtMs === null ? silentMs : Math.max(silentMs, this.#sinceMs(heardAtMs));
+        known.length === 0 ? silentMs : Math.max(silentMs, this.#sinceMs(Math.max(...known)));
       const isAnswering = longestMs <= FIRST_ANSWER_TICKS * this.#tickMs;
       return { node, lag: isAnswering ? lag : null, silentMs: longestMs };
     });
