@@ -137,14 +137,15 @@ describe('a member takes the place of the leader', () => {
     expect(of({ unreachable: KEYS })).toEqual({ to: 'b', because: 'receivers' });
   });
 
-  test('when both cannot reach some receivers, only if it reaches twice as many', () => {
+  test('when each cannot reach different receivers, only if it misses at most half as many', () => {
     const missing = (own: number, other: number): TransferDecision | null =>
       chooseSuccessor({ ...FIT, unreachable: KEYS.slice(0, own) }, [
-        { node: 'b', fitness: { ...FIT, unreachable: KEYS.slice(0, other) } },
+        { node: 'b', fitness: { ...FIT, unreachable: KEYS.slice(-other) } },
       ]);
     expect(missing(2, 1)).not.toBeNull();
-    expect(missing(4, 3)).toBeNull();
+    expect(missing(3, 2)).toBeNull();
     expect(missing(1, 1)).toBeNull();
+    expect(missing(5, 5)).toBeNull();
   });
 
   test('the member with the fewest problems', () => {
