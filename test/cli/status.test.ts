@@ -72,7 +72,7 @@ describe('status', () => {
       TITLES,
       'node-1|leader|node-1|yes|3|42|41|-|40|1.2 MB|0 ms|7|1|0'.split('|'),
       [''],
-      ['node-1 works alone. If it fails, nobody is notified: start two more with --join.'],
+      ['node-1 works alone. If it fails, notifications stop: start two more with --join.'],
     ]);
     expect(talk).toBe('');
     expect(code).toBe(0);
@@ -266,7 +266,7 @@ describe('status', () => {
   });
 
   test.each([
-    ['up', 'node-1 works alone. If it fails, nobody is notified'],
+    ['up', 'node-1 works alone. If it fails, notifications stop'],
     ['up up', '2 of 2 voting members are up. No more members may fail'],
     ['up up up learner', '3 of 3 voting members are up. 1 more member may fail'],
     ['up up unknown', '2 of 3 voting members are up. No more members may fail'],

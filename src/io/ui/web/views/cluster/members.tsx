@@ -166,7 +166,7 @@ function Ask({ action, members, ...actions }: AskProps) {
 
 /** Says how many voters remain after a removal, and how many of them may then fail. */
 function remainderText(rest: readonly Member[]): string {
-  if (rest.length === 1) return 'Only 1 member will remain. If it fails, nobody is notified.';
+  if (rest.length === 1) return 'Only 1 member will remain. If it fails, notifications stop.';
   const down = rest.filter(({ health }) => health === 'down').length;
   const spare = rest.length - down - (Math.floor(rest.length / 2) + 1);
   const remain = `${rest.length} members will remain${down > 0 ? `, with ${down} of them down` : ''}.`;
