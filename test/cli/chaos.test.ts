@@ -238,11 +238,9 @@ test('replace is not among the default faults', () => {
 
 test('members inherit every variable that sets no flag of tocsin start', () => {
   onTestFinished(() => void vi.unstubAllEnvs());
-  for (const name of ['HOOK_URL', 'ETCD', 'DATA_DIR', 'STANDALONE'])
-    vi.stubEnv(`TOCSIN_${name}`, 'yes');
-  expect(Object.keys(ownEnvironment()).filter((name) => name.startsWith('TOCSIN_'))).toEqual([
-    'TOCSIN_HOOK_URL',
-  ]);
+  const names = ['TOCSIN_HOOK_URL', 'TOCSIN_ETCD', 'TOCSIN_DATA_DIR', 'TOCSIN_STANDALONE'];
+  for (const name of names) vi.stubEnv(name, 'yes');
+  expect(names.filter((name) => name in ownEnvironment())).toEqual(['TOCSIN_HOOK_URL']);
 });
 
 describe('with --config', () => {
