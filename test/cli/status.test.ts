@@ -241,7 +241,7 @@ describe('status', () => {
       since: `2026-01-05T00:00:0${member.at(-1)}.000Z`,
       problem,
       consequence: 'Pages are lost.',
-      remedy: 'Mend it.',
+      remedy: 'Repair it.',
     });
     const troubles = [trouble('node-2', 'node-2 is deaf.'), trouble('node-2', 'A \u001b[2J file.')];
     const second = await node(
@@ -256,7 +256,7 @@ describe('status', () => {
     expect(lines.slice(0, 5)).toEqual([
       'node-1 is deaf.',
       '  Pages are lost.',
-      '  Mend it.',
+      '  Repair it.',
       '  on node-1, node-2 since 2026-01-05T00:00:01.000Z',
       '',
     ]);

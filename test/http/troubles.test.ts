@@ -7,7 +7,7 @@ import { NOON, openDesk } from './harness.ts';
 const WORDS = {
   problem: 'It is <b>broken</b>.',
   consequence: 'Pages are lost.',
-  remedy: 'Mend it.',
+  remedy: 'Repair it.',
 };
 const trouble = (kind: TroubleKind): Trouble => ({ kind, since: NOON, ...WORDS });
 
@@ -30,7 +30,7 @@ test('a trouble shows in the status, /attention, the event stream, the status pa
   }
   expect(JSON.parse(/data: (.*)/.exec(events)?.[1] ?? '')).toMatchObject({ troubles });
   const page = (await desk.get('/status')).text;
-  expect(page).toMatch(/It is &[#\w]+;b&[#\w]+;broken[^]*Pages are lost\. Mend it\./);
+  expect(page).toMatch(/It is &[#\w]+;b&[#\w]+;broken[^]*Pages are lost\. Repair it\./);
   expect(page).not.toContain('All quiet');
   expect((await desk.get('/metrics')).text.match(/^tocsin_trouble.*/gm)).toEqual(
     TROUBLE_KINDS.map(
@@ -75,7 +75,7 @@ test('a removed member gives its reason to probes, reads, pushes and changes', a
   ];
   // then
   for (const { status, text } of answers) {
-    expect([status, text]).toEqual([503, expect.stringContaining('Pages are lost. Mend it.')]);
+    expect([status, text]).toEqual([503, expect.stringContaining('Pages are lost. Repair it.')]);
   }
   expect((await desk.get('/tocsin/v1/status')).status).toBe(200);
 });

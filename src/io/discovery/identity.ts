@@ -1,7 +1,7 @@
 /**
  * Manages the etcd key that holds a cluster's id and its founder, which is the node that must create the cluster.
  *
- * Of all nodes that ask, at most one becomes the founder, and it gets the same answer if it asks again. The members of
+ * At most one asking node becomes the founder, and that node gets the same answer if it asks again. The members of
  * a working cluster restore the key if etcd loses it. A value that cannot be parsed is never replaced.
  */
 

@@ -25,7 +25,7 @@ export interface Roster {
 
 /** A member that has sent no frame for this long may be replaced by a node with the same name. */
 export const SILENT_TICKS = 50;
-/** Of an even number of voters, a voter that has sent no frame for this long is removed. */
+/** If the number of voters is even, a voter that has sent no frame for this long is removed. */
 const DEAD_TICKS = 600;
 /** A member that has been silent for this long is removed once a voter that joined meanwhile has replaced it. */
 const DEAD_MS = 60_000;
