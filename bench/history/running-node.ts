@@ -17,6 +17,13 @@ export interface RunningNode {
   readonly residentMb: number;
 }
 
+export interface NodeExtras {
+  /** A module that the node's process loads first. The probe can exchange messages with `child`. */
+  readonly probe?: URL;
+  /** Further flags of `tocsin start`. */
+  readonly flags?: readonly string[];
+}
+
 const PROGRAM = path.resolve('dist/io/bundle/main.js');
 /** A node counts as idle if it uses less than `IDLE_SHARE` of a core for this long. Housekeeping begins within that time. */
 const IDLE_MS = 6_000;
@@ -24,15 +31,11 @@ const IDLE_SHARE = 0.05;
 /** A node that is still busy after this many checks is measured as it is. */
 const IDLE_CHECKS_MAX = 20;
 
-/**
- * Starts a node, waits until it is idle, and kills it after `use`. The node changes the installation.
- *
- * `probe` is a module that the node's process loads first. The probe can exchange messages with `child`.
- */
+/** Starts a node, waits until it is idle, and kills it after `use`. The node changes the installation. */
 export async function withNode<Result>(
   { configFile, dataDir, folder }: Installation,
   use: (node: RunningNode) => Result | Promise<Result>,
-  probe?: URL,
+  { flags = [], probe }: NodeExtras = {},
 ): Promise<Result> {
   const http = `127.0.0.1:${await freePort()}`;
   const carbonPort = await freePort();
@@ -41,6 +44,7 @@ export async function withNode<Result>(
     [PROGRAM, 'start', '--name', NODE_NAME, '--log-level', 'error'],
     ['--config', path.relative(folder, configFile), '--data-dir', dataDir],
     ['--http', http, '--peer', '127.0.0.1:0', '--carbon', `127.0.0.1:${carbonPort}`],
+    flags,
   ].flat();
   const child = launch(process.execPath, args, {
     cwd: folder,

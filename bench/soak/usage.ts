@@ -1,4 +1,4 @@
-/** Measures what a running node holds: memory, descriptors, threads and disk space. */
+/** Measures what a running node holds: memory, descriptors, threads and disk space. Also measures what it writes. */
 
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -40,10 +40,17 @@ export async function usageOf(child: ChildProcess): Promise<Usage> {
   };
 }
 
-/** Returns the size of the files in `folder`. A file that the node removes meanwhile counts as empty. */
-export function folderMb(folder: string): number {
-  const sizes = readdirSync(folder).map(
-    (name) => statSync(path.join(folder, name), { throwIfNoEntry: false })?.size ?? 0,
-  );
-  return sizes.reduce((sum, size) => sum + size, 0) / MB;
+/** Returns the size of the files in `folder` and below. A file that the node removes meanwhile counts as empty. */
+export function folderBytes(folder: string): number {
+  const sizes = readdirSync(folder, { withFileTypes: true }).map((entry) => {
+    const name = path.join(folder, entry.name);
+    if (entry.isDirectory()) return folderBytes(name);
+    return statSync(name, { throwIfNoEntry: false })?.size ?? 0;
+  });
+  return sizes.reduce((sum, size) => sum + size, 0);
+}
+
+/** Returns the bytes that a process has written to disks so far, as Linux counts them: in whole pages. */
+export function writtenBytes({ pid }: ChildProcess): number {
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
 }
