@@ -43,7 +43,10 @@ export interface Closing {
 
 /** Rounds a time down to the end of a step. */
 export function stepEndAt(time: number, stepMs: number): number {
-  return time - (time % stepMs);
+  // V8 computes `%` slowly for numbers as large as a time. Division gives the same result wherever `end` is exact.
+  const end = Math.floor(time / stepMs) * stepMs;
+  const isExact = end > 0 && end <= time && Number.isSafeInteger(time) && Number.isInteger(stepMs);
+  return isExact ? end : time - (time % stepMs);
 }
 
 export function paceOf(compiled: CompiledExpressionCheck, inputs: readonly InputSeries[]): Pace {

@@ -89,7 +89,9 @@ export function withPoint(
   let samples = isInPlace ? (before as number[]) : before.slice();
   if (isClockSetBack(before, point)) samples = emptyPoints(windows);
   const newest = newestTime(samples);
-  const time = timeOf(samples, point, newest);
+  const isOnTime = isPunctual(samples, point.time, newest);
+  if (isOnTime) samples[STAMP] = point.time;
+  const time = isOnTime ? point.time : timeOf(samples, point, newest);
   // Adding 0 turns minus zero into zero, which snapshots cannot tell apart.
   const value = point.value + 0;
   const end = endOfPointsUntil(samples, time);
@@ -139,8 +141,28 @@ function isClockSetBack(samples: Samples, { now, replaces, time }: Point): boole
   return now - since >= Math.max(2 * (samples[INTERVAL] as number), MINUTE_MS);
 }
 
+/**
+ * Whether a point comes exactly one interval after the newest point of a steady series, as most points do. Such a point
+ * teaches nothing, so {@link timeOf} can be skipped: it would only store the point's time as the stamp, and return it.
+ */
+export function isPunctual(samples: Samples, time: number, newest: number): boolean {
+  const intervalMs = samples[INTERVAL] as number;
+  return (
+    time - newest === intervalMs &&
+    time === newest + intervalMs &&
+    samples[STAMP] === newest &&
+    samples[VOTES] === VOTES_MAX &&
+    samples[IN_A_ROW] === 3 &&
+    roundedInterval(intervalMs) === intervalMs
+  );
+}
+
 /** Returns the time at which a point counts. If the point is the newest, learns from the gap before it. */
-function timeOf(samples: number[], { replaces, time, value }: Point, newest: number): number {
+export function timeOf(
+  samples: number[],
+  { replaces, time, value }: Point,
+  newest: number,
+): number {
   const gapMs = time - (samples[STAMP] as number);
   samples[STAMP] = Math.max(time, samples[STAMP] as number);
   if (newest === 0) return time;
