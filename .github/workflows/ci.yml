@@ -17,7 +17,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest supported major version of Node.js, and the version that the packages ship.
-        node: ['20', '24.16.0']
+        node: ['20', '26.13.1']
     runs-on: ubuntu-24.04
     # The tests compare Tocsin with the programs of Debian 12, and some mount small file systems.
     container:
@@ -45,7 +45,7 @@ jobs:
     if: github.ref_type == 'tag'
     needs: test
     runs-on: ubuntu-24.04
-    container: node:24.16.0-bookworm
+    container: node:26.13.1-bookworm
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
@@ -53,11 +53,12 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # It provides the Node.js that is shipped, and Helm.
+      # It provides Helm.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: npm run package
+      # The packages ship the Node.js of the container, because conda-forge can lack the newest security release.
+      - run: npm run package -- --node /usr/local
         env:
           DEBFULLNAME: ${{ vars.DEBFULLNAME }}
           DEBEMAIL: ${{ vars.DEBEMAIL }}

@@ -10,7 +10,7 @@ import { manual, shellSupport, source } from './forms.mjs';
 import { packagesOf } from './runtime.mjs';
 import { execute, ReleaseError } from './tools.mjs';
 
-/** The oldest glibc on which Node.js 24 runs. */
+/** The oldest glibc on which Node.js 26 runs. */
 const GLIBC_MIN = '2.28';
 
 const COPYRIGHT = `Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/

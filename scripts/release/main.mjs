@@ -16,7 +16,7 @@ import { ReleaseError, requirePrograms } from './tools.mjs';
 
 const USAGE = `usage: npm run package -- [--node FOLDER] [FORM...]
 
-  --node FOLDER  ship the Node.js 24 of this folder (default: conda-forge's, installed by micromamba)
+  --node FOLDER  ship the Node.js 26 of this folder (default: conda-forge's, installed by micromamba)
   FORM           tarball, deb, image, chart (default: these four), or rootfs, which the Dockerfile uses
 
 DEBFULLNAME and DEBEMAIL name the maintainer of the Debian package.`;

@@ -17,13 +17,16 @@ import { below, file, readTree } from './archive.mjs';
 import { commonLicense } from './components.mjs';
 import { condaEnvironment, execute, ReleaseError } from './tools.mjs';
 
-const MAJOR = 24;
+const MAJOR = 26;
+/** The newest security release of that major version. Older releases have published vulnerabilities. */
+export const SECURITY_RELEASE = '26.13.1';
 const ZONES = '/usr/share/zoneinfo';
-/** Node.js and each library that it loads, so that a later build of this commit gets the same files. */
+/** conda-forge's Node.js and each library that it loads, so that a later build of this commit gets the same files. */
 const PINNED = [
-  'nodejs=24.16.0',
+  'nodejs=26.10.0',
   'c-ares=1.34.8',
   'icu=78.3',
+  'libabseil=20260526.0',
   'libbrotlicommon=1.2.1',
   'libbrotlidec=1.2.1',
   'libbrotlienc=1.2.1',
@@ -66,6 +69,8 @@ export function collectRuntime(given) {
   if (!versions.node.startsWith(`${MAJOR}.`)) {
     throw new ReleaseError(`--node: ${node} is ${versions.node}; a release needs ${MAJOR}.`);
   }
+  const warning = vulnerabilityWarning(versions.node);
+  if (warning !== null) console.error(warning);
   const isConda = existsSync(path.join(prefix, 'conda-meta'));
   if (!isConda && !existsSync(path.join(prefix, 'LICENSE'))) {
     throw new ReleaseError(
@@ -89,6 +94,19 @@ export function collectRuntime(given) {
     ...compiledIn(versions, names),
   ];
   return { tree, components, system: libraries.filter((each) => !isOwn(each)), tz: versions.tz };
+}
+
+/**
+ * Returns the warning for a Node.js that is older than the newest security release, and otherwise null.
+ * @param {string} version such as `26.10.0`
+ * @returns {string | null}
+ */
+export function vulnerabilityWarning(version) {
+  if (version.localeCompare(SECURITY_RELEASE, 'en', { numeric: true }) >= 0) return null;
+  return (
+    `warning: Node.js ${version} has published vulnerabilities, which ${SECURITY_RELEASE} fixes. Use these files only ` +
+    `for tests. For production, unpack Node.js ${SECURITY_RELEASE} or newer from nodejs.org, and add: -- --node FOLDER`
+  );
 }
 
 /**

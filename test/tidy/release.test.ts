@@ -5,6 +5,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { manualSources } from '../../scripts/prepare.mjs';
 import { maintainerOf } from '../../scripts/release/deb.mjs';
+import { SECURITY_RELEASE, vulnerabilityWarning } from '../../scripts/release/runtime.mjs';
 
 const read = (name: string) => readFileSync(path.join(import.meta.dirname, '../..', name), 'utf8');
 const { scripts, version } = JSON.parse(read('package.json'));
@@ -28,6 +29,19 @@ it('the workflow runs scripts that exist', () => {
   const named = `${read('.ci/run')}${workflow}`.match(/(?<=(^|run: )npm (run )?)(?!run)\S+/gm);
   expect(named).toEqual(['test', 'test:all', 'test:long', 'package']);
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(named!));
+});
+
+it('the Dockerfile and the workflow name the newest security release of Node.js', () => {
+  const files = `${read('Dockerfile')}${read('.github/workflows/ci.yml')}`;
+  const named = files.match(/(?<=node:|node: \['20', ')[\d.]+/g);
+  expect(named).toEqual([SECURITY_RELEASE, SECURITY_RELEASE, SECURITY_RELEASE]);
+});
+
+it('packaging warns of a Node.js that is older than the newest security release', () => {
+  const [major] = SECURITY_RELEASE.split('.');
+  expect(vulnerabilityWarning(`${major}.0.0`)).toContain(`which ${SECURITY_RELEASE} fixes`);
+  expect(vulnerabilityWarning(SECURITY_RELEASE)).toBeNull();
+  expect(vulnerabilityWarning(`${major}.100.0`)).toBeNull();
 });
 
 it('the changelog begins with the version of the package', () => {
