@@ -14,7 +14,7 @@ import type { LogModules } from '../../../log/disk.ts';
 import type { LogIdentity } from '../../../log/entry.ts';
 import { isLaterEpoch } from '../../../log/epoch.ts';
 import { readLogIdentity } from '../../../log/recovery.ts';
-import { brotliCompressor } from '../../disk/compressor.ts';
+import { createNodeCompressor } from '../../disk/compressor.ts';
 import { nodeDigest } from '../../disk/digest.ts';
 import { lockDataDirectory } from '../../snapshots/leveldb/lock.ts';
 import { makePrivate } from '../../disk/private-files.ts';
@@ -104,7 +104,7 @@ async function openParts(
     disk: timedDisk(await createRealDisk({ directory: path.join(directory, 'log') }), syncTimes),
     witness: timedDisk(await createRealDisk({ directory: witness }), syncTimes),
     digest: nodeDigest,
-    compressor: brotliCompressor,
+    compressor: createNodeCompressor(clock),
     // Verifying a long log must not block the other work of the process.
     yieldToEventLoop: () => new Promise((resolve) => setImmediate(resolve)),
   };
