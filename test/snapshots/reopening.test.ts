@@ -3,7 +3,7 @@
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { LevelKeyValues } from '../../src/io/snapshots/leveldb/key-values.ts';
+import { LevelKeyValues, LONG_LISTING_KEYS } from '../../src/io/snapshots/leveldb/key-values.ts';
 import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { removeTemporaryFolders, temporaryFolder } from './store.ts';
 
@@ -60,6 +60,27 @@ it('answers reads that begin at any moment of a write that reopens the database'
   clearInterval(reading);
 
   for (const read of reads) expect(await read).toEqual([expect.anything(), ['key']]);
+  await db.close();
+});
+
+it('reopens the database once after a long listing, which releases the mapped tables', async () => {
+  const folder = temporaryFolder();
+  const db = await database(folder, Infinity);
+  const value = Uint8Array.of(1);
+  await db.batch(
+    Array.from({ length: LONG_LISTING_KEYS }, (_, i) => ({ type: 'put', key: `k${i}`, value })),
+  );
+  const manifestAfterWrite = async (): Promise<string | undefined> => {
+    await put(db, 'key', 1);
+    return readdirSync(folder).find((name) => name.startsWith('MANIFEST'));
+  };
+  const before = await manifestAfterWrite();
+
+  await keysOf(db);
+
+  const after = await manifestAfterWrite();
+  expect(after).not.toBe(before);
+  expect(await manifestAfterWrite()).toBe(after);
   await db.close();
 });
 

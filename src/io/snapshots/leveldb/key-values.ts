@@ -18,6 +18,11 @@ import { bytesIn, compactRange, reopen, type LevelFolder } from './open.ts';
 const NOTE = 'NEWEST';
 /** The database is reopened when LevelDB's file LOG exceeds this size. MANIFEST grows at about the same rate. */
 const LOG_BYTES_MAX = 1024 * 1024;
+/**
+ * The database is also reopened after a listing of this many keys, as at the start of a node. Such a listing reads whole
+ * tables, and hundreds of megabytes of them would stay in resident memory for as long as LevelDB keeps them open.
+ */
+export const LONG_LISTING_KEYS = 10_000;
 
 export class LevelKeyValues implements KeyValues {
   readonly location: string;
@@ -25,6 +30,8 @@ export class LevelKeyValues implements KeyValues {
   readonly #logBytesMax: number;
   /** The number of reads in progress. Writes never overlap each other, but reads may overlap a write. */
   #reads = 0;
+  /** Whether a listing has had {@link LONG_LISTING_KEYS} keys since the database was last opened. */
+  #hasListedMuch = false;
   /** Settles when the latest reopening has ended. Reads wait for it. */
   #reopened: Promise<void> = Promise.resolve();
 
@@ -49,7 +56,11 @@ export class LevelKeyValues implements KeyValues {
     this.#reads++;
     try {
       await this.#reopened;
-      yield* this.#db.keys(range);
+      let count = 0;
+      for await (const key of this.#db.keys(range)) {
+        if (++count === LONG_LISTING_KEYS) this.#hasListedMuch = true;
+        yield key;
+      }
     } finally {
       this.#reads--;
     }
@@ -71,7 +82,9 @@ export class LevelKeyValues implements KeyValues {
   /** Closing would abort a read in progress. In that case, the reopening is left to a later snapshot. */
   async #reopenIfDue(): Promise<void> {
     const log = await stat(path.join(this.location, 'LOG')).catch(() => null);
-    if (log === null || log.size <= this.#logBytesMax || this.#reads > 0) return;
+    const isDue = this.#hasListedMuch || (log !== null && log.size > this.#logBytesMax);
+    if (!isDue || this.#reads > 0) return;
+    this.#hasListedMuch = false;
     this.#reopened = reopen(this.#db);
     await this.#reopened;
   }

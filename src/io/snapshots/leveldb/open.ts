@@ -15,6 +15,18 @@ import { unlessMissing } from '../../lib/missing-files.ts';
  * memory.
  */
 const CACHE_BYTES = 1024 * 1024;
+/**
+ * The size of LevelDB's tables. A history query opens every table, so the default of 2 MiB would take thousands of
+ * descriptors. One compaction rewrites up to about 14 tables, for which retention reserves space.
+ */
+const TABLE_BYTES = 8 * 1024 * 1024;
+/**
+ * LevelDB collects this many bytes in memory before it writes a table. A smaller buffer, such as the default of 4 MiB,
+ * makes LevelDB rewrite its first levels more often.
+ */
+const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;
+/** The lowest limit that LevelDB accepts. It maps each open table into memory, which counts as resident. */
+const OPEN_FILES_MAX = 74;
 
 export type LevelFolder = Level<string, Uint8Array>;
 
@@ -84,6 +96,9 @@ async function open(folder: string, createIfMissing: boolean): Promise<OpenedLev
   const db: LevelFolder = new Level<string, Uint8Array>(folder, {
     ...options,
     cacheSize: CACHE_BYTES,
+    maxFileSize: TABLE_BYTES,
+    writeBufferSize: WRITE_BUFFER_BYTES,
+    maxOpenFiles: OPEN_FILES_MAX,
   });
   try {
     await db.open();

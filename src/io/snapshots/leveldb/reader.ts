@@ -21,7 +21,7 @@ import { versionOf, type TableFile, type Version } from './version.ts';
 /** How often to list the files again because LevelDB replaced one of them while we were opening the others. */
 const ATTEMPTS_MAX = 50;
 
-/** A larger log file counts as damaged. LevelDB starts a new log after 4 MB plus one batch. */
+/** A larger log file counts as damaged. LevelDB starts a new log after 8 MiB plus one batch. */
 const LOG_BYTES_MAX = 1024 * 1024 * 1024;
 
 export class LevelReader {
