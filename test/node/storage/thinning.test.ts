@@ -6,6 +6,7 @@ import {
   droppedFrom,
   HOURLY_SLOTS,
   keptOf,
+  OLD_READINGS_BETWEEN_MAX,
   READINGS_BETWEEN_MAX,
   RECENT_MAX,
 } from '../../../src/io/node/storage/thinning.ts';
@@ -91,7 +92,7 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('leaves more than two million readings between two only where no snapshot was taken', () => {
+  test('leaves more readings between two snapshots than their age allows only where no snapshot was taken', () => {
     fc.assert(
       fc.property(history, (all) => {
         const snapshots = all.filter(({ readings }) => readings !== null);
@@ -99,7 +100,7 @@ describe('thinning, whatever the history,', () => {
         for (const [i, each] of kept.entries()) {
           const next = kept[i + 1];
           if (next === undefined) continue;
-          if ((next.readings ?? 0) - (each.readings ?? 0) <= READINGS_BETWEEN_MAX) continue;
+          if ((next.readings ?? 0) - (each.readings ?? 0) <= gapMaxBefore(next, kept)) continue;
           const between = snapshots.filter(({ index }) => index > each.index && index < next.index);
           expect(between).toEqual([]);
         }
@@ -107,7 +108,7 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('leaves at most two million readings to fold for any point of several weeks', () => {
+  test('leaves at most two million readings to fold for the last day, and six million for earlier weeks', () => {
     // As a node takes them that gets up to 1.7 million readings in a minute.
     const busy = fc.record({
       ms: fc.oneof(fc.constant(0), fc.constant(MINUTE), fc.integer({ min: 0, max: 3 * DAY })),
@@ -121,9 +122,11 @@ describe('thinning, whatever the history,', () => {
           at += each.ms;
           readings += each.readings;
           kept = thinned([...kept, { index: i + 1, at, readings }], 1);
-          for (const [place, { readings: up }] of kept.entries()) {
+          for (const [place, snapshot] of kept.entries()) {
             const before = kept[place - 1]?.readings ?? 0;
-            expect((up ?? 0) - before).toBeLessThanOrEqual(READINGS_BETWEEN_MAX);
+            expect((snapshot.readings ?? 0) - before).toBeLessThanOrEqual(
+              gapMaxBefore(snapshot, kept),
+            );
           }
         }
       }),
@@ -229,6 +232,16 @@ describe('two weeks of a snapshot a minute', () => {
   });
 });
 
+test('3,000 readings a second leave a snapshot for every 10 minutes of a day, and then for every 30', () => {
+  let kept: readonly KeptSnapshot[] = [];
+  for (let i = 0; i <= 3 * 24 * 6; i++) {
+    const snapshot = { index: 1 + i, at: START + i * 10 * MINUTE, readings: i * 1_800_000 };
+    kept = thinned([...kept, snapshot], 1);
+  }
+  const gaps = kept.slice(1).map(({ at }, i) => (at - (kept[i]?.at ?? 0)) / MINUTE);
+  expect(gaps).toEqual([...Array<number>(2 * 48).fill(30), ...Array<number>(144).fill(10)]);
+});
+
 describe('what is dropped', () => {
   test('never includes the last valid snapshot', () => {
     const good = [{ index: 5, at: 0, readings: null }];
@@ -245,6 +258,12 @@ describe('what is dropped', () => {
 function thinned(snapshots: readonly KeptSnapshot[], firstIndex: number): readonly KeptSnapshot[] {
   const kept = new Set(keptOf(snapshots, firstIndex));
   return snapshots.filter(({ index }) => kept.has(index));
+}
+
+/** The most readings that may lie between `snapshot` and the snapshot before it. */
+function gapMaxBefore(snapshot: KeptSnapshot, kept: readonly KeptSnapshot[]): number {
+  const age = (kept.at(-1)?.at ?? 0) - snapshot.at;
+  return age < DAY ? READINGS_BETWEEN_MAX : OLD_READINGS_BETWEEN_MAX;
 }
 
 /** The first of each quarter of a day, or of another slot. */

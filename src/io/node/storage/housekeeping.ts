@@ -10,6 +10,8 @@ import { readingsIn, type Batch } from '../../../commands/command.ts';
 import { LogDamaged } from '../../../log/damage.ts';
 import type { Log } from '../../../log/log.ts';
 import { reducerVersionOf } from '../../../projections/reducers.ts';
+import type { State } from '../../../projections/state.ts';
+import { pagesIn } from '../../../projections/store/pages.ts';
 import type { ConfigAt } from '../../../raft/types.ts';
 import type { NodeObserver, View } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -20,7 +22,10 @@ import { Retention, type RetentionOptions } from './retention.ts';
 import { droppedFrom, keptOf } from './thinning.ts';
 
 export interface HousekeepingOptions extends RetentionOptions {
-  /** Log time is divided into spans of this length, and a snapshot is taken at the first entry of each span. */
+  /**
+   * Log time is divided into spans of this length, and a snapshot is taken at the first entry of each span. A state with
+   * many windows has longer spans.
+   */
   readonly snapshotMs: number;
 }
 
@@ -72,6 +77,14 @@ const ENTRY_FRAMES_BYTES = 150;
  * seconds.
  */
 const READINGS_MAX = 5_000_000;
+/**
+ * Each reading changes the window of its series, so each snapshot writes all windows again. From this many series with
+ * windows on, that costs too much to do in every span, and a span lasts {@link LONG_SPAN} times as long.
+ */
+const MANY_WINDOWS = 1_000;
+const LONG_SPAN = 10;
+/** A long span ends early once it has this many readings, so that a restart has only seconds of folding to do. */
+const LONG_SPAN_READINGS_MAX = 2_000_000;
 /** A change of definitions counts as this many readings, because folding it copies the lists of all checks. */
 const READINGS_PER_DEFINE = 5_000;
 /**
@@ -107,7 +120,7 @@ export class Housekeeping {
   /** The number of readings that this process has folded so far, and had folded at the newest snapshot. */
   #readings = 0;
   #readingsSaved = 0;
-  /** The readings and bytes since the current span of `snapshotMs` began. */
+  /** The readings and bytes since the current span began. */
   #readingsInSpan = 0;
   #bytesInSpan = 0;
   #bytesSinceRetention = 0;
@@ -166,10 +179,7 @@ export class Housekeeping {
   #isDueAfter({ index, batch, bytes }: Applied): boolean {
     const isAtMultiple = index % this.#options.snapshotEntries === 0;
     if (batch === null) return isAtMultiple;
-    const { snapshotMs } = this.#options;
-    // The very first entry has no previous span, so it triggers no snapshot.
-    const beginsSpan =
-      this.#at > 0 && Math.floor(batch.at / snapshotMs) > Math.floor(this.#at / snapshotMs);
+    const beginsSpan = this.#beginsSpan(batch.at);
     this.#at = batch.at;
     const readings = readingsIn(batch.commands);
     this.#readings += readings;
@@ -188,6 +198,19 @@ export class Housekeeping {
       (command) => command.kind === 'admin' && command.action === 'finalizeUpgrade',
     );
     return isAtMultiple || beginsSpan || isMuch || isLarge || isFinalized;
+  }
+
+  /** Whether the entry that was just applied, whose log time is `at`, is the first entry of a span. */
+  #beginsSpan(at: number): boolean {
+    const { snapshotMs } = this.#options;
+    const crosses = (ms: number): boolean => Math.floor(at / ms) > Math.floor(this.#at / ms);
+    // The very first entry has no previous span, so it triggers no snapshot.
+    if (this.#at === 0 || !crosses(snapshotMs)) return false;
+    return (
+      crosses(LONG_SPAN * snapshotMs) ||
+      this.#readingsInSpan >= LONG_SPAN_READINGS_MAX ||
+      seriesWithWindows(this.#modules.view().state) < MANY_WINDOWS
+    );
   }
 
   /** Called when a snapshot from the leader has replaced the state. */
@@ -369,4 +392,10 @@ export class Housekeeping {
       this.#modules.logger.error('history damaged', { problem: error.message });
     }
   }
+}
+
+function seriesWithWindows({ tracks }: State): number {
+  let count = 0;
+  for (const [, { keys }] of pagesIn(tracks)) count += keys.length;
+  return count;
 }

@@ -7,7 +7,7 @@
  * nothing more, and never drops a snapshot that a coarser slot will need later.
  */
 
-import { HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { KeptSnapshot, SnapshotStock } from '../../ports/snapshots.ts';
 
 const QUARTER_DAY_MS = 6 * HOUR_MS;
@@ -20,10 +20,16 @@ export const RECENT_MAX = 60;
  */
 export const HOURLY_SLOTS = 24;
 /**
- * Thinning leaves at most this many readings between two snapshots. A history tool folds this many in under ten seconds,
- * if a third of them feed windows. Members compare root hashes when they take a snapshot, so releases may differ here.
+ * Thinning leaves at most this many readings between two snapshots of the last day. A history tool folds this many in
+ * under ten seconds, if a third of them feed windows. Members compare root hashes when they take a snapshot, so releases
+ * may differ here.
  */
 export const READINGS_BETWEEN_MAX = 2_000_000;
+/**
+ * The same limit for older snapshots. It is higher because people rarely ask for these states, and because the snapshots
+ * would otherwise take a third of the disk.
+ */
+export const OLD_READINGS_BETWEEN_MAX = 6_000_000;
 
 /**
  * Returns the indexes of the snapshots to keep, oldest first. They always include the newest snapshot, and the snapshot
@@ -97,11 +103,14 @@ function fillGapsFrom(
   kept: ReadonlySet<KeptSnapshot>,
 ): readonly KeptSnapshot[] {
   const counted = all.filter(({ readings }) => readings !== null);
-  const nextOf = new Map(counted.map((each, i) => [each, counted[i + 1]?.readings ?? null]));
+  const nextOf = new Map(counted.map((each, i) => [each, counted[i + 1]]));
+  const oldUntil = (all.at(-1)?.at ?? 0) - DAY_MS;
   let last: number | null = null;
   return all.filter((each) => {
     const next = nextOf.get(each) ?? null;
-    const isFar = last !== null && next !== null && next - last > READINGS_BETWEEN_MAX;
+    const gapMax =
+      next !== null && next.at <= oldUntil ? OLD_READINGS_BETWEEN_MAX : READINGS_BETWEEN_MAX;
+    const isFar = last !== null && next !== null && (next.readings ?? 0) - last > gapMax;
     // Always keep the last snapshot that has a count of readings, because the next run needs it to compute distances.
     if (!kept.has(each) && !isFar && each !== counted.at(-1)) return false;
     last = each.readings ?? last;
