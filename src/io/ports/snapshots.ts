@@ -120,7 +120,12 @@ export interface SnapshotStore {
   drop(indexes: readonly number[]): Promise<void>;
   /** Returns the size of the store on disk, including deleted data whose space is not freed yet. */
   bytes(): Promise<number>;
-  /** Frees the disk space of deleted data. Returns false if there is none. */
+  /** Returns the uncompressed size of the data that this process has stored since its last {@link reclaim}. */
+  bytesSinceReclaim(): number;
+  /**
+   * Frees the disk space of deleted data. Returns false if there is none. This rewrites the whole store, however little
+   * was deleted.
+   */
   reclaim(): Promise<boolean>;
   /** Returns the encoded manifest at `index`, to send to another member. Null if that snapshot is not stored. */
   manifestBytes(index: number): Promise<Uint8Array | null>;

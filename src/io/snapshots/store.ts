@@ -170,6 +170,10 @@ class KeyValueSnapshots implements SnapshotStore {
     return this.#db.bytes();
   }
 
+  bytesSinceReclaim(): number {
+    return this.#writes.bytesSinceCompaction;
+  }
+
   /** Blocks other writes while it runs, but not the reading of chunks and manifests. */
   reclaim(): Promise<boolean> {
     return this.#inTurn(() => this.#reclaim());

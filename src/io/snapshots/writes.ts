@@ -28,14 +28,20 @@ export interface StoredManifest {
 export class SnapshotWrites {
   readonly #db: KeyValues;
   #failure: SnapshotWriteFailed | null = null;
+  #bytesSinceCompaction = 0;
 
   constructor(db: KeyValues) {
     this.#db = db;
   }
 
+  /** The uncompressed size of the values that this process has written since its last {@link compact}. */
+  get bytesSinceCompaction(): number {
+    return this.#bytesSinceCompaction;
+  }
+
   /** Writes a batch. It is sure to survive a power cut only after the next {@link manifest} or {@link forget}. */
   async batch(writes: readonly KeyValueWrite[]): Promise<void> {
-    await this.#orFail(() => this.#db.batch(writes));
+    await this.#write(writes);
   }
 
   /**
@@ -61,7 +67,7 @@ export class SnapshotWrites {
       { type: 'del', key: INCOMING_KEY },
     ];
     const writes = from === 'here' ? put : [...put, ...arrived];
-    await this.#orFail(() => this.#db.batch(writes, newestNote(index)));
+    await this.#write(writes, newestNote(index));
     await this.#orFail(() => this.#db.syncDirectory());
   }
 
@@ -79,6 +85,14 @@ export class SnapshotWrites {
   /** Reclaims the space of deleted values with keys in a range. */
   async compact(from: string, to: string): Promise<void> {
     await this.#orFail(() => this.#db.compact(from, to));
+    this.#bytesSinceCompaction = 0;
+  }
+
+  #write(writes: readonly KeyValueWrite[], note?: string): Promise<void> {
+    for (const write of writes) {
+      if (write.type === 'put') this.#bytesSinceCompaction += write.value.length;
+    }
+    return this.#orFail(() => this.#db.batch(writes, note));
   }
 
   /** Runs a write. After the first failure, all further writes are refused. */

@@ -17,6 +17,7 @@ import { VirtualClock } from '../../simulator/virtual-clock.ts';
 import { VirtualTime } from '../../simulator/virtual-time.ts';
 import type { Log } from '../../../src/log/log.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
+import type { State } from '../../../src/projections/state.ts';
 import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
 import { freezeStates } from '../../../src/projections/transaction.ts';
 import { entries, open } from '../../log/world.ts';
@@ -132,6 +133,59 @@ test('leaves room for the copy of the snapshots that a compaction writes', async
   expect(bytesOf(log) + 2 * stored).toBeLessThanOrEqual(limit);
 });
 
+describe('at the size limit, with many snapshots,', () => {
+  /** Counts the bytes that compactions rewrite. Each compaction of the store begins with the same range of keys. */
+  class CountingDatabase extends SimulatedDatabase {
+    rewrittenBytes = 0;
+
+    override async compact(from: string): Promise<void> {
+      await super.compact(from);
+      if (from === 'chunk/0') this.rewrittenBytes += await this.bytes();
+    }
+  }
+
+  /** Adds 10 entries and a snapshot with a page of its own. Returns the bytes of the snapshot. */
+  async function grow(log: Log, snapshots: SnapshotStore): Promise<number> {
+    for (const each of entries(log.lastIndex + 1, log.lastIndex + 10))
+      await log.append({ entries: [each] });
+    const index = log.lastIndex;
+    const state = { ...INITIAL_STATE, seen: { 0: { 0: { keys: [0], rows: [index] } } } };
+    return (await snapshots.save(state, { ...meta, index })).bytesWritten;
+  }
+
+  /** Returns 50 snapshots and their log as a restarted node finds them, and the limit that they have just reached. */
+  async function atLimit() {
+    const db = new CountingDatabase();
+    const log = await logOf(0);
+    const earlier = await openSimulated(db);
+    for (let i = 0; i < 50; i++) await grow(log, earlier);
+    const bytes = (bytesOf(log) + 2 * (await db.bytes())) / (7 / 8 - 1 / 16);
+    return { db, log, snapshots: await openSimulated(db), bytes };
+  }
+
+  const meta = metaOf(busyDesk());
+
+  test('compactions rewrite about as much as is saved, and the history neither exceeds the limit nor shrinks', async () => {
+    const { db, ...node } = await atLimit();
+    let savedBytes = 0;
+    for (let round = 0; round < 100; round++) {
+      savedBytes += await grow(node.log, node.snapshots);
+      await enforce({ ...node, newest: node.log.lastIndex });
+      expect(bytesOf(node.log) + 2 * (await db.bytes())).toBeLessThanOrEqual(node.bytes);
+      expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(30);
+    }
+    expect(db.rewrittenBytes).toBeGreaterThan(0);
+    expect(db.rewrittenBytes).toBeLessThanOrEqual(2 * savedBytes);
+  });
+
+  test('a much lower limit frees the space of the dropped snapshots at once', async () => {
+    const { db, ...node } = await atLimit();
+    await enforce({ ...node, newest: node.log.lastIndex, bytes: node.bytes / 2 });
+    expect(bytesOf(node.log) + 2 * (await db.bytes())).toBeLessThanOrEqual(node.bytes / 2);
+    expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(15);
+  });
+});
+
 describe('a log of an earlier build with few snapshots', () => {
   test('is dropped segment by segment to free space, not up to its first snapshot at once', async () => {
     const snapshots = await snapshotsAt({ 180: 0, 190: 1, 200: 2 });
@@ -184,6 +238,9 @@ describe('a snapshot is due', () => {
   interface Due {
     readonly each: Omit<Applied, 'index'>;
     readonly count: number;
+    /** The log time between two entries. */
+    readonly stepMs?: number;
+    readonly state?: State;
     readonly retentionBytes?: number;
     readonly snapshots?: SnapshotStore;
   }
@@ -192,6 +249,8 @@ describe('a snapshot is due', () => {
   async function taken({
     each,
     count,
+    stepMs = 0,
+    state = INITIAL_STATE,
     retentionBytes = 1e12,
     snapshots,
   }: Due): Promise<readonly number[]> {
@@ -218,7 +277,7 @@ describe('a snapshot is due', () => {
           applied: () => undefined,
           snapshotTaken: () => undefined,
         },
-        view: () => ({ state: INITIAL_STATE, index, term: 1, at: 1 }),
+        view: () => ({ state, index, term: 1, at: 1 }),
         configAt: () => ({ index: 0, confState: EMPTY_CONFIG }),
         onSnapshot: (at) => all.push(at),
         onPrune: () => undefined,
@@ -229,7 +288,8 @@ describe('a snapshot is due', () => {
       { snapshotIndex: 0, at: 1 },
     );
     for (index = 1; index <= count; index++) {
-      housekeeping.applied({ index, ...each });
+      const batch = each.batch && { ...each.batch, at: each.batch.at + index * stepMs };
+      housekeeping.applied({ ...each, index, batch });
       // Let the snapshot finish before the next entry.
       for (let turn = 0; turn < 200; turn++) await Promise.resolve();
     }
@@ -243,6 +303,25 @@ describe('a snapshot is due', () => {
     const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values }] as const;
     const each = { bytes: 1, batch: { at: 2, commands } };
     expect(await taken({ each, count: 12 })).toEqual([5, 10]);
+  });
+
+  test.for([
+    ['each minute with few windows', 999, 0, Array.from({ length: 20 }, (_, i) => i + 1)],
+    ['every ten minutes with many windows', 1_000, 180_000, [10, 20]],
+    [
+      'with many windows also in the minute after two million readings',
+      1_000,
+      500_000,
+      [5, 9, 10, 14, 18, 20],
+    ],
+  ] as const)('%s', async ([, windows, readingsPerMinute, expected]) => {
+    const keys = Array.from({ length: windows }, (_, key) => key);
+    const state = { ...INITIAL_STATE, tracks: { 0: { 0: { keys, rows: keys.map(() => []) } } } };
+    const ids = new Int32Array(readingsPerMinute);
+    const values = new Float64Array(readingsPerMinute);
+    const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values }] as const;
+    const each = { bytes: 1, batch: { at: 2, commands } };
+    expect(await taken({ each, count: 20, stepMs: 60_000, state })).toEqual(expected);
   });
 
   test('after a thousand changes of definitions', async () => {

@@ -6,6 +6,7 @@
  * - The oldest snapshot is dropped first, then the log up to the next snapshot, so the remaining log can always be
  *   folded.
  * - The age limit never drops an entry that is younger than the limit.
+ * - The cost of freeing space does not grow with the size of the snapshot store.
  * - Input is refused while it arrives faster than old history can be dropped.
  */
 
@@ -38,10 +39,12 @@ export interface RetentionModules {
 }
 
 /**
- * Dropping begins this fraction below the limit. More is written before the next check, and a segment exists twice
- * while it is being compressed.
+ * Dropping begins this fraction of the limit before input is refused. More is written before the next check, and a
+ * segment exists twice while it is being compressed.
  */
-const HEADROOM = 1 / 8;
+const HEADROOM = 1 / 16;
+/** This headroom holds over half a minute of a million readings a second. More would only shorten the history. */
+const HEADROOM_BYTES_MAX = 500_000_000;
 /**
  * Input is accepted up to this fraction of the limit. The rest is reserved for queued proposals, which are written even
  * at the limit.
@@ -51,7 +54,11 @@ const TAKEN_UP_TO = 1 - WAITING_PART;
  * Space reserved for LevelDB's compaction, during which the rewritten files exist twice. It rewrites all of a small
  * store, and about this many bytes of a large store.
  */
-const REWRITTEN_BYTES_MAX = 64 * 1024 * 1024;
+const REWRITTEN_BYTES_MAX = 128 * 1024 * 1024;
+/** To free one byte at once, a compaction may rewrite this many bytes of the snapshot store. */
+const REWRITTEN_PER_EXCESS_MAX = 4;
+/** For each byte that was saved since the last compaction, the next compaction may rewrite this many bytes. */
+const REWRITTEN_PER_SAVED_MAX = 2;
 /** Space reserved for entries that have left the queue but are not yet written. */
 const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 /** The most rounds of dropping in one check. The next check continues the work. */
@@ -86,7 +93,8 @@ export class Retention {
   constructor(options: RetentionOptions, modules: RetentionModules) {
     this.#options = options;
     this.#modules = modules;
-    this.#bytesMax = options.retentionBytes * (1 - HEADROOM);
+    const headroom = Math.min(options.retentionBytes * HEADROOM, HEADROOM_BYTES_MAX);
+    this.#bytesMax = options.retentionBytes * TAKEN_UP_TO - headroom;
   }
 
   /** Whether the log and the snapshots leave no space for more input, and some of them can still be dropped. */
@@ -132,11 +140,28 @@ export class Retention {
   /** Frees some disk space. Returns false if nothing more may be dropped. */
   async #freeSpace(excess: number): Promise<boolean> {
     const { snapshots, takeSnapshot } = this.#modules;
-    // Compacting the snapshot store takes time, during which the log grows. So try it first only if it can free enough.
-    if (2 * this.#snapshotBytes > excess && (await snapshots.reclaim())) return true;
+    if (this.#isWorthCompacting(excess) && (await snapshots.reclaim())) return true;
     if (await this.#dropOldest(excess)) return true;
     if (this.#canCutMore() && (await takeSnapshot())) return true;
     return snapshots.reclaim();
+  }
+
+  /**
+   * Whether to compact the snapshot store before any history is dropped.
+   *
+   * Chunks are stored under their hashes, so the chunks of a dropped snapshot are spread over all of LevelDB's files,
+   * and a compaction rewrites the whole store. That cost must be in proportion either to the space that is needed, or
+   * to the snapshots that were saved since the last compaction. Until then, deleted chunks count towards the limit, and
+   * dropping the log makes the room.
+   */
+  #isWorthCompacting(excess: number): boolean {
+    const storeBytes = this.#snapshotBytes;
+    // A compaction takes time, during which the log grows. So it comes first only if it can free enough.
+    if (2 * storeBytes <= excess) return false;
+    return (
+      storeBytes <= REWRITTEN_PER_EXCESS_MAX * excess ||
+      storeBytes <= REWRITTEN_PER_SAVED_MAX * this.#modules.snapshots.bytesSinceReclaim()
+    );
   }
 
   /** Returns the space reserved for writes that do not check the limit. */
