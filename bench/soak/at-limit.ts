@@ -145,8 +145,8 @@ function withRandomWindows(manifest: Manifest): Manifest {
 }
 
 /**
- * Writes the chunks of one level at a time, oldest first, and in the order of their keys. LevelDB then moves whole files
- * down its levels and rewrites almost nothing, and yet each level ends up with keys from the whole range.
+ * Writes the chunks of one level at a time, oldest first, and in the order of their keys. LevelDB then rewrites far less
+ * than with keys in random order, and yet each level ends up with keys from the whole range.
  */
 async function writeMadeUpSnapshots(
   folder: string,

@@ -2,8 +2,8 @@
  * Writes the data directory of a cluster of one node, on which that node can start. Entries go through the real codec,
  * fold, log and journal.
  *
- * A node takes a snapshot every minute, and later drops nearly all of them. This writer knows when the history will end,
- * so it skips the snapshots that thinning or retention would certainly have dropped by then.
+ * A node takes up to a snapshot a minute, and later drops nearly all of them. This writer knows when the history will
+ * end, so it skips the snapshots that thinning or retention would certainly have dropped by then.
  */
 
 import { mkdir } from 'node:fs/promises';
