@@ -26,6 +26,7 @@ import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
 import { loadEntries, readLog } from '../../src/log/read-log.ts';
 import { witness } from '../sim/cluster-by-hand.ts';
 import { check, config, inhibit, matchers, receiver, route } from '../support/scenario-config.ts';
+import { BelievedClock } from '../../src/io/replay/recording/believed-clock.ts';
 
 const SERIES = 12;
 const SENDERS: ReadonlySet<string> = new Set(['webhook', 'slack']);
@@ -214,6 +215,8 @@ function recordingOf({ disk }: Host): Recording {
     load: (range) => loadEntries(range, modules),
     exportedFrom: null,
     exportedLeader: null,
+    clock: new BelievedClock(),
+    unrecorded: [],
     directories: [],
     lastIndex: Infinity,
     commitIndex: () => Promise.resolve(0),

@@ -65,6 +65,11 @@ export const readingsSchema = z
     min: numbers('The minimum of each interval.'),
     max: numbers('The maximum of each interval.'),
     last: numbers('The last value of each interval.'),
+    unknown: stringList
+      .optional()
+      .describe(
+        'The times in the range that this member has not recorded. Absent if there are none.',
+      ),
   })
   .describe('The readings of one series in columns of equal length.');
 

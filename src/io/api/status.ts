@@ -406,6 +406,12 @@ export const nodeStatusSchema = z.object({
     ),
   startedAt: optionalTime,
   appliedAt: optionalTime.describe('Log time of the last entry that was applied.'),
+  logTimeAheadMs: z
+    .number()
+    .optional()
+    .describe(
+      'How far log time is ahead of the wall clock, after that clock was set back. Absent if both agree.',
+    ),
   logBytes: z.number(),
   history: historyReachSchema
     .optional()

@@ -14,6 +14,7 @@ import { pastRoutesOf } from '../daemon/history/past-routes-of.ts';
 import { Past, refused, type QueryContext } from '../daemon/history/past.ts';
 import { HistoryQueries } from '../daemon/history/queries.ts';
 import {
+  behindOf,
   REBUILD_PATH,
   type FromThread,
   type HistorySettings,
@@ -78,11 +79,13 @@ async function responseTo(
   }
   if (target.pathname === HISTORY_PATHS.output) {
     const { runTool } = await import('./node-tools.ts');
+    const whyBehind = target.searchParams.get('behind') || undefined;
     return runTool(target.searchParams.getAll('arg'), {
       directory: settings.dataDirectory,
       lastIndex: asked.present.appliedIndex,
       checkpoint: asked.checkpoint,
-      whyBehind: target.searchParams.get('behind') || undefined,
+      behind: behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) }),
+      whyBehind,
     });
   }
   const answered = await queries.answer(target.pathname, target.searchParams, asked);

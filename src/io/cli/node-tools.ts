@@ -25,6 +25,7 @@ export interface ToolNode {
   /** The node's last applied index. Later entries of the log are hidden, because they may never be committed. */
   readonly lastIndex: number;
   readonly checkpoint?: Checkpoint;
+  readonly behind?: Terminals['behind'];
   /** Why the node has failed to catch up with the leader. Undefined if it has caught up, or was not asked to. */
   readonly whyBehind?: string | undefined;
 }
@@ -60,9 +61,10 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       decodeStrings: false,
       write: (chunk: unknown, _, done) => say(line(String(chunk)), done),
     });
-  const { checkpoint, directory, lastIndex, whyBehind } = node;
+  const { behind, checkpoint, directory, lastIndex, whyBehind } = node;
   const io = {
     lastIndex,
+    behind,
     checkpoint,
     stdout: stream((out) => ({ out })),
     stderr: stream((err) => ({ err })),

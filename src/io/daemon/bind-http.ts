@@ -256,6 +256,7 @@ function historyOf(
         appliedAt: at,
         now,
         offsetMs,
+        isBehind: !node.ready(),
         status: node.status(),
         manifests: snapshots.heads() ?? undefined,
         externalUrl: externalUrl(),

@@ -10,6 +10,7 @@ import type { NodeStatusAnswer } from '../api/status.ts';
 import { replacedDefinitions } from '../queries/replaced-definitions.ts';
 import { senderRows } from '../queries/shards/senders.ts';
 import { failureTolerance } from '../lib/text/failure-tolerance.ts';
+import { lastingOffsetMs } from '../lib/time/clock-records.ts';
 import { timeOrNull, timeText } from '../lib/time/time-text.ts';
 
 export function statusJson(
@@ -30,6 +31,7 @@ export function statusJson(
     failureTolerance: status.leader === null ? null : failureTolerance(status.members),
     startedAt: timeOrNull(startedAt),
     appliedAt: timeOrNull(at),
+    logTimeAheadMs: -lastingOffsetMs(node.time().offsetMs) || undefined,
     history: historyReach?.(),
     upgrade: {
       ...upgrade,

@@ -40,6 +40,7 @@ import type { NodeParts } from './parts.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
 import type { StartPoint } from './storage/restore.ts';
 import { Ticker } from './ticker.ts';
+import { clockDetail } from '../lib/time/clock-records.ts';
 
 /** How long a shutdown waits for notifications that are being sent, and for pending writes. */
 const DRAIN_MS = 3_000;
@@ -266,7 +267,7 @@ export class Node implements NodeHandle, PeerReceiver {
   acceptClock(actor?: Actor): number {
     const offsetMs = this.#parts.logTime.clock.accept();
     this.#modules.logger.warn('clock accepted by an operator', { offsetMs });
-    const detail = `${this.#options.name}: ${offsetMs} ms ahead of log time`;
+    const detail = clockDetail(this.#options.name, offsetMs);
     // The new clock applies without waiting for the audit record, because a node that cannot reach a leader must be
     // able to accept a clock too.
     this.record({ action: 'acceptClock', subject: this.#id, detail, actor });

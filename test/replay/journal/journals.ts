@@ -18,6 +18,7 @@ import { explain } from '../../../src/io/replay/story/explain.ts';
 import type { AlertQuery } from '../../../src/io/replay/timeline/alert-filter.ts';
 import { eventJson } from '../../../src/io/replay/timeline/event-json.ts';
 import { EVENT_KINDS } from '../../../src/io/replay/timeline/timeline-event.ts';
+import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
 
 export const ALL: Range = { from: null, to: null };
 export const EVERY_ALERT: AlertQuery = { kind: 'matchers', matchers: [] };
@@ -73,6 +74,8 @@ export function recordingOf(log: readonly Uint8Array[], directories: string[] = 
     problems: [],
     exportedFrom: null,
     exportedLeader: null,
+    clock: new BelievedClock(),
+    unrecorded: [],
     remarks: [],
     notes: [],
     close: () => Promise.resolve(),

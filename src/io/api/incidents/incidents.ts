@@ -85,7 +85,11 @@ export const INCIDENTS_OPERATION = {
     inQuery('hour', 'Only incidents with a page in these hours, such as `3` or `22-7`.'),
     inQuery('weekday', 'Only incidents with a page on these days, such as `6,7`. Monday is 1.'),
     inQuery('tz', "The time zone of `hour` and `weekday` (default: the paged person's zone)."),
-    inQuery('csv', 'Answers with CSV, as `tocsin incidents -o csv` prints it.', z.boolean()),
+    inQuery(
+      'csv',
+      'Answers with CSV, as `tocsin incidents -o csv` prints it. The header `Tocsin-Unknown` then names the unknown parts of the range.',
+      z.boolean(),
+    ),
     limitParameter('Maximum number of incidents, up to 1,000 (default: 100).'),
   ],
   answer: { ...json(foundIncidentsSchema), 'text/csv': null },

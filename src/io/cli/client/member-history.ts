@@ -2,6 +2,9 @@
 
 import type { HistoryRange, HistoryReach } from '../../api/status.ts';
 import { counted } from '../../lib/text/counted.ts';
+import { SLEW_RATE } from '../../lib/time/clock-records.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+import { spanText } from '../../lib/time/time-text.ts';
 import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
 
 /** The most ranges that one warning names. */
@@ -39,6 +42,19 @@ export function holeWarnings(members: readonly Reported[]): readonly string[] {
       ({ holeCount, holes, name }) =>
         `warning: the journal of ${cellText(name)} lacks the history ${rangesText(holes, holeCount)}`,
     );
+}
+
+/** Returns a warning while log time is ahead of the wall clock. `CLOCK` compares only the members' wall clocks. */
+export function logTimeWarnings({
+  logTimeAheadMs: ms,
+}: {
+  readonly logTimeAheadMs?: number | undefined;
+}): readonly string[] {
+  if (ms === undefined) return [];
+  return [
+    `warning: log time is ${spanText(ms)} ahead of the wall clock, because that clock was set back; they will agree again within ${counted(Math.ceil(ms / SLEW_RATE / DAY_MS), 'day')}`,
+    '  Paging and the history follow the wall clock, but views of the present state may show times that are too late.',
+  ];
 }
 
 /** Returns a warning if the journal of a removed member has entries that the journals of all `others` lack. */

@@ -157,7 +157,7 @@ async function log(
     ...read,
     unknown,
   })) {
-    const at = timeText(rest.at);
+    const at = timeText(recording.clock.wallTimeOf(rest.at));
     const { command, number } = file;
     if (isReload) {
       const changes =
@@ -295,7 +295,10 @@ async function choose(
     name === 'latest' ? latest : name === 'previous' ? previous : found.get(i),
   );
   const missing = names.find((_, i) => chosen[i] === undefined);
-  if (missing === undefined) return chosen.filter((each) => each !== undefined);
+  if (missing === undefined)
+    return chosen.flatMap((each) =>
+      each ? { ...each, at: recording.clock.wallTimeOf(each.at) } : [],
+    );
   const last = latest === undefined ? 'none' : `config:1 to config:${latest.file.number}`;
   return diagnostics.fail(
     EXIT.refused,

@@ -168,7 +168,11 @@ async function printMessage(
   const { messages, problem } = message;
   const onCall = onCallText(get(found.state.notifications, id));
   if (format === 'json') {
-    const document = { schema: 'tocsin.message/1', notification: id, at: timeText(found.at) };
+    const document = {
+      schema: 'tocsin.message/1',
+      notification: id,
+      at: timeText(recording.clock.wallTimeOf(found.at)),
+    };
     await out.lines([
       JSON.stringify({ ...document, ...message, ...(onCall !== '' && { onCall }) }, null, 2),
     ]);

@@ -1,6 +1,7 @@
 /** Opens a data directory as a recording for the duration of one command. */
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { withTimes } from '../../replay/reader/times.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import { limitedTo, openRecording, type Recording } from '../../replay/recording/recording.ts';
@@ -15,7 +16,7 @@ import { Output } from '../shared/render-output.ts';
  */
 export async function inRecording(
   directory: string,
-  { checkpoint, lastIndex, stderr }: Pick<Terminals, 'checkpoint' | 'lastIndex' | 'stderr'>,
+  { behind, checkpoint, lastIndex, stderr }: Omit<Terminals, 'stdout'>,
   run: (recording: Recording) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const opened = await openRecording(directory);
@@ -23,7 +24,8 @@ export async function inRecording(
   const recording = withCheckpoints(opened.recording, checkpoint);
   await new Output(stderr).lines(recording.notes);
   try {
-    return await run(lastIndex === undefined ? recording : limitedTo(recording, lastIndex));
+    const applied = lastIndex === undefined ? recording : limitedTo(recording, lastIndex);
+    return await run(await withTimes(applied, behind));
   } finally {
     await recording.close();
   }
@@ -32,7 +34,7 @@ export async function inRecording(
 /** Like {@link inRecording}, but also resolves the range that the user wrote. An invalid range is a usage error. */
 export function inRange(
   { directory, written }: { readonly directory: string; readonly written: WrittenRange },
-  io: Pick<Terminals, 'checkpoint' | 'lastIndex' | 'stderr'>,
+  io: Omit<Terminals, 'stdout'>,
   run: (recording: Recording, range: Range) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   return inRecording(directory, io, async (recording) => {

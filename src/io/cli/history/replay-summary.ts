@@ -11,12 +11,11 @@ import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
 import type { Summary } from './replay-print.ts';
 import type { Findings } from '../../replay/reader/findings.ts';
-import { detailText } from '../../replay/timeline/timeline-event.ts';
-import { gapEventOf } from '../../replay/timeline/unknown-events.ts';
+import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import type { Replay } from '../../replay/recording/run.ts';
 import type { Unknown } from '../../replay/recording/unknown.ts';
 
-export function summaryOf(run: Replay, tookMs: number): Summary {
+export function summaryOf(run: Replay, tookMs: number, unknown = run.unknown): Summary {
   const { tally, proof, resumedAt, damages, unreadable, tail } = run;
   const { entries, readings, firstIndex, lastIndex } = tally;
   return {
@@ -26,7 +25,7 @@ export function summaryOf(run: Replay, tookMs: number): Summary {
     lastIndex,
     lastAt: timeOrNull(tally.lastAt),
     snapshotsTaken: resumedAt,
-    unknown: run.unknown.map(({ fromAt, toAt, ...rest }) => ({
+    unknown: unknown.map(({ fromAt, toAt, ...rest }) => ({
       ...rest,
       fromAt: timeOrNull(fromAt),
       toAt: timeOrNull(toAt),
@@ -56,7 +55,11 @@ export function worstOf(exits: readonly ExitCode[]): ExitCode {
 }
 
 /** Returns the lines that are printed to stderr after a replay. The last line is the overall result. */
-export function closingLines(run: Findings, tookMs: number): readonly string[] {
+export function closingLines(
+  run: Findings,
+  tookMs: number,
+  unknown = run.unknown,
+): readonly string[] {
   const { damages, unreadable, proof, tail, resumedAt } = run;
   return [
     ...Array.from(run.healed, (each) => `healed: ${each}`),
@@ -67,7 +70,7 @@ export function closingLines(run: Findings, tookMs: number): readonly string[] {
       : [`note: ${tail}: a write is in progress, or was interrupted by a crash`]),
     ...proof.differences.flatMap(differenceLines),
     ...resumedAt.map((index) => `the state was taken from the snapshot at ${index}`),
-    ...knowledgeLines(run),
+    ...knowledgeLines(run, unknown),
     ...(run.entriesInRange === 0 ? ['note: the range contains no log entries'] : []),
     ...(run.journal?.lacksEnd === true ? [LACKS_END] : []),
     ...alertFilterLines(run),
@@ -81,7 +84,10 @@ const LACKS_END =
 const ASK_ANOTHER_MEMBER =
   'note: another member may have the missing entries; give its address with --url, or its data directory';
 
-function knowledgeLines({ journal, unknown, logFrom, tally }: Findings): readonly string[] {
+function knowledgeLines(
+  { journal, logFrom, tally }: Findings,
+  unknown: readonly Unknown[],
+): readonly string[] {
   const lines = unknown.map((each) => unknownLine(each, tally.lastIndex));
   if (unknown.some(({ missingFrom }) => missingFrom > 0)) return [...lines, ASK_ANOTHER_MEMBER];
   if (lines.length > 0) return lines;
@@ -92,9 +98,9 @@ function knowledgeLines({ journal, unknown, logFrom, tally }: Findings): readonl
 function unknownLine(unknown: Unknown, lastIndex: number): string {
   const { cause, from, fromAt, to, toAt, missingFrom, missingTo } = unknown;
   if (cause === 'before the journal')
-    return `unknown: ${detailText(gapEventOf(unknown))}; --from ${(to ?? 0) + 1} starts with the journal`;
-  if (cause === 'journal thinned' || cause === 'restored')
-    return `unknown: ${detailText(gapEventOf(unknown))}`;
+    return `unknown: ${unknownText(unknown)}; --from ${(to ?? 0) + 1} starts with the journal`;
+  if (cause === 'journal thinned' || cause === 'restored' || cause === 'member behind')
+    return `unknown: ${unknownText(unknown)}`;
   if (cause === 'after the log') {
     const ends = fromAt === 0 ? '' : ` (${timeText(fromAt)})`;
     return `unknown: nothing is recorded after entry ${from - 1}${ends}; later events are not known`;

@@ -44,7 +44,7 @@ import { clockOf, POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './r
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { isWhatIf, whatIfOptions, type WhatIfFlags } from '../what-if/what-if-options.ts';
-import { closingLines, exitOf, summaryOf } from './replay-summary.ts';
+import { closingLines, exitOf, summaryOf, worstOf } from './replay-summary.ts';
 
 export interface ReplayArgs extends WrittenRange {
   readonly directory: string;
@@ -267,11 +267,16 @@ async function replayRecording(
   const isColored = color && stdout.isTTY === true && (format === 'table' || format === 'wide');
   const tookMs = (): number => performance.now() - began;
   const found = { count: 0 };
-  const all = withIntervals(run, { localTimeIn, range });
+  const [{ clock }, { unrecorded }] = [recording, run];
+  const all = inWallTime(
+    withIntervals(run, { localTimeIn: clock.calendar(localTimeIn), range }),
+    recording,
+  );
   const events = filter === null ? all : filterEvents(all, run, filter, found);
   const causeText = (recorded: string): string => causeName(recorded, run.state);
   const options = { format, isColored, width: stdout.columns, zone, causeText };
-  const summary = (): Summary => summaryOf(run, tookMs());
+  const summary = (): Summary =>
+    clock.inWallTime(summaryOf(run, tookMs(), [...run.unknown, ...unrecorded]));
   await out.lines(linesOf(events, summary, options), { isEscaped: isColored });
   progress.clear();
   // The reader closed the output early, as `head` does, so the rest of the log need not be verified.
@@ -280,10 +285,18 @@ async function replayRecording(
   const isNothing = filter !== null && found.count === 0;
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
   if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
-  await diagnostics.lines(closingLines(run, tookMs()));
+  const unknown = clock.inWallTime([...run.unknown, ...unrecorded]);
+  await diagnostics.lines(closingLines(run, tookMs(), unknown));
   await diagnostics.lines(await journalNotes(run, recording));
   if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);
-  return exitOf(run);
+  return worstOf([exitOf(run), unknown.length > 0 ? EXIT.unknown : EXIT.ok]);
+}
+
+async function* inWallTime(
+  events: AsyncIterable<TimelineEvent>,
+  { clock }: Recording,
+): AsyncGenerator<TimelineEvent> {
+  for await (const event of events) yield clock.inWallTime(event);
 }
 
 /** Returns a note if the journal has entries that the replay has lacked. */

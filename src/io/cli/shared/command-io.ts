@@ -15,6 +15,8 @@ export interface Terminals {
    * index. If undefined, the whole log may be shown.
    */
   readonly lastIndex?: number;
+  /** That node's last applied entry, if the node may lack later entries that the cluster has committed. */
+  readonly behind?: { readonly index: number; readonly at: number } | undefined;
   /** Set by a node that runs a tool for a client, to pause and cancel the tool. */
   readonly checkpoint?: Checkpoint | undefined;
 }

@@ -131,7 +131,7 @@ async function runAndPrint(
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (!isNotified && problem !== null) return stderr.fail(EXIT.usage, problem);
   }
-  const document = filterByText(whole, flags.text);
+  const document = filterByText(recording.clock.inWallTime(whole), flags.text);
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);

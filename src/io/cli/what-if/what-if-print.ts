@@ -251,6 +251,8 @@ export function unknownOf(
   // Skip the time before the cluster's first entry, because it has no entries to name.
   const parts = replay.unknownOfAll.filter(({ to }) => to !== 0);
   const sentences = parts.map((each) => {
+    if (each.cause === 'restored')
+      return `the time that a restore has lost before entry ${each.from} is not known: nothing is compared there`;
     const until = each.to === null ? 'on' : `to ${each.to}`;
     return `the state is not known from entry ${each.from} ${until} (${each.cause}): nothing is compared there`;
   });

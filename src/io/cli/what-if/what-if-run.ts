@@ -78,7 +78,7 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
       alertFilter: options.alertFilter,
       onProgress,
     },
-    { localTimeIn, receivers, onBegin, onTransitions },
+    { localTimeIn: recording.clock.calendar(localTimeIn), receivers, onBegin, onTransitions },
   );
   return { run, differences: await run.run(), receivers };
 }

@@ -148,7 +148,7 @@ async function* lines(
 ): AsyncGenerator<string> {
   const read = listing.isNewestFirst ? newestFirst : oldestFirst;
   const { lastIndex: index, more, ...rest } = yield* read(recording, question, listing);
-  const unknown = [...rest.unknown, ...routineNotes(question)];
+  const unknown = [...rest.unknown, ...routineNotes(recording, question)];
   const reach = await reachOf(recording, question.journal);
   yield `${JSON.stringify({ what: 'end', index, unknown, more, reach })}\n`;
 }
@@ -184,12 +184,15 @@ async function* oldestFirst(
 }
 
 /** Returns a sentence if the question asks for routine events that the journal has dropped to save space. */
-function routineNotes({ journal, range, sections }: Listed): readonly string[] {
+function routineNotes(
+  { clock }: Recording,
+  { journal, range, sections }: Listed,
+): readonly string[] {
   if (!sections.has('routine.ping') && !sections.has('routine.withhold')) return [];
   const last = stretchesIn(journal, range).findLast(({ file }) => file?.detail === 'no routine');
   if (last === undefined) return [];
   return [
-    `before ${timeText(last.toAt)}, the journal no longer has successful pings and decisions without news`,
+    `before ${timeText(clock.wallTimeOf(last.toAt))}, the journal no longer has successful pings and decisions without news`,
   ];
 }
 
@@ -199,10 +202,10 @@ async function reachOf(
   { files: [oldest] }: ListedJournal,
 ): Promise<Record<'journalFrom' | 'logFrom', string | null>> {
   const chunks = await (oldest && loadChunks(oldest, (name) => name === 'counts').catch(() => []));
-  return {
+  return recording.clock.inWallTime({
     journalFrom: timeOrNull(marksIn(chunks ?? [])[0]?.at ?? oldest?.base.at ?? 0),
     logFrom: timeOrNull((await earliestKnown(recording))?.at ?? 0),
-  };
+  });
 }
 
 const PIECE_CHARACTERS = 64 * 1024;

@@ -8,6 +8,16 @@ import type { Recording } from '../../replay/recording/recording.ts';
 import type { Work } from './event-queries.ts';
 import { refused } from './past.ts';
 
+/** The most unknown parts that the header names, because proxies limit the size of a header. */
+const HEADER_PARTS_MAX = 5;
+
+function unknownHeader(parts: readonly string[]): string {
+  const more = parts.length - HEADER_PARTS_MAX;
+  return [...parts.slice(-HEADER_PARTS_MAX), ...(more > 0 ? [`${more} earlier parts`] : [])].join(
+    ' | ',
+  );
+}
+
 export async function incidents(
   recording: Recording,
   { asked, query, range }: Work,
@@ -22,6 +32,9 @@ export async function incidents(
     csvHead(columns.map(({ title }) => title)),
     ...found.incidents.map((incident) => csvLine(columns.map(({ text }) => text(incident)))),
   ];
-  const headers = { 'Content-Type': 'text/csv; charset=utf-8' };
+  const headers = {
+    'Content-Type': 'text/csv; charset=utf-8',
+    ...(found.unknown.length > 0 && { 'Tocsin-Unknown': unknownHeader(found.unknown) }),
+  };
   return new Response(`${lines.join('\n')}\n`, { headers });
 }

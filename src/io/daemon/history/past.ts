@@ -15,8 +15,11 @@ import { earliestKnown } from '../../replay/recording/range.ts';
 import { stateAt } from '../../replay/recording/state-at.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
+import { lastingOffsetMs } from '../../lib/time/clock-records.ts';
+import { withTimes } from '../../replay/reader/times.ts';
+import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import { PastNode } from './past-node.ts';
-import type { Present } from './protocol.ts';
+import { behindOf, type Present } from './protocol.ts';
 
 /** How many states are cached. A client usually sends several queries for the same point. */
 const STATES_MAX = 3;
@@ -24,6 +27,8 @@ const STATES_MAX = 3;
 interface PastState {
   readonly view: View;
   readonly now: number;
+  /** The time of the wall clock at the log time `now`. */
+  readonly wallAt: number;
 }
 
 export interface QueryContext {
@@ -52,10 +57,11 @@ export class Past {
     const moment = await this.#momentAt(target.searchParams.get('at') ?? '', asked);
     if (moment instanceof Response) return moment;
     target.searchParams.delete('at');
-    this.#node.show(moment.view, moment.now, asked.present);
+    const offsetMs = moment.wallAt - moment.now;
+    this.#node.show(moment.view, moment.now, { ...asked.present, offsetMs });
     const response = await this.#routes.request(target);
     response.headers.set('Tocsin-Index', String(moment.view.index));
-    response.headers.set('Tocsin-At', timeText(moment.now));
+    response.headers.set('Tocsin-At', timeText(moment.wallAt));
     return response;
   }
 
@@ -65,26 +71,36 @@ export class Past {
     if (!written.ok) return refused(400, `at=${text}: ${written.message} (hint: ${written.hint})`);
     const { value } = written;
     // `now` in a query means the wall clock, which may be ahead of log time.
-    if (value.kind === 'time' && value.at > Math.max(now, now + offsetMs)) {
-      return refused(400, `at=${text} is in the future: the current time is ${timeText(now)}`);
+    const current = now + lastingOffsetMs(offsetMs);
+    if (value.kind === 'time' && value.at > Math.max(current, now + offsetMs)) {
+      return refused(400, `at=${text} is in the future: the current time is ${timeText(current)}`);
     }
     const key = JSON.stringify(value);
     const known = this.#moments.get(key);
     if (known !== undefined) return this.#remember(key, known);
     const opened = await openRecording(this.#dataDirectory, asked.present.manifests);
     if (!opened.ok) return refused(503, opened.message);
-    const recording = limitedTo(
+    const applied = limitedTo(
       withCheckpoints(opened.recording, asked.checkpoint),
       asked.present.appliedIndex,
     );
     try {
+      const recording = await withTimes(applied, behindOf(asked.present));
       const point = await pointIn(recording, value);
       if (!point.ok) return refused(400, `at=${text}: ${point.message}`);
+      const at = point.value.kind === 'time' ? point.value.at : 0;
+      const part = recording.unrecorded.find(
+        (each) => each.fromAt < at && at <= (each.toAt || Infinity),
+      );
+      if (part !== undefined) {
+        const status = part.cause === 'member behind' ? 503 : 410;
+        return refused(status, `at=${text}: ${unknownText(recording.clock.inWallTime(part))}`);
+      }
       const moment = await momentIn(recording, point.value, asked);
       if (moment === null) return await unknown(recording, text);
       return this.#remember(key, moment);
     } finally {
-      await recording.close();
+      await applied.close();
     }
   }
 
@@ -110,13 +126,13 @@ async function momentIn(
   if (found === null) return null;
   const { at, index, state, term } = found;
   const now: LogTime['at'] = point.kind === 'time' ? Math.max(at, point.at) : at;
-  return { view: { state, index, term, at }, now };
+  return { view: { state, index, term, at }, now, wallAt: recording.clock.wallTimeOf(now) };
 }
 
 async function unknown(recording: Recording, text: string): Promise<Response> {
   const earliest = await earliestKnown(recording);
   if (earliest === null) return refused(410, `at=${text}: this node has no past state`);
-  const begins = timeText(earliest.at);
+  const begins = timeText(recording.clock.wallTimeOf(earliest.at));
   const message = `the state at ${text} is not available on this node; the earliest is at ${begins}`;
   const response = refused(410, message);
   response.headers.set('Tocsin-Earliest', begins);

@@ -3,6 +3,7 @@
 import type { HistoryQuery } from '../../http/history-port.ts';
 import type { ManifestHead } from '../../ports/snapshots.ts';
 import type { NodeStatus } from '../../ports/status.ts';
+import type { EntryPosition } from '../../replay/journal/chunks.ts';
 
 /** The path of the background query that fills a hole of the journal. No HTTP route leads to it. */
 export const REBUILD_PATH = '/journal/rebuild';
@@ -25,11 +26,22 @@ export interface Present {
   readonly now: number;
   /** How far the believed clock is ahead of log time. */
   readonly offsetMs: number;
+  /** True if the node has no leader, or has not caught up with its leader. */
+  readonly isBehind?: boolean;
   readonly status: NodeStatus;
   /** The base URL for links in notifications, used if the configuration sets none. */
   readonly externalUrl: string;
   /** The node's snapshots, oldest first. If undefined, the thread lists them itself. */
   readonly manifests?: readonly ManifestHead[] | undefined;
+}
+
+/** Returns the node's last applied entry if the cluster may have committed later entries, and otherwise undefined. */
+export function behindOf({
+  appliedAt,
+  appliedIndex,
+  isBehind,
+}: Present): EntryPosition | undefined {
+  return isBehind === true ? { index: appliedIndex, at: appliedAt } : undefined;
 }
 
 /** In both directions, `id` names the query that a message belongs to. A later query has a higher id. */

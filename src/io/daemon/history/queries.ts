@@ -18,15 +18,18 @@ import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import type { Point, Range } from '../../replay/recording/point.ts';
 import { entryUpTo } from '../../replay/recording/range.ts';
 import { readingsOf, type ReadingsOptions } from '../../replay/readings/readings.ts';
+import { withTimes } from '../../replay/reader/times.ts';
 import { RecentReader } from '../../replay/readings/recent.ts';
 import { minutesIn } from '../../replay/readings/segment-readings.ts';
 import { identityOf } from '../../replay/readings/series-identity.ts';
 import { limitedTo, type Recording } from '../../replay/recording/recording.ts';
 import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
+import { touches } from '../../replay/recording/unknown.ts';
+import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import { incidents } from './incidents.ts';
 import { pages } from './pages.ts';
 import { refused, type QueryContext } from './past.ts';
-import type { HistorySettings } from './protocol.ts';
+import { behindOf, type HistorySettings } from './protocol.ts';
 import { story, timeline, type Work } from './event-queries.ts';
 import { review } from './review.ts';
 import { RollupFiles } from './rollup-files.ts';
@@ -73,7 +76,10 @@ export class HistoryQueries {
     if (answer === undefined) return null;
     const opened = await this.#open(asked);
     if (opened instanceof Response) return opened;
-    const recording = limitedTo(opened, asked.present.appliedIndex);
+    const applied = limitedTo(opened, asked.present.appliedIndex);
+    // The node asks for recent readings itself, very often, and in log time.
+    const isInternal = path === RECENT_READINGS_PATH;
+    const recording = isInternal ? applied : await withTimes(applied, behindOf(asked.present));
     const range = await rangeOf(recording, query, asked);
     return range instanceof Response ? range : answer(recording, { asked, query, range });
   }
@@ -89,7 +95,8 @@ export class HistoryQueries {
     if (opened instanceof Response) return opened;
     const { appliedAt, offsetMs, status } = present;
     const { index: appliedIndex, now } = query;
-    const result = await this.#previewer.preview(limitedTo(opened, appliedIndex), query, {
+    const recording = await withTimes(limitedTo(opened, appliedIndex));
+    const result = await this.#previewer.preview(recording, query, {
       appliedIndex,
       now,
       offsetMs,
@@ -100,7 +107,8 @@ export class HistoryQueries {
         return performance.now() - beganMs;
       },
     });
-    return result.ok ? Response.json(result.preview) : refused(result.status, result.message);
+    if (!result.ok) return refused(result.status, result.message);
+    return Response.json(recording.clock.inWallTime(result.preview));
   }
 
   /**
@@ -136,7 +144,9 @@ export class HistoryQueries {
     const to = range.to === null || isOpen ? now : await timeOf(recording, range.to, now);
     const from =
       range.from === null ? to - 3 * 60 * MINUTE_MS : await timeOf(recording, range.from, 0);
-    const step = stepOf(query.get('step'), to - from);
+    const { clock, unrecorded } = recording;
+    const span = { from: clock.wallTimeOf(from), to: clock.wallTimeOf(to) };
+    const step = stepOf(query.get('step'), span.to - span.from);
     if (typeof step === 'string') return refused(400, step);
     const id = Number(query.get('id') ?? -1);
     const known = id < 0 ? null : { id, isReused: query.get('reused') === '1' };
@@ -151,7 +161,17 @@ export class HistoryQueries {
         onProgress: asked.onProgress,
       },
     );
-    const answer: ReadingsAnswer = { series, from, to, stepMs: step, ...columns };
+    const shown = { from: { kind: 'time', at: from }, to: range.to } as const;
+    const unknown = clock.inWallTime(unrecorded.filter((part) => touches(shown, part)));
+    const answer: ReadingsAnswer = {
+      series,
+      ...span,
+      stepMs: step,
+      ...columns,
+      // An interval may begin before a correction of the clock, so its end determines the offset.
+      at: columns.at.map((at) => clock.wallTimeOf(at + step) - step),
+      ...(unknown.length > 0 && { unknown: unknown.map(unknownText) }),
+    };
     return Response.json(answer);
   }
 }

@@ -26,7 +26,8 @@ export async function review(recording: Recording, { asked, query }: Work): Prom
   const written = parseRange(texts, { now: now + offsetMs, zone });
   const range = written.ok ? await rangeIn(recording, written.value.range) : written;
   if (!range.ok) return refusedPeriod(range);
-  const question = { range: range.value, team: given('team'), zone, hoursZone, now };
+  const present = recording.clock.wallTimeOf(now);
+  const question = { range: range.value, team: given('team'), zone, hoursZone, now: present };
   const read = await readReview(recording, {
     ...question,
     isQuick: true,

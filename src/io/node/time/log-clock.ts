@@ -12,6 +12,7 @@
  * clocks.
  */
 
+import { SLEW_RATE } from '../../lib/time/clock-records.ts';
 import type { Clock } from '../../ports/system.ts';
 import { LOG_TIME_LIMIT } from '../consensus/wire.ts';
 
@@ -37,7 +38,7 @@ interface Correction {
  * The normal correction. A jump is harmless, because deadlines move with it. A slew changes the length of `for` by the
  * given fraction.
  */
-const SLOW_CORRECTION: Correction = { faster: 0.01, slower: 0.01, slewedMsMax: 1_000 };
+const SLOW_CORRECTION: Correction = { faster: 0.01, slower: SLEW_RATE, slewedMsMax: 1_000 };
 /**
  * The correction for reducer version 1. There, deadlines do not move with a jump, and clients' times are compared
  * directly with log time, so log time must catch up quickly by slewing.

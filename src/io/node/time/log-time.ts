@@ -2,15 +2,12 @@
  * Keeps log time on this node, and compares it with the clocks of the voters. The leader sets log time, and the other
  * members follow it.
  *
- * While this node leads, it sends log time to the other members every second, and records each forward jump in the log.
- * The time is not sent to members whose build cannot read it.
+ * While this node leads, it sends log time to the other members every second, and records each forward jump and each
+ * lasting offset in the log. The time is not sent to members whose build cannot read it.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { State } from '../../../projections/state.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { Input } from '../../../raft/types.ts';
-import type { Proposed } from '../../ports/ingest.ts';
 import type { LogTime } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
@@ -18,6 +15,7 @@ import { ClockCheck } from './clock-check.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { GapDetector } from './gap-detector.ts';
 import { LogClock, medianOf } from './log-clock.ts';
+import { OffsetRecorder, type OffsetRecorderModules } from './offset-recorder.ts';
 import type { Peers } from '../consensus/peers.ts';
 import { FITNESS_LEVEL } from '../consensus/wire.ts';
 
@@ -26,20 +24,19 @@ const TIME_TICKS = 10;
 /** A smaller offset is treated as 0, because the clocks of clients differ by more than this anyway. */
 const OFFSET_MS_MIN = 250;
 
-export interface LogTimeKeeperModules {
+export interface LogTimeKeeperModules extends OffsetRecorderModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly peers: Peers;
   readonly transport: Pick<Transport, 'framesLevel'>;
   readonly cluster: ClusterView;
-  readonly state: () => State;
   readonly step: (input: Input) => void;
-  readonly proposeOwn: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 export class LogTimeKeeper {
   readonly #modules: LogTimeKeeperModules;
   readonly #clockCheck: ClockCheck;
+  readonly #offsets: OffsetRecorder;
   readonly clock: LogClock;
   readonly gaps: GapDetector;
   #wasLeading = false;
@@ -54,6 +51,7 @@ export class LogTimeKeeper {
     this.clock = new LogClock({ clock, middle, canRecordJumps }, appliedAt);
     this.gaps = new GapDetector(name, { logClock: this.clock, canRecordJumps }, appliedAt);
     this.#clockCheck = new ClockCheck(modules);
+    this.#offsets = new OffsetRecorder(name, modules);
   }
 
   /** Returns log time, and how far the believed clock is ahead of it. */
@@ -75,7 +73,9 @@ export class LogTimeKeeper {
       });
       void this.#modules.proposeOwn([{ kind: 'clock' }]);
     }
-    if (isLeading) this.#broadcast();
+    if (!isLeading) return;
+    this.#offsets.check(this.time(0));
+    this.#broadcast();
   }
 
   /** Sends log time to the members whose builds can read it. */

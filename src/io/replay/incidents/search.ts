@@ -12,8 +12,7 @@ import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import { AlertFilter } from '../timeline/alert-filter.ts';
-import { detailText } from '../timeline/timeline-event.ts';
-import { gapEventOf } from '../timeline/unknown-events.ts';
+import { unknownText } from '../timeline/unknown-events.ts';
 import { answerOf, durationMsOf, textsOf, type Incident } from './incident.ts';
 import { readIncidents } from './read.ts';
 import { NEWEST_RULES, type SearchTerms } from './search-terms.ts';
@@ -29,7 +28,7 @@ export async function searchIncidents(
   question: Pick<Question, 'isQuick' | 'onProgress' | 'range'>,
 ): Promise<{ readonly found: FoundIncidents; readonly reader: HistoryReader }> {
   const { to } = question.range;
-  const endsAt = to?.kind === 'time' ? to.at : Infinity;
+  const endsAt = to?.kind === 'time' ? recording.clock.wallTimeOf(to.at) : Infinity;
   const durationsMs: number[] = [];
   let [newest, count] = [[] as Incident[], 0];
   const reader = await readIncidents(recording, {
@@ -48,7 +47,7 @@ export async function searchIncidents(
     incidents: newestOf(newest, terms.limit).map(jsonOf),
     count,
     medianMs: Float64Array.from(durationsMs).sort()[Math.floor(durationsMs.length / 2)] ?? null,
-    unknown: reader.unknown.map((part) => detailText(gapEventOf(part))),
+    unknown: reader.unknown.map(unknownText),
   };
   return { found, reader };
 }

@@ -7,7 +7,7 @@ import type { Stretch } from '../journal/stretches.ts';
 import type { Range } from '../recording/point.ts';
 import type { Replay } from '../recording/run.ts';
 import { gapEventOf } from '../timeline/unknown-events.ts';
-import { touches, type Unknown, type UnknownCause } from '../recording/unknown.ts';
+import { touches, unknownOf, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { HistoryEntry, Moment, Question } from './question.ts';
 
@@ -61,10 +61,9 @@ export class Cursor {
   }
 
   /** Notes that the state is unknown in a stretch. Returns the event that says so, if the stretch overlaps the range. */
-  lose({ from, fromAt, to, toAt }: Stretch, cause: UnknownCause): readonly TimelineEvent[] {
-    const end = to === Infinity ? { to: null, toAt: 0 } : { to, toAt };
-    const unknown = { cause, from, fromAt, ...end, missingFrom: from, missingTo: end.to };
-    if (!touches(this.range, unknown)) return [];
+  lose(stretch: Stretch, cause: UnknownCause, range = this.range): readonly TimelineEvent[] {
+    const unknown = unknownOf(stretch, cause);
+    if (!touches(range, unknown)) return [];
     [this.moment, this.replay, this.isLost, this.chain] = [null, null, true, ''];
     this.restart();
     this.unknown.push(unknown);

@@ -4,7 +4,7 @@ import type { Recording } from '../recording/recording.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
 import { narrowed } from './from-log.ts';
-import { journalOf, stretchesIn } from './plan.ts';
+import { journalOf, lostByRestore, stretchesIn } from './plan.ts';
 import type { Question } from './question.ts';
 import { HistoryReader } from './reader.ts';
 
@@ -32,8 +32,10 @@ export async function newestIn<Row>(
   for (const stretch of stretchesIn(journal, question.range).toReversed()) {
     const range = narrowed(question.range, stretch);
     const alertFilter = question.alertFilter?.fresh() ?? null;
-    const reader = new HistoryReader(recording, { ...question, journal, range, alertFilter });
-    if (lastIndex > 0 && !(await reader.maySelectIn(stretch))) continue;
+    const part = { ...question, journal, range, wholeRange: question.range, alertFilter };
+    const reader = new HistoryReader(recording, part);
+    const isIdle = lastIndex > 0 && !(await reader.maySelectIn(stretch));
+    if (isIdle && (await lostByRestore(stretch, journal.files)) === null) continue;
     // One row beyond the limit shows that there are more.
     const wanted = limit + 1 - rows.length;
     let own: Row[] = [];

@@ -35,7 +35,10 @@ export function isReload({ events }: HistoryEntry): boolean {
 }
 
 export interface Question {
+  /** The range in log time. Everything that the reader gives to the tool has the times of the wall clock. */
   readonly range: Range;
+  /** If `range` is one stretch of a larger range: that range. A restore's lost time has no index, so it is in no stretch. */
+  readonly wholeRange?: Range;
   /** The tables that the tool reads. Other tables may be empty. */
   readonly tables: readonly JournalTable[];
   /** Further tables that the tool reads only in `onStart`. The journal loads them from few files. */

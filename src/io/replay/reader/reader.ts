@@ -1,6 +1,8 @@
 /**
  * Reads the events and states of a range for the history tools. It takes each stretch from the journal, and folds the log
  * only where the journal has a hole. What neither knows is reported as unknown, and never as empty.
+ *
+ * The cursor and both sources work in log time. What the reader gives to a tool has the times of the wall clock.
  */
 
 import type { Labels } from '../../../commands/labels.ts';
@@ -17,13 +19,14 @@ import type { Recording } from '../recording/recording.ts';
 import type { Replay } from '../recording/run.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { gapEventOf } from '../timeline/unknown-events.ts';
-import type { Unknown, UnknownCause } from '../recording/unknown.ts';
+import { touches, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Cursor } from './cursor.ts';
 import { FromJournal } from './from-journal.ts';
 import { FromLog, momentOf } from './from-log.ts';
 import { journalOf, lostByRestore, replacing, stretchesIn } from './plan.ts';
-import { isTooThin, type Question } from './question.ts';
+import { isTooThin, type Moment, type Question } from './question.ts';
+import { WallView } from './wall-view.ts';
 
 /** Events in runs. A run from the journal is synchronous, because a promise for each event would double its cost. */
 type Runs = AsyncGenerator<Iterable<TimelineEvent>, void, undefined>;
@@ -42,22 +45,29 @@ export class HistoryReader {
   /** Whether {@link foldEnd} has failed because the log no longer has the end of the range. */
   lacksEnd = false;
   readonly #fromJournal: FromJournal;
+  readonly #view: WallView;
   #files: readonly JournalFile[] = [];
 
   constructor(recording: Recording, question: Question) {
     this.recording = recording;
-    this.cursor = new Cursor(question);
+    this.#view = new WallView(recording.clock);
+    this.cursor = new Cursor(this.#view.question(question));
     this.#fromJournal = new FromJournal(recording, this.cursor);
   }
 
   /** The state after the last entry; null if it is unknown. */
   get state(): AlertingState | null {
-    return this.cursor.moment?.state ?? null;
+    return this.moment?.state ?? null;
+  }
+
+  /** Like {@link state}, but with the pending and deferred alerts. */
+  get moment(): Moment | null {
+    return this.#view.moment(this.cursor.moment);
   }
 
   /** The unknown parts that overlap the range. */
   get unknown(): readonly Unknown[] {
-    return this.cursor.unknown;
+    return this.cursor.unknown.map((part) => this.recording.clock.inWallTime(part));
   }
 
   /** Whether no unknown part reaches the end of the range. */
@@ -68,21 +78,31 @@ export class HistoryReader {
   /** The first entry that was read. A replay begins at a snapshot, which may be before the range. */
   get firstRead(): EntryPosition {
     const { firstAt: at = 0, firstIndex: index = 0 } = this.replays[0]?.tally ?? {};
-    return (this.filesRead.size > 0 && this.cursor.first) || { index, at };
+    const entry = (this.filesRead.size > 0 && this.cursor.first) || { index, at };
+    return this.recording.clock.inWallTime(entry);
   }
 
   /** The last entry that was read. A replay also reads the first entry after a range that ends at a time. */
   get lastRead(): EntryPosition {
+    return this.recording.clock.inWallTime(this.#lastRead);
+  }
+
+  get #lastRead(): EntryPosition {
     const { lastAt: at = 0, lastIndex: index = 0 } = this.replays.at(-1)?.tally ?? {};
     return (this.filesRead.size > 0 && this.cursor.last) || { index, at };
   }
 
   /** The time at which the range ends, or else the recorded history. */
   get endsAt(): number {
+    return this.recording.clock.wallTimeOf(this.endsAtInLog);
+  }
+
+  /** Like {@link endsAt}, but in log time, as the state from {@link foldEnd} is. */
+  get endsAtInLog(): number {
     const { to } = this.cursor.range;
-    const times = [this.lastRead, ...Array.from(this.filesRead, ({ reach }) => reach)];
+    const times = [this.#lastRead, ...Array.from(this.filesRead, ({ reach }) => reach)];
     const lastAt = this.replays.at(-1)?.tally.lastAt ?? 0;
-    if (to?.kind !== 'time' && this.lastRead.at > 0) return this.lastRead.at;
+    if (to?.kind !== 'time' && this.#lastRead.at > 0) return this.#lastRead.at;
     const recordedUntil = Math.max(lastAt, ...times.map(({ at }) => at));
     return Math.min(to?.kind === 'time' ? to.at : Infinity, recordedUntil);
   }
@@ -100,7 +120,7 @@ export class HistoryReader {
 
   /** Returns the annex of the event that is being read. */
   annexOf(event: TimelineEvent): Annex | undefined {
-    return this.cursor.lookup?.annexOf(event);
+    return this.recording.clock.inWallTime(this.cursor.lookup?.annexOf(this.#view.original(event)));
   }
 
   /** Passes each event of the range to `take`, in order. */
@@ -110,6 +130,10 @@ export class HistoryReader {
 
   /** Yields the events of the range in order. Read each run to its end before the next run. Call it only once. */
   async *runs(): Runs {
+    for await (const events of this.#runsInLogTime()) yield this.#view.events(events);
+  }
+
+  async *#runsInLogTime(): Runs {
     const { question } = this.cursor;
     const journal = question.journal ?? (await journalOf(this.recording, question.range.to));
     this.#files = journal.files;
@@ -118,8 +142,13 @@ export class HistoryReader {
     const last = stretches.at(-1);
     for (const stretch of stretches) {
       const lost = await lostByRestore(stretch, journal.files);
-      if (lost !== null) yield this.cursor.lose(lost, 'restored');
+      if (lost !== null) yield this.cursor.lose(lost, 'restored', question.wholeRange);
       yield* this.#read(stretch, stretch === last);
+    }
+    for (const part of this.recording.unrecorded) {
+      if (part.cause !== 'member behind' || !touches(this.cursor.range, part)) continue;
+      this.cursor.unknown.push(part);
+      yield [gapEventOf(part)];
     }
     if (last !== undefined && this.replays.length === 0) yield this.#outsideOfRecords(last);
   }

@@ -14,8 +14,8 @@ import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
 /** A log index or a time. Unlike a `WrittenPoint`, it needs no look-up in the log. */
 export type Point =
   | { readonly kind: 'index'; readonly index: number }
-  /** Epoch milliseconds. */
-  | { readonly kind: 'time'; readonly at: number };
+  /** Epoch milliseconds. If the point was converted to log time, `wallAt` is the time that the user gave. */
+  | { readonly kind: 'time'; readonly at: number; readonly wallAt?: number };
 
 /** A point as the user wrote it. `pointIn` looks up the kinds `config` and `silence` in the log. */
 export type WrittenPoint =

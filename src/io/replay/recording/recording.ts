@@ -29,10 +29,12 @@ import { createReadOnlyDisk } from '../../disk/real-disk.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { PageHashes } from '../../snapshots/root.ts';
 import { headOf, type ManifestHead } from '../../ports/snapshots.ts';
+import { BelievedClock } from './believed-clock.ts';
 import { exportNoteIn, noteText } from './export-note.ts';
 import { lastOf, readJoined } from './joined-log.ts';
 import { directoriesIn } from './directories.ts';
 import { clustersProblem, joinSnapshots } from './joined-snapshots.ts';
+import type { Unknown } from './unknown.ts';
 
 export type { ManifestHead };
 
@@ -45,6 +47,10 @@ export interface Recording {
   readonly checkpoint?: () => Promise<void> | undefined;
   /** The index after which the recording is cut off; Infinity if it ends with its log. */
   readonly lastIndex: number;
+  /** Converts between log time and the wall clock. It converts nothing until `withTimes` has read the clock records. */
+  readonly clock: BelievedClock;
+  /** The times in which the cluster may have acted, although the log lacks no index. `withTimes` finds them. */
+  readonly unrecorded: readonly Unknown[];
   /** Yields the entries of a range, and any damage between them. */
   read(range: LogRange): AsyncGenerator<LogItem, void, undefined>;
   /**
@@ -199,6 +205,8 @@ async function joinParts(parts: readonly Part[]): Promise<OpenedRecording> {
     logFolder: first.logFolder,
     directories: sorted.flatMap(({ directories }) => directories),
     lastIndex: Infinity,
+    clock: first.clock,
+    unrecorded: [],
     read: (range) => readJoined(range, logs, healed),
     load: () => Promise.resolve(null),
     commitIndex: () => first.commitIndex(),
@@ -255,6 +263,8 @@ async function openPart(directory: string, heads?: readonly ManifestHead[]): Pro
       logFolder: log.disk.directory,
       directories: [directory],
       lastIndex: Infinity,
+      clock: new BelievedClock(),
+      unrecorded: [],
       read: (range) => readLog(range, log),
       load: (range) => loadEntries(range, log),
       commitIndex: async () => (await readHardState(log)).commit,

@@ -149,9 +149,14 @@ export class Replay {
     return this.#unknown.filter((each) => touches(this.#options.range, each));
   }
 
-  /** All unknown parts that were found, including parts in the margin of the range. */
+  /** All unknown parts that were found, including parts in the margin of the range, and its {@link unrecorded} times. */
   get unknownOfAll(): readonly Unknown[] {
-    return this.#unknown;
+    return [...this.#unknown, ...this.unrecorded];
+  }
+
+  /** The times in the range that the log has not recorded. No event of the replay reports them. */
+  get unrecorded(): readonly Unknown[] {
+    return this.#recording.unrecorded.filter((each) => touches(this.#options.range, each));
   }
 
   /** The state after the last entry; null if it is unknown. */

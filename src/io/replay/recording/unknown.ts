@@ -18,6 +18,8 @@ export type UnknownCause =
   | 'not in the journal yet'
   /** The cluster was restored or recovered, which has lost whatever it did after the entry from which it continues. */
   | 'restored'
+  /** The member has no leader, or has not caught up with it, so the cluster may have gone on without this member. */
+  | 'member behind'
   /** Entries in the middle or at the end of the log are missing or cannot be read. */
   | 'entries missing'
   /** An intact entry is of a kind that this build does not know. */
@@ -43,6 +45,15 @@ export interface Unknown {
   readonly missingTo: number | null;
 }
 
+/** Returns the unknown part for missing entries. `to` is Infinity if their end is not known. */
+export function unknownOf(
+  { from, fromAt, to, toAt }: Readonly<Record<'from' | 'fromAt' | 'to' | 'toAt', number>>,
+  cause: UnknownCause,
+): Unknown {
+  const end = to === Infinity ? { to: null, toAt: 0 } : { to, toAt };
+  return { cause, from, fromAt, ...end, missingFrom: from, missingTo: end.to };
+}
+
 /** Returns whether a range overlaps an unknown part. */
 export function touches({ from, to }: Range, unknown: Unknown): boolean {
   return !beginsAfter(from, unknown) && !endsBefore(to, unknown);
@@ -59,5 +70,7 @@ function beginsAfter(from: Point | null, unknown: Unknown): boolean {
 
 function endsBefore(to: Point | null, unknown: Unknown): boolean {
   if (to === null) return false;
-  return to.kind === 'index' ? to.index < unknown.from : to.at < unknown.fromAt;
+  if (to.kind === 'time') return to.at < unknown.fromAt;
+  // A node replaces the open end of a range with the index of its last entry.
+  return to.index < unknown.from - Number(unknown.cause === 'member behind');
 }

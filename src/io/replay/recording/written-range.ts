@@ -2,7 +2,7 @@
  * Resolves the ranges and points that users write against one log. Every tool, report and HTTP endpoint with `--from`,
  * `--to` or a point uses this file.
  *
- * A returned range is valid in this log. Any other range is rejected with a hint on how to fix it.
+ * Users give the times of the wall clock. A returned range is in log time, and is valid in this log. Any other range is rejected with a hint on how to fix it.
  */
 
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
@@ -101,7 +101,7 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
     if (!middle.ok) return middle;
     const { withinMs } = around;
     const [from, to] = [middle.value - withinMs, middle.value + withinMs];
-    return good({ from: { kind: 'time', at: from }, to: { kind: 'time', at: to } });
+    return good({ from: recording.clock.pointAt(from), to: recording.clock.pointAt(to) });
   }
   const ends: (Point | null)[] = [];
   for (const point of [written.from, written.to]) {
@@ -132,16 +132,16 @@ export async function pointIn(recording: Recording, written: WrittenPoint): Prom
   return problem === null ? found : bad(problem);
 }
 
-/** Returns the time of a point in this log, as epoch milliseconds. */
+/** Returns the time of the wall clock at a point in this log, as epoch milliseconds. */
 export async function timeIn(recording: Recording, written: WrittenPoint): Promise<Parsed<number>> {
   const point = await pointIn(recording, written);
   if (!point.ok) return point;
-  if (point.value.kind === 'time') return good(point.value.at);
+  if (point.value.kind === 'time') return good(point.value.wallAt ?? point.value.at);
   const entry =
     (await entryUpTo(recording, point.value)) ?? (await recordUpTo(recording, point.value.index));
   return entry === null
     ? bad(`the time of entry ${point.value.index} is not in this log`, 'name a time')
-    : good(entry.at);
+    : good(recording.clock.wallTimeOf(entry.at));
 }
 
 /** Returns the journal's last record up to an entry, or null if the journal does not have that entry. */
@@ -164,8 +164,9 @@ async function recordUpTo(
 async function resolvePoint(recording: Recording, written: WrittenPoint): Promise<Parsed<Point>> {
   switch (written.kind) {
     case 'index':
-    case 'time':
       return good(written);
+    case 'time':
+      return good(recording.clock.pointAt(written.wallAt ?? written.at));
     case 'config':
       return configurationNumber(recording, written.number);
     case 'silence':

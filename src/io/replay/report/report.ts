@@ -117,7 +117,7 @@ export async function reportOf(
     collector.take(event, reader);
   });
   const end = reader.cursor.last && (await reader.foldEnd());
-  const { chain, entries, firstLeader, last, moment, readings } = reader.cursor;
+  const [{ chain, entries, firstLeader, last, readings }, { moment }] = [reader.cursor, reader];
   if (facts.lacksFirstLeader)
     facts.addFirstLeader(firstLeader ?? (await leaderAt(recording, facts.firstIndex)));
   const { more: moreStories, stories } = collector.finish(null, last && moment, facts.endedAt);

@@ -88,7 +88,8 @@ async function changeOf(
   { at, kind, target }: Query,
   recording: Recording,
 ): Promise<RequestedChange | null> {
-  if (at < ((await earliestKnown(recording))?.at ?? Infinity)) return null;
+  const earliest = await earliestKnown(recording);
+  if (earliest === null || recording.clock.logTimeOf(at) < earliest.at) return null;
   if (kind === 'silence') return { kind: 'without silence', id: target };
   // The journal's copy of the configuration cannot be folded, because its settings are masked.
   const index = Number(target);
@@ -108,12 +109,14 @@ async function answerTo(about: Query, { facts, options, recording }: Context): P
   const wanted = await changeOf(about, recording);
   if (wanted === null)
     return { ...about, ...nothing, problem: 'the log no longer has the state before it' };
-  const range = { from: facts.beganAt, to: facts.endedAt, warmUpMs: 0, toleranceMs: TOLERANCE_MS };
+  const { clock } = recording;
+  const [from, to] = [clock.logTimeOf(facts.beganAt), clock.logTimeOf(facts.endedAt)];
+  const range = { from, to, warmUpMs: 0, toleranceMs: TOLERANCE_MS };
   const receivers = new RecordedReceivers();
   const run = new WhatIf(
     recording,
     { wanted: [wanted], ...range, integrationTypes, onProgress },
-    { localTimeIn, receivers },
+    { localTimeIn: clock.calendar(localTimeIn), receivers },
   );
   try {
     const { receivers: counts } = await run.run();

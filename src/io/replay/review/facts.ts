@@ -32,8 +32,8 @@ export async function readFacts(
     ...reading,
     // The first pages of a period may belong to an interruption that began just before it.
     range: {
-      from: { kind: 'time', at: previous.from - INTERRUPTION_MS },
-      to: { kind: 'time', at: current.to - 1 },
+      from: recording.clock.pointAt(previous.from - INTERRUPTION_MS),
+      to: recording.clock.pointAt(current.to - 1),
     },
     tables: owners.hasTeams ? ['config', 'definitions'] : ['config'],
     alertFilter: null,

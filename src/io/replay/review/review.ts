@@ -22,7 +22,7 @@ export interface ReviewQuestion
   extends
     Pick<Scope, 'hoursZone' | 'team' | 'zone'>,
     Pick<Question, 'isQuick' | 'onProgress' | 'range'> {
-  /** For the recording of a running node: the current time. Without it, the history ends with its last entry. */
+  /** For the recording of a running node: the time of the wall clock. Without it, the history ends with its last entry. */
   readonly now?: number;
 }
 
@@ -109,8 +109,10 @@ function unknownPeriods(
   ofIncidents: readonly Unknown[],
   history: Period,
 ): readonly UnknownPeriod[] {
+  const behindAt = ofIncidents.find(({ cause }) => cause === 'member behind')?.fromAt ?? Infinity;
   const all = [
     ...ofShifts.map(({ from, to }) => {
+      if (from >= behindAt) return { from, to, reason: BEHIND };
       if (to <= history.from) return { from, to, reason: 'the history begins later' };
       return { from, to, reason: from >= history.to ? 'the history ends earlier' : LACKING };
     }),
@@ -130,4 +132,5 @@ function unknownPeriods(
   return joined;
 }
 
+const BEHIND = 'this member has no leader, or has not caught up with its leader';
 const LACKING = 'the journal lacks this time';

@@ -126,7 +126,7 @@ async function readVersions(
   recording: Recording,
   { from, isQuick, journal: listed, now, onProgress, to }: ServedQuestion,
 ): Promise<Omit<Served, 'schedules'> & { readonly versions: readonly Version[] }> {
-  const range = { from: { kind: 'time', at: from }, to: { kind: 'time', at: to } } as const;
+  const range = { from: recording.clock.pointAt(from), to: recording.clock.pointAt(to) };
   const journal = listed ?? (await journalOf(recording, range.to));
   const names = new NameChanges();
   /** A version without a time holds from the start of the period, or from the end of the unknown part before it. */
@@ -159,7 +159,7 @@ async function readVersions(
   });
   // A period without an entry has a single state. With the index 0, all renames after the period apply to that state.
   if (found.length === 0 && reader.state !== null) add(reader.state, 0, null);
-  await names.takeAfter(to, journal.files, onProgress);
+  await names.takeAfter(recording.clock.logTimeOf(to), journal.files, onProgress);
 
   const versions = found.map((version) => {
     const before = reader.unknown.findLast((part) => (part.to ?? Infinity) <= version.index);

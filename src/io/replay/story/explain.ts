@@ -61,7 +61,7 @@ export async function explain(
   const isKnown = reader.unknown.length === 0;
   const folded = collector.areAllClosed ? null : await reader.foldEnd();
   const { endsAt, firstRead, lastRead } = reader;
-  const { first, moment } = reader.cursor;
+  const [{ first }, { moment }] = [reader.cursor, reader];
   // If the range has no entries, its last state is also its first state.
   if (first === null && moment !== null && isKnown)
     begin(moment, lastRead.index - Number(lastRead.at > endsAt));
@@ -73,8 +73,11 @@ export async function explain(
     alert: text,
     from: { index: firstRead.index, at: timeOrNull(firstRead.at) },
     to: { index: lastRead.index, at: timeOrNull(lastRead.at) },
-    stories: end === null ? found : withSourcesAtEnd(found, end, endsAt),
-    ...(hasNoStory ? runToCompletion(explainedChecks(end.state, query.matchers, endsAt)) : {}),
+    stories: end === null ? found : withSourcesAtEnd(found, end, reader),
+    ...(hasNoStory &&
+      recording.clock.inWallTime(
+        runToCompletion(explainedChecks(end.state, query.matchers, reader.endsAtInLog)),
+      )),
     more,
     unknown: collector.unknown,
     ...(reader.hasEarlier && { hasEarlier: true }),
@@ -83,8 +86,12 @@ export async function explain(
 }
 
 /** Adds what the series and intakes of the alerts say at the end of the range. */
-function withSourcesAtEnd(stories: readonly Story[], end: StateView, at: number): readonly Story[] {
-  const { state } = end;
+function withSourcesAtEnd(
+  stories: readonly Story[],
+  end: StateView,
+  reader: HistoryReader,
+): readonly Story[] {
+  const [{ state }, { clock }, at] = [end, reader.recording, reader.endsAtInLog];
   const noData = new NoDataFinder(state, at, (series) => end.seriesId(series));
   return stories.map((story) => {
     const alert = get(state.alerts, story.fingerprint);
@@ -96,9 +103,16 @@ function withSourcesAtEnd(stories: readonly Story[], end: StateView, at: number)
     const atEnd = hasValues ? runToCompletion(valuesOf(labels, end, at)) : undefined;
     return {
       ...story,
-      ...(missing && { noDataSince: timeText(missing.since) }),
-      ...(alert && origin && { intakeText: intakeAlertText(state, alert, origin) }),
-      ...(atEnd && { atEnd }),
+      ...(missing && { noDataSince: timeText(clock.wallTimeOf(missing.since)) }),
+      ...(alert &&
+        origin && {
+          intakeText: intakeAlertText(
+            { ...state, intakeAlerts: clock.inWallTime(state.intakeAlerts) },
+            alert,
+            origin,
+          ),
+        }),
+      ...(atEnd && { atEnd: clock.inWallTime(atEnd) }),
     };
   });
 }

@@ -87,6 +87,7 @@ const CAUSES = Object.keys({
   'journal thinned': true,
   restored: true,
   'not in the journal yet': true,
+  'member behind': true,
 } satisfies Record<Cause, true>);
 
 export function parseCause(text: string): Parsed<string> {

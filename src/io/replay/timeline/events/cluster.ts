@@ -85,6 +85,8 @@ export const gap = defineEvent(
           return `the events ${period} are not in the journal yet; try again later, or use the command line, which reads them from the log`;
         case 'restored':
           return `the cluster was restored or recovered; what it did ${period} is not known`;
+        case 'member behind':
+          return `this member has no leader, or has not caught up with its leader; what happened ${period} is not known`;
         case 'entries missing':
           return missingTo === null
             ? `entries from ${missingFrom} on are missing; the state is not known from here on`

@@ -1,0 +1,129 @@
+/** The history tools read and print the believed wall clock, while log time is hours ahead of it. */
+
+import { describe, expect, it } from 'vitest';
+import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
+import { clockDetail, clockRecordOf } from '../../../src/io/lib/time/clock-records.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
+import { correctionsOf } from '../../../src/io/replay/reader/times.ts';
+import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
+import { inProcess } from '../../blackbox/in-process.ts';
+import { record, temporaryFolder } from '../../cli/recording.ts';
+import { acknowledge, COMPANY, down } from '../incidents/company.ts';
+import { deskWith } from '../incident.ts';
+
+const SCHEDULE = `schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2026-01-05T18:00', shift: 1d}]}]`;
+/** The wall clock is corrected to this time, when log time is 22:00 of the same Tuesday. */
+const CORRECTED_AT = Date.parse('2026-01-06T13:00:00Z');
+/** Returns the log time at which the corrected clock shows a time. Log time runs one percent slower. */
+const logTimeAt = (time: string): number =>
+  CORRECTED_AT + 9 * HOUR_MS + 0.99 * (Date.parse(time) - CORRECTED_AT);
+
+/** The record is worded as release 0.5.0 writes it after SIGUSR2. An alert pages ana at 14:01. */
+async function site(source: 'journal' | 'log') {
+  const desk = deskWith(
+    COMPANY.replace('group_interval: 3m', 'group_interval: 6h') + SCHEDULE,
+  ).until(CORRECTED_AT - MINUTE_MS);
+  desk.append({ kind: 'clock' }).dies();
+  desk.until(CORRECTED_AT + 9 * HOUR_MS - 5_000).leads('node-1');
+  const detail = `node-1: ${-9 * HOUR_MS} ms ahead of log time`;
+  desk.wait('5s').append({ kind: 'admin', action: 'acceptClock', subject: 'id', detail });
+  desk.until(logTimeAt('2026-01-06T14:01:00Z')).push(down('a'));
+  acknowledge(desk.until(logTimeAt('2026-01-06T14:06:00Z')), down('a'), 'ana');
+  desk.until(logTimeAt('2026-01-07T06:00:00Z')).append({ kind: 'clock' });
+  const [directory, last] = [await temporaryFolder(), desk.log.length];
+  desk.append({ kind: 'clock' });
+  const sketch = { batches: desk.log, snapshotsAt: [last], segmentBytesMax: 100 };
+  const log = await record(directory, sketch);
+  if (source === 'journal') {
+    const order = { dataDirectory: directory, clusterId: 'cluster', dayBytesMax: Infinity };
+    await rebuild({ ...order, from: 1, fromAt: 0, to: last + 1 }, () => undefined);
+    await log.prune(last);
+  }
+  return async (command: string) => {
+    const args = command.split(' ');
+    const position = args[0] === 'config' ? 2 : 1;
+    return (await inProcess(...args.toSpliced(position, 0, directory))).stdout;
+  };
+}
+
+describe.for(['journal', 'log'] as const)('with only the %s', (source) => {
+  it('a search finds the page at 14:01, and the review counts it as work', async () => {
+    const run = await site(source);
+    const range = '--from 2026-01-06T13:30 --to 2026-01-06T14:30';
+
+    expect(JSON.parse(await run(`incidents ${range} --hour 14 -o jsonl`))).toMatchObject({
+      startedAt: '2026-01-06T14:01:00.000Z',
+      acknowledged: { at: '2026-01-06T14:06:00.000Z' },
+    });
+    expect(await run('incidents --from 2026-01-06T15:00 -o jsonl')).toContain(
+      '"acknowledged":{"at":"2026-01-06T14:06:00.000Z"',
+    );
+    expect(await run(`noise ${range} --by hour -o csv`)).toContain('2026-01-06T14:00,1,');
+    expect(await run(`explain Down ${range}`)).toContain('14:06:00');
+    expect(await run(`report ${range} -o md`)).toContain('14:01:00');
+    const review = JSON.parse(await run('review --from 2026-01-06 --to 2026-01-07 -o json')) as {
+      people: unknown;
+    };
+    expect(review).toMatchObject({
+      periods: { current: { from: '2026-01-06T00:00:00.000Z', unknown: [] } },
+      people: [
+        { person: 'ana', current: { working: 1, sleep: 0, onCallMs: 18 * HOUR_MS } },
+        { person: 'ben', current: { onCallMs: 6 * HOUR_MS } },
+      ],
+    });
+    expect(await run('config log')).toContain('2026-01-05T00:00:00.000Z');
+  });
+});
+
+describe('the believed clock', () => {
+  const AT = Date.parse('2026-01-06T00:00:00Z');
+  const clockOf = (...events: Parameters<typeof correctionsOf>[0]) =>
+    new BelievedClock(correctionsOf(events));
+  const setBack = { at: AT, offsetMs: -9 * HOUR_MS };
+
+  it('converts each log time there and back, also after the offset has faded', () => {
+    const clock = clockOf(setBack);
+    for (let at = AT; at < AT + 40 * DAY_MS; at += 7_654_321)
+      expect(clock.logTimeOf(clock.wallTimeOf(at))).toBe(at);
+    expect(clock.wallTimeOf(AT + 38 * DAY_MS)).toBe(AT + 38 * DAY_MS);
+  });
+
+  it('applies a correction from the start with the wrong clock, whose gap has not passed', () => {
+    const start = { at: AT - 5_000, previousAt: AT - 9 * HOUR_MS - MINUTE_MS };
+    const gap = { at: start.at, quietMs: start.at - start.previousAt };
+    expect(clockOf(start, setBack).inWallTime(gap)).toEqual({
+      at: start.at - 9 * HOUR_MS,
+      quietMs: 55_000,
+    });
+  });
+
+  it('keeps all other times if the clock was years behind for a minute', () => {
+    const clock = clockOf(
+      { at: AT, previousAt: AT - 1 },
+      { at: AT + 100, offsetMs: -2_000 * DAY_MS },
+      { at: AT + MINUTE_MS, offsetMs: 0 },
+    );
+    for (const at of [AT - HOUR_MS, AT + HOUR_MS])
+      expect([clock.wallTimeOf(at), clock.logTimeOf(at)]).toEqual([at, at]);
+  });
+
+  it('reads a time at which the node was down as the moment of its next start', () => {
+    const start = { at: AT + 1, previousAt: AT };
+    const first = { at: AT - 5_000, previousAt: 0 };
+    const clock = clockOf(first, setBack, start, { at: AT + 100, offsetMs: -8 * HOUR_MS });
+    expect(clock.logTimeOf(AT - 8.5 * HOUR_MS)).toBe(start.at);
+  });
+
+  it('converts nothing after SIGUSR2 for a clock that was right, or was set forward', () => {
+    const records = [-3, HOUR_MS].map((ms) =>
+      clockRecordOf({ at: AT, action: 'acceptClock', detail: clockDetail('n1', ms) })!,
+    );
+    expect(clockOf(...records).isLogTime).toBe(true);
+  });
+
+  it('leaves the labels and annotations of users as they are', () => {
+    const texts = { since: new Date(AT).toISOString() };
+    const answer = { labels: texts, annotations: texts };
+    expect(clockOf(setBack).inWallTime(answer)).toEqual(answer);
+  });
+});
