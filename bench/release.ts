@@ -4,7 +4,12 @@
  *
  * Each figure is the median of the ratios of seven pairs of runs, and the builds take turns at beginning a pair.
  * It also compares the processor time of all members for one reading, which depends less on other work on the machine.
- * `--failover` compares the time from `kill -9` of the leader to the next commit instead.
+ *
+ * These flags choose another comparison:
+ * - `--failover`: the time from `kill -9` of the leader to the next commit.
+ * - `--storm`: the processor time that a new node takes to notify 3,000 groups that fire at once.
+ * - `--client`: the processor time of `tocsin alert ls`.
+ *
  * `--pairs=3` runs fewer pairs, and `--against=COMMIT` compares with the commit that has this hash.
  */
 
@@ -15,6 +20,7 @@ import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { measurePushes } from './cluster/pushes.ts';
 import { measureReadings } from './cluster/readings.ts';
+import { clientCpuMs, stormCpuMs } from './storm/processor-time.ts';
 
 const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
@@ -52,7 +58,9 @@ if (!/^[0-9a-f]{7,40}$/.test(RELEASE)) {
 }
 const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
 if (released === null) console.log(`skipped: the git history of this checkout lacks ${RELEASE}`);
-else if (process.argv.includes('--failover')) await compareFailovers(released);
+else if (process.argv.includes('--failover')) await compareTimes('failover', released, failoverMs);
+else if (process.argv.includes('--storm')) await compareTimes('storm', released, stormCpuMs);
+else if (process.argv.includes('--client')) await compareTimes('client', released, clientCpuMs);
 else await compare(released);
 
 /** Measures both builds once for each pair, and yields the pair. The builds take turns at beginning a pair. */
@@ -67,18 +75,26 @@ async function* pairsOf<Figure>(
   }
 }
 
-async function compareFailovers(theirMain: string): Promise<void> {
-  row('FAILOVER MS', `OF ${RELEASE}`, 'RATIO');
-  const failoverMs = (main: string): Promise<number> =>
-    withCluster(main, async (cluster) => (await measureFailover(cluster, KILLS, 3_000)).p50Ms);
+/** Prints the times of both builds, and a JSON line whose field `NAMERatio` is the median of their ratios. */
+async function compareTimes(
+  name: string,
+  theirMain: string,
+  measureMs: (main: string) => Promise<number>,
+): Promise<void> {
+  row(`${name.toUpperCase()} MS`, `OF ${RELEASE}`, 'RATIO');
   const ratios: number[] = [];
-  for await (const { ours, theirs } of pairsOf(theirMain, failoverMs)) {
+  for await (const { ours, theirs } of pairsOf(theirMain, measureMs)) {
     ratios.push(ours / theirs);
     row(whole(ours), whole(theirs), (ours / theirs).toFixed(2));
   }
-  const failoverRatio = percentile(ratios, 0.5);
-  console.log(`median: ${failoverRatio.toFixed(2)} × the time`);
-  console.log(JSON.stringify({ bench: 'release', release: RELEASE, failoverRatio, ratios }));
+  const median = percentile(ratios, 0.5);
+  console.log(`median: ${median.toFixed(2)} × the time`);
+  const about = { bench: 'release', release: RELEASE };
+  console.log(JSON.stringify({ ...about, [`${name}Ratio`]: median, ratios }));
+}
+
+function failoverMs(main: string): Promise<number> {
+  return withCluster(main, async (cluster) => (await measureFailover(cluster, KILLS, 3_000)).p50Ms);
 }
 
 async function compare(theirMain: string): Promise<void> {
@@ -115,7 +131,8 @@ async function compare(theirMain: string): Promise<void> {
   const [fresh, refreshed] = Object.values(pushes).map((each) => each.toFixed(2));
   console.log(`pushed alerts: ${fresh} × the rate of new ones, ${refreshed} × of refreshed ones`);
   const about = { bench: 'release', release: RELEASE };
-  console.log(JSON.stringify({ ...about, ratio, cpuRatio, ...pushes, pairs }));
+  const readings = { ratio, cpuRatio, perCpuSecondRatio: 1 / cpuRatio };
+  console.log(JSON.stringify({ ...about, ...readings, ...pushes, pairs }));
 }
 
 function measure(main: string): Promise<Run> {

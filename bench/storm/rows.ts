@@ -240,7 +240,7 @@ ${others.join('\n')}
 `;
 }
 
-function notifying(webhook: string): string {
+export function notifying(webhook: string): string {
   return `
 route: {receiver: team, group_by: [alertname], group_wait: 1s, group_interval: 5m}
 receivers: [{name: team, webhook_configs: [{url: '${webhook}'}]}]

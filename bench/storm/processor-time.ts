@@ -1,0 +1,80 @@
+/** Measures the processor time of a build in a storm and in a client command, so that `bench release` can compare builds. */
+
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { Cluster, type Member } from '../cluster/members.ts';
+import { cpuSeconds, inScratch, pause } from '../cluster/process.ts';
+import { pushAlerts } from './load.ts';
+import { Receiver } from './receiver.ts';
+import { notifying } from './rows.ts';
+
+const GROUPS = 3_000;
+const LISTED_ALERTS = 20;
+/** The kernel counts processor time in ticks of 10 ms, so one measurement runs the command several times. */
+const COMMAND_RUNS = 8;
+const MS_PER_TICK = 10;
+/** The wait after which a storm counts as failed. */
+const GIVE_UP_MS = 60_000;
+/** The wait for a node to finish the work of its start, or to record its last deliveries. */
+const SETTLE_MS = 1_000;
+
+/** Returns the processor time of all threads of a new node, from the first push until all groups have been notified. */
+export function stormCpuMs(main: string): Promise<number> {
+  return withNode(main, async ({ child, url }, receiver) => {
+    await pause(SETTLE_MS);
+    const before = cpuSeconds(child);
+    await notifyGroups(url, receiver, GROUPS);
+    return (cpuSeconds(child) - before) * 1_000;
+  });
+}
+
+/** Returns the processor time of all threads of one `tocsin alert ls`. The time of the node does not count. */
+export function clientCpuMs(main: string): Promise<number> {
+  return withNode(main, async ({ url }, receiver) => {
+    await notifyGroups(url, receiver, LISTED_ALERTS);
+    const args = [main, 'alert', 'ls', '--url', url];
+    const before = endedChildrenCpuMs();
+    for (let i = 0; i < COMMAND_RUNS; i++) {
+      const { stdout } = await promisify(execFile)(process.execPath, args);
+      if (stdout.match(/^HighLatency/gm)?.length !== LISTED_ALERTS)
+        throw new Error(`alert ls did not list ${LISTED_ALERTS} alerts:\n${stdout}`);
+    }
+    return (endedChildrenCpuMs() - before) / COMMAND_RUNS;
+  });
+}
+
+/** Pushes one alert for each group, and waits until the receiver has been notified of all groups. */
+async function notifyGroups(url: string, receiver: Receiver, groups: number): Promise<void> {
+  const giveUpAt = (await pushAlerts([url], { count: groups, groups })) + GIVE_UP_MS;
+  while (receiver.groups.size < groups) {
+    if (performance.now() > giveUpAt)
+      throw new Error(`only ${receiver.groups.size} of ${groups} groups were notified`);
+    await pause(25);
+  }
+  await pause(SETTLE_MS);
+}
+
+function withNode(
+  main: string,
+  use: (node: Member, receiver: Receiver) => Promise<number>,
+): Promise<number> {
+  return inScratch(async (folder) => {
+    const receiver = await Receiver.start();
+    const cluster = await Cluster.start(folder, notifying(receiver.url), [], 1, main);
+    try {
+      return await use(await cluster.leader(), receiver);
+    } finally {
+      await cluster.stop();
+      receiver.stop();
+    }
+  });
+}
+
+/** Returns the processor time of all child processes of this process that have ended. */
+function endedChildrenCpuMs(): number {
+  const stat = readFileSync('/proc/self/stat', 'utf8');
+  // The fields `cutime` and `cstime`. They are counted from the end of the program's name, which may contain blanks.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fields[13]) + Number(fields[14])) * MS_PER_TICK;
+}
