@@ -54,10 +54,11 @@ export interface DecideOptions {
   /** Only groups whose tick was due by this time are decided. Defaults to `now`. */
   readonly dueBy?: number;
   /**
-   * Starts a time budget. It is called once before the first group, after the shared preparation. The function that it
-   * returns is called after each group, and returns true to stop early. Without a budget, all due groups are decided.
+   * Starts a budget of work. It is called once before the first group, after the shared preparation. The function that
+   * it returns is called after each group, with the number of rows that the group's decision has read or created. It
+   * returns true to stop early. Without a budget, all due groups are decided.
    */
-  readonly startBudget?: () => () => boolean;
+  readonly startBudget?: () => (rows: number) => boolean;
   /** Called with the number of unmuted alerts that were left out of a decision because it would be too large. */
   readonly onOmitted?: (count: number) => void;
 }
@@ -112,8 +113,10 @@ export function* decideGroups(
   for (const key of keys) {
     const group = get(state.groups, groupOfTimer(key));
     if (group === undefined) continue;
-    flushes.push(yield* flushOf(state, now, key, group, context, options));
-    if (isEnough?.() === true) break;
+    const flush = yield* flushOf(state, now, key, group, context, options);
+    flushes.push(flush);
+    const alerts = group.alerts.length + (group.departed?.length ?? 0);
+    if (isEnough?.(alerts + flush.verdicts.length) === true) break;
     yield;
   }
   return flushes;

@@ -31,7 +31,7 @@ import { notificationId } from './transaction.ts';
 import { hasRule } from './rules.ts';
 
 /**
- * The most due groups to fetch in one call. If the groups have many alerts, the node's time budget ends the call
+ * The most due groups to fetch in one call. If the groups have many alerts, the node's budget of work ends the call
  * earlier, and the next call fetches the rest again.
  */
 const GROUPS_MAX = 256;

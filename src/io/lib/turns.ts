@@ -15,6 +15,12 @@ const TURN_MS = 20;
 const LEAST_MS = 4;
 /** Work shorter than this does not count towards the turn, so that an idle node needs no timer to end the turn. */
 const COUNTED_MS = 2;
+/**
+ * The limits of {@link budgetAfterPreparing}. The rows are the usual limit. With a short time limit, a process that waits
+ * for a core would do little with each budget, and so repeat its preparation more often. The time limits only work that
+ * is slow for few rows, such as matching costly regular expressions.
+ */
+const BUDGET = { rows: 4_096, ms: 250 };
 
 type TurnClock = Pick<Clock, 'after' | 'computedMs' | 'monotonicMs'>;
 
@@ -26,18 +32,23 @@ function nowOf(clock: TurnClock): number {
 }
 
 /**
- * Gives work a time budget that depends on how long its preparation took. Call this before preparing, and call the
- * returned function when the work itself starts. That call returns a function that says whether the budget is used up.
+ * Gives a budget to work that can stop early. Call this before preparing, and call the returned function when the work
+ * itself starts. That call returns a function that takes the number of rows that the work has visited since its last
+ * call, and says whether {@link BUDGET} is used up.
  *
- * The budget is one turn, or the duration of the preparation if that is longer. So even if the preparation is repeated
- * for each budget, it takes at most half of the time.
+ * The work always gets as much time as its preparation took. So even if the preparation is repeated for each budget, it
+ * takes at most half of the time.
  */
-export function budgetAfterPreparing(clock: TurnClock): () => () => boolean {
+export function budgetAfterPreparing(clock: TurnClock): () => (rows: number) => boolean {
   const preparingMs = nowOf(clock);
   return () => {
     const startMs = nowOf(clock);
-    const endMs = startMs + Math.max(TURN_MS, startMs - preparingMs);
-    return () => nowOf(clock) >= endMs;
+    let visited = 0;
+    return (rows) => {
+      visited += rows;
+      const workedMs = nowOf(clock) - startMs;
+      return workedMs >= startMs - preparingMs && (visited >= BUDGET.rows || workedMs >= BUDGET.ms);
+    };
   };
 }
 

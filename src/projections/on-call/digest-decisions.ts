@@ -42,8 +42,11 @@ export function* decideDigests(
   const isEnough = startBudget?.();
   const digests: Digest[] = [];
   for (const integration of due) {
-    digests.push(yield* digestOf(state, integration, suppressions));
-    if (isEnough?.() === true) break;
+    const digest = yield* digestOf(state, integration, suppressions);
+    digests.push(digest);
+    let alerts = 0;
+    for (const { firing, resolved } of digest.groups) alerts += firing.length + resolved.length;
+    if (isEnough?.(alerts) === true) break;
   }
   return digests;
 }

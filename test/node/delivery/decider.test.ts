@@ -61,18 +61,54 @@ test('many groups are decided together although the preparation took more than a
   expect(commands).toHaveLength(50);
 });
 
-/** What a decider proposes within a second, if nothing is committed. */
+test('a leader that waits for a core still decides 256 small groups for one entry', async () => {
+  // given
+  const world = await new World().start();
+  await world.push(...Array.from({ length: 300 }, (_, i) => ({ alertname: `A${i}` })));
+  // when: the decisions take several turns
+  const commands = await firstProposals(world.state, () => START + 40_000, 0, 0.2);
+  // then
+  expect(commands).toHaveLength(256);
+});
+
+test('slow decisions are proposed after a limited time, although their groups are small', async () => {
+  // given
+  const world = await new World().start();
+  await world.push(...Array.from({ length: 300 }, (_, i) => ({ alertname: `A${i}` })));
+  // when
+  const commands = await firstProposals(world.state, () => START + 40_000, 0, 5);
+  // then
+  expect(commands.length).toBeGreaterThan(0);
+  expect(commands.length).toBeLessThanOrEqual(50);
+});
+
+test('the decisions of large groups are proposed before all due groups have been decided', async () => {
+  // given
+  const world = await new World().start();
+  for (const alertname of ['A', 'B', 'C', 'D'])
+    await world.push(...Array.from({ length: 2_100 }, (_, i) => ({ alertname, n: `${i}` })));
+  // when
+  const commands = await firstProposals(world.state, () => START + 40_000, 0, 0.01);
+  // then
+  expect(commands.map(({ kind }) => kind)).toEqual(['flush', 'flush']);
+});
+
+/** What a decider proposes within a second, if nothing is committed. Each look at the clock takes `lookMs` of work. */
 async function firstProposals(
   state: State,
   now: () => number,
   slowness = 0,
+  lookMs = 0,
 ): Promise<readonly Command[]> {
   const time = new VirtualTime();
   const ignore = (): void => undefined;
   const never = (): Promise<never> => new Promise(ignore);
   const proposed: Command[] = [];
+  const clock = new VirtualClock({ epochMs: START, slowness }, { time });
+  let workedMs = 0;
+  if (lookMs > 0) clock.computedMs = () => (workedMs += lookMs);
   const modules = {
-    clock: new VirtualClock({ epochMs: START, slowness }, { time }),
+    clock,
     logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     random: { next: () => 0, uuid: () => 'id' },
     state: () => state,

@@ -5,8 +5,9 @@
  * - It appends nothing unless something is due.
  * - Only one run is active at a time, so it never decides on a state that lacks its previous decision.
  * - A refused command does not delay the other commands.
- * - A run is split into turns of the event loop, so Raft heartbeats and votes never wait for it. The decisions of each
- *   turn are appended immediately, so that the next leader need not repeat them.
+ * - A run is split into turns of the event loop, so Raft heartbeats and votes never wait for it.
+ * - A run has a budget of work. Its decisions are appended when the budget is used up, so that the first notification
+ *   does not wait for many large groups, and the next leader need not repeat much.
  */
 
 import type { Command } from '../../../commands/command.ts';
@@ -32,7 +33,7 @@ import { budgetAfterPreparing, Turns } from '../../lib/turns.ts';
 
 /** The longest sleep. Node.js cannot set a timer arbitrarily far ahead, and an extra wakeup costs nothing. */
 const SLEEP_MS_MAX = 3_600_000;
-/** The pause after all proposals of a turn were refused, because the node is stopping or the commands are invalid. */
+/** The pause after all proposals of a run were refused, because the node is stopping or the commands are invalid. */
 const REFUSED_PAUSE_MS = 100;
 
 export interface DeciderOptions extends Pick<NextOptions, 'onOmitted'> {
@@ -107,10 +108,7 @@ export class Decider {
     this.#turns.start(this.#decide());
   }
 
-  /**
-   * Finds and proposes the commands that are due. The decisions of a turn are appended at its end, so that they are not
-   * made twice.
-   */
+  /** Finds and proposes the commands that are due, as far as the budget of one run allows. */
   *#decide(): Steps<void> {
     const { clock, now, random, state } = this.#modules;
     const options = { ...this.#nextOptions(), startBudget: budgetAfterPreparing(clock) };
