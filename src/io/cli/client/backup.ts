@@ -9,9 +9,8 @@
 import { createReadStream } from 'node:fs';
 import { access, link, open, readFile, rename } from 'node:fs/promises';
 import path from 'node:path';
-import type { Readable, Writable } from 'node:stream';
+import type { Writable } from 'node:stream';
 import { Command } from 'commander';
-import { Agent, request } from 'undici';
 import {
   BACKUP_KEY_FILE,
   BACKUP_KEY_FILE_HEADER,
@@ -22,9 +21,9 @@ import { BackupDamaged, readBackup, type BackupHead } from '../../disk/backup-fo
 import { syncDirectory } from '../../lib/durable-files.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
+import { send, textOf } from '../shared/http-request.ts';
 import { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
-import { connectOptions } from '../shared/web-client.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import type { NodeFlags } from '../shared/ask-node.ts';
 
@@ -138,24 +137,17 @@ async function fetchBackup<Result>(
   take: (chunks: Chunks) => Promise<Result>,
 ): Promise<Result> {
   const endpoint = `${url}/tocsin/v1/backup`;
-  const dispatcher = new Agent({
-    headersTimeout: timeout,
-    bodyTimeout: timeout,
-    connect: await connectOptions(url, web),
-  });
-  const authorization = web?.authorization ?? null;
-  const headers = authorization === null ? {} : { authorization };
-  const ask = (key: Readonly<Record<string, string>>) =>
-    request(endpoint, { dispatcher, headers: { ...headers, ...key } }).catch((error: Error) => {
+  const ask = (headers: Readonly<Record<string, string>>) =>
+    send(endpoint, { headers, web, silenceMsMax: timeout }).catch((error: Error) => {
       throw new CommandFailed(EXIT.unavailable, `${endpoint} did not respond: ${error.message}`);
     });
+  let answer = await ask({});
   try {
-    let answer = await ask({});
     const keyFile = answer.headers[BACKUP_KEY_FILE_HEADER.toLowerCase()];
-    if (answer.statusCode === 403 && typeof keyFile === 'string') {
-      await answer.body.dump();
+    if (answer.status === 403 && typeof keyFile === 'string') {
+      answer.close();
       answer = await ask({ [BACKUP_KEY_HEADER]: await readBackupKey(keyFile, endpoint) });
-      if (answer.statusCode === 403) {
+      if (answer.status === 403) {
         const hint =
           'give the address of one member with --url, and not the address of a load balancer';
         throw new CommandFailed(
@@ -164,21 +156,21 @@ async function fetchBackup<Result>(
         );
       }
     }
-    if (answer.statusCode !== 200) {
-      const text = (await answer.body.text()).slice(0, 1_000);
-      const code = answer.statusCode < 500 ? EXIT.refused : EXIT.unavailable;
-      throw new CommandFailed(code, `${endpoint} answered ${answer.statusCode}: ${text}`);
+    if (answer.status !== 200) {
+      const text = (await textOf(answer)).slice(0, 1_000);
+      const code = answer.status < 500 ? EXIT.refused : EXIT.unavailable;
+      throw new CommandFailed(code, `${endpoint} answered ${answer.status}: ${text}`);
     }
     return await take(chunksOf(answer.body, endpoint));
   } finally {
-    await dispatcher.destroy();
+    answer.close();
   }
 }
 
-async function* chunksOf(body: Readable, endpoint: string): Chunks {
+async function* chunksOf(body: Chunks, endpoint: string): Chunks {
   let bytes = 0;
   try {
-    for await (const chunk of body as Chunks) {
+    for await (const chunk of body) {
       bytes += chunk.length;
       yield chunk;
     }

@@ -3,18 +3,17 @@
  * printed here.
  */
 
-import type { Readable } from 'node:stream';
 import { Command, InvalidArgumentError, type Option } from 'commander';
-import { Agent, request } from 'undici';
 import { HISTORY_PATHS, toolLineSchema } from '../../api/history.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { CREDENTIALS_HINT, errorText, jsonOf, parseUrl, parseWebClient } from '../shared/client.ts';
+import { send, textOf } from '../shared/http-request.ts';
 import { urlOption, webClientOption } from '../shared/node-address.ts';
 import { Output } from '../shared/render-output.ts';
 import { FILE_FLAG } from './node-flags.ts';
 import { formatOf, problemOfReport, writeReport } from './report-file.ts';
-import { connectOptions, type WebClient } from '../shared/web-client.ts';
+import type { WebClient } from '../shared/web-client.ts';
 
 /**
  * The timeout is long because the node may answer another query first, and may read a long log before it has any
@@ -66,26 +65,17 @@ export async function askTool(
   const query = new URLSearchParams({ catch_up: 'true' });
   for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
   const url = `${node.url}${HISTORY_PATHS.output}`;
-  const dispatcher = new Agent({
-    headersTimeout: TIMEOUT_MS,
-    bodyTimeout: TIMEOUT_MS,
-    connect: await connectOptions(url, web),
-  });
-  const authorization = web?.authorization ?? null;
   try {
-    const headers = authorization === null ? {} : { authorization };
-    const answer = await request(`${url}?${query.toString()}`, { dispatcher, headers });
-    const { body, statusCode: status } = answer;
+    const answer = await send(`${url}?${query.toString()}`, { web, silenceMsMax: TIMEOUT_MS });
+    const { body, status } = answer;
     if (status !== 200) {
-      const json = jsonOf(await body.text(), status);
+      const json = jsonOf(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${CREDENTIALS_HINT})` : '';
       return await diagnostics.fail(
         status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
         `${errorText(url, { status, json })}${hint}`,
       );
     }
-    // The body emits an error if the request is aborted because the reader closed the output. That error is expected.
-    body.on('error', () => undefined);
     let report = '';
     for await (const text of linesOf(body)) {
       const line = toolLineSchema.parse(JSON.parse(text));
@@ -108,8 +98,6 @@ export async function askTool(
       ...(own.has('--url') ? [] : [NO_NODE_HINT]),
     ]);
     return EXIT.unavailable;
-  } finally {
-    await dispatcher.destroy();
   }
 }
 
@@ -137,10 +125,11 @@ function readNode(own: ReadonlyMap<string, string>): AskedNode {
   return { url: read(url, parseUrl), web: hasWebClient ? read(web, parseWebClient) : undefined };
 }
 
-async function* linesOf(body: Readable): AsyncGenerator<string> {
+async function* linesOf(body: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
   let rest = '';
-  for await (const text of body.setEncoding('utf8') as AsyncIterable<string>) {
-    const lines = (rest + text).split('\n');
+  for await (const chunk of body) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
     yield* lines;
   }

@@ -4,11 +4,11 @@
  */
 
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { Agent, request } from 'undici';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { envOption } from './environment.ts';
+import { send, textOf } from './http-request.ts';
 import { urlOption, webClientOption } from './node-address.ts';
-import { connectOptions, readWebClient, type WebClient } from './web-client.ts';
+import { readWebClient, type WebClient } from './web-client.ts';
 
 /** For the help of a subcommand that has no exit codes of its own. */
 export const CLIENT_EXIT_CODES = `Exit codes:
@@ -55,33 +55,20 @@ export async function call({
   url,
   web,
 }: Call): Promise<CallAnswer> {
-  const dispatcher = new Agent({
-    maxResponseSize: answerBytesMax,
-    connect: await connectOptions(url, web),
-  });
-  const authorization = web?.authorization ?? null;
+  const signal = AbortSignal.timeout(timeoutMs);
   try {
-    const answer = await request(url, {
-      dispatcher,
-      method,
-      signal: AbortSignal.timeout(timeoutMs),
-      headers: {
-        ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-        ...(authorization === null ? {} : { authorization }),
-      },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    });
-    if (answer.statusCode === 401) {
+    const answer = await send(url, { body, method, signal, web });
+    const { status } = answer;
+    if (status === 401) {
+      answer.close();
       return { ok: false, message: `${url} requires credentials: ${CREDENTIALS_HINT}` };
     }
-    const text = await answer.body.text();
-    const status = answer.statusCode;
+    const text = await textOf(answer, answerBytesMax);
     const isText = status < 300 && textType?.test(String(answer.headers['content-type'])) === true;
     return { ok: true, status, json: isText ? text : jsonOf(text, status) };
   } catch (error) {
-    return { ok: false, message: `${url} did not respond: ${causeOf(error as Error, timeoutMs)}` };
-  } finally {
-    await dispatcher.destroy();
+    const cause = signal.aborted ? `timed out after ${timeoutMs} ms` : causeOf(error as Error);
+    return { ok: false, message: `${url} did not respond: ${cause}` };
   }
 }
 
@@ -112,8 +99,7 @@ export function jsonOf(text: string, status: number): unknown {
   }
 }
 
-function causeOf(error: Error & { readonly code?: string }, timeoutMs: number): string {
-  if (error.name === 'TimeoutError') return `timed out after ${timeoutMs} ms`;
+function causeOf(error: Error & { readonly code?: string }): string {
   if (error instanceof SyntaxError) return 'the response is not JSON';
   if (error.code === 'ECONNREFUSED') {
     return `${error.message || error.code} (hint: no node listens there; give the address of another member with --url)`;

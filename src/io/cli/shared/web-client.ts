@@ -8,7 +8,7 @@
 
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { buildConnector } from 'undici';
+import type { ConnectionOptions } from 'node:tls';
 import { httpConfig, withFilesIn, type HttpConfig } from '../../schema/http-config.ts';
 import { problemText } from '../../config/problems.ts';
 import { Reader } from '../../config/reader.ts';
@@ -60,16 +60,16 @@ export function readWebClient(file: string): ReadWebClient {
   }
 }
 
-/** Returns undici's TLS options for connecting to `url`. If `web` names no CA, the CAs of the machine are trusted. */
+/** Returns the TLS options for connecting to `url`. If `web` names no CA, the CAs of the machine are trusted. */
 export async function connectOptions(
   url: string,
   web: WebClient | undefined,
-): Promise<buildConnector.BuildOptions> {
+): Promise<ConnectionOptions> {
   if (!/^https:/i.test(url)) return {};
   const tls = web?.tls ?? {};
   // If the key is unusable, pass the settings on unchanged. The request then fails with an error that explains why.
   return tlsOptionsFor(URL.parse(url)?.hostname ?? '', tls).then(
-    ({ host: _host, ...options }) => options as buildConnector.BuildOptions,
+    ({ host: _host, ...options }) => options,
     () => tls,
   );
 }

@@ -1,0 +1,128 @@
+/**
+ * Sends one HTTP request to a node, with the credentials and TLS settings of `--web-client-config`. It uses no proxy, and
+ * follows no redirect.
+ *
+ * It uses the client that is built into Node.js, because loading undici and compiling its parser would take longer than
+ * the rest of most commands.
+ */
+
+import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { connectOptions, type WebClient } from './web-client.ts';
+
+/** The longest wait for a connection, even if the command waits longer for the answer. */
+const CONNECT_MS = 10_000;
+/** The longest delay of a timer. Node.js would run a timer with a longer delay at once. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+export interface HttpRequest {
+  readonly web: WebClient | undefined;
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** A value that is sent as JSON. */
+  readonly body?: unknown;
+  /** The longest wait for the headers of the answer, and for each part of its body. The default is no limit. */
+  readonly silenceMsMax?: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  /** Reading the body throws if the response is interrupted. */
+  readonly body: AsyncIterable<Buffer>;
+  /** Closes the connection. Call it if you may not read the body, because an open connection keeps the process alive. */
+  readonly close: () => void;
+}
+
+/** Resolves when the headers of the answer have arrived. Rejects with an error whose message is meant for the user. */
+export async function send(
+  url: string,
+  { body, headers, method = 'GET', signal, silenceMsMax = Infinity, web }: HttpRequest,
+): Promise<HttpAnswer> {
+  const isTls = /^https:/i.test(url);
+  // An `import` would evaluate all lazy exports of `node:http`, and the export `WebSocket` loads a copy of undici.
+  const { request } = isTls
+    ? process.getBuiltinModule('node:https')
+    : process.getBuiltinModule('node:http');
+  const json = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
+  const sent = request(url, {
+    ...(await connectOptions(url, web)),
+    method,
+    signal,
+    agent: false,
+    // A user and password in the URL are not sent.
+    auth: null,
+    headers: {
+      // Otherwise a server that refuses a long body could close the connection before its answer has been read.
+      connection: 'keep-alive',
+      ...(json && { 'content-type': 'application/json', 'content-length': json.length }),
+      ...(web?.authorization && { authorization: web.authorization }),
+      ...headers,
+    },
+  });
+  const target = `attempted address: ${new URL(url).host}, timeout: ${CONNECT_MS}ms`;
+  const connecting = destroyAfter(CONNECT_MS, sent, `Connect Timeout Error (${target})`);
+  const waiting = destroyAfter(silenceMsMax, sent, 'Headers Timeout Error');
+  sent.once('socket', (socket) =>
+    socket.once(isTls ? 'secureConnect' : 'connect', () => clearTimeout(connecting)),
+  );
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      sent.on('response', resolve).on('error', reject).end(json);
+    });
+    return {
+      status: response.statusCode ?? 0,
+      headers: response.headers,
+      body: chunksOf(response, silenceMsMax),
+      close: () => response.destroy(),
+    };
+  } catch (error) {
+    throw reworded(error as Error);
+  } finally {
+    clearTimeout(connecting);
+    clearTimeout(waiting);
+  }
+}
+
+/** Yields the parts of the body. The time that the reader takes, such as a pager, does not count as silence. */
+async function* chunksOf(response: IncomingMessage, silenceMsMax: number): AsyncGenerator<Buffer> {
+  let waiting = destroyAfter(silenceMsMax, response, 'Body Timeout Error');
+  try {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      clearTimeout(waiting);
+      yield chunk;
+      waiting = destroyAfter(silenceMsMax, response, 'Body Timeout Error');
+    }
+  } catch (error) {
+    throw reworded(error as Error);
+  } finally {
+    clearTimeout(waiting);
+  }
+}
+
+/** Reads a body as UTF-8. Throws if it has more than `bytesMax` bytes. */
+export async function textOf({ body }: HttpAnswer, bytesMax = Infinity): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of body) {
+    bytes += chunk.length;
+    if (bytes > bytesMax) throw new Error('Response content exceeded max size');
+    chunks.push(chunk);
+  }
+  return new TextDecoder().decode(Buffer.concat(chunks));
+}
+
+function destroyAfter(
+  ms: number,
+  stream: ClientRequest | IncomingMessage,
+  message: string,
+): NodeJS.Timeout {
+  return setTimeout(() => stream.destroy(new Error(message)), Math.min(ms, DELAY_MS_MAX));
+}
+
+/** Replaces the messages of Node.js that do not say what happened, such as "aborted" and "Parse Error". */
+function reworded(error: NodeJS.ErrnoException & { readonly reason?: string }): Error {
+  if (['aborted', 'socket hang up'].includes(error.message)) return new Error('other side closed');
+  if (error.code?.startsWith('HPE_') !== true) return error;
+  return new Error(`Response does not match the HTTP/1.1 protocol (${error.reason})`);
+}
