@@ -1,9 +1,12 @@
-/** A node loads a large package only if its configuration needs it, because a loaded package stays in memory. */
+/**
+ * A node loads a large package only if its configuration needs it, because a loaded package stays in memory. A client
+ * command loads none, so that it starts quickly.
+ */
 
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { configFile, isReady, scratch, start, until } from './program.ts';
+import { command, configFile, isReady, scratch, start, until } from './program.ts';
 
 /** The build with one file for each module. In the bundle, most packages have no file of their own. */
 const MAIN = path.resolve(import.meta.dirname, '../../dist/io/cli/main.js');
@@ -32,6 +35,11 @@ async function packagesLoadedFor(receiver: string): Promise<readonly string[]> {
   await until(() => isReady(daemon));
   await daemon.getWhenReady('/api/v2/receivers');
   expect(await daemon.kill('SIGTERM')).toBe(0);
+  return packagesIn(coverage);
+}
+
+/** Returns the packages of `LOADED_ON_USE` that the coverage reports in this folder name. */
+async function packagesIn(coverage: string): Promise<readonly string[]> {
   const files = await readdir(coverage);
   const report = (
     await Promise.all(files.map((file) => readFile(path.join(coverage, file), 'utf8')))
@@ -48,4 +56,17 @@ it('a node with an email receiver loads nodemailer before its first mail', async
   const email =
     "email_configs: [{to: a@example.com, from: b@example.com, smarthost: '127.0.0.1:9'}]";
   expect(await packagesLoadedFor(email)).toEqual(['nodemailer']);
+});
+
+it('alert ls loads none of the large packages', async () => {
+  const coverage = await scratch();
+  const args = [MAIN, 'alert', 'ls', '--url', 'http://127.0.0.1:1'];
+  const { stderr } = await command(
+    'env',
+    `NODE_V8_COVERAGE=${coverage}`,
+    process.execPath,
+    ...args,
+  );
+  expect(stderr).toContain('ECONNREFUSED');
+  expect(await packagesIn(coverage)).toEqual([]);
 });
