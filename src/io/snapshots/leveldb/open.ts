@@ -17,7 +17,7 @@ import { unlessMissing } from '../../lib/missing-files.ts';
 const CACHE_BYTES = 1024 * 1024;
 /**
  * The size of LevelDB's tables. A history query opens every table, so the default of 2 MiB would take thousands of
- * descriptors. One compaction rewrites up to about 14 tables, for which retention reserves space.
+ * descriptors. Tables are no larger because a compaction needs space for copies of up to about 20 tables.
  */
 const TABLE_BYTES = 8 * 1024 * 1024;
 /**
