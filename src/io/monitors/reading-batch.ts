@@ -1,6 +1,6 @@
 /**
- * Collects readings into `observe` commands. A command is passed to the node when it is full, or after a few
- * milliseconds.
+ * Collects readings into `observe` commands. A command is passed to the node when it is full, or after a delay. The
+ * delay is a few milliseconds for a poll, and up to a quarter of a second for a steady stream.
  *
  * Each reading is either offered to the node exactly once or counted as dropped. Adding a reading costs only three
  * array writes.
@@ -40,7 +40,8 @@ export class ReadingBatch {
   readonly #positions = new Map<string, number>();
   #nameLength = 0;
   #cancelFlush: (() => void) | null = null;
-  #delayMs: number = DELAY_MS.few;
+  /** When the latest command was passed to the node, in monotonic milliseconds. */
+  #flushedAtMs = -Infinity;
   /** The generation of series to which the ids belong. */
   #generation = 0;
   readonly #lose: OnReadingsLost = (lost) => this.#modules.ingestCounters.lose(this.#source, lost);
@@ -103,7 +104,8 @@ export class ReadingBatch {
     this.#cancelFlush?.();
     this.#cancelFlush = null;
     if (this.#count === 0 && this.#positions.size === 0) return;
-    const { ingest, ingestCounters } = this.#modules;
+    const { clock, ingest, ingestCounters } = this.#modules;
+    this.#flushedAtMs = clock.monotonicMs();
     const observe = this.#takeAll();
     ingestCounters.receive(observe.ids.length);
     ingest.offer(observe, this.#lose);
@@ -144,7 +146,16 @@ export class ReadingBatch {
   }
 
   #flushSoon(): void {
-    this.#cancelFlush = this.#modules.clock.after(this.#delayMs, () => this.flush());
+    this.#cancelFlush = this.#modules.clock.after(this.#delayMs(), () => this.flush());
+  }
+
+  #delayMs(): number {
+    const { clock } = this.#modules;
+    const wasQuiet = clock.monotonicMs() - this.#flushedAtMs >= PERIOD_MS;
+    if (this.#isPoll || wasQuiet) return SHORT_DELAY_MS;
+    const restMs = PERIOD_MS - (clock.now() % PERIOD_MS);
+    // A timer can fire a little early. The period that it has ended must not get a second command.
+    return restMs > SHORT_DELAY_MS ? restMs : PERIOD_MS;
   }
 
   #indexOf(name: string): number {
@@ -170,7 +181,6 @@ export class ReadingBatch {
       names: [...this.#positions.keys()],
       ...(this.#isPoll ? polledColumns(columns) : pushedColumns(columns)),
     };
-    this.#delayMs = this.#count >= MANY_READINGS ? DELAY_MS.many : DELAY_MS.few;
     this.#count = 0;
     this.#positions.clear();
     this.#nameLength = 0;
@@ -238,10 +248,14 @@ const READINGS_MIN = 32;
  */
 const NAMES_LENGTH_MAX = 1024 * 1024;
 
+/** How long the readings of a poll wait for more readings. So do the first readings of a stream that was quiet. */
+const SHORT_DELAY_MS = 5;
+
 /**
- * How long a reading may wait for more readings. `many` applies after a command with at least {@link MANY_READINGS}
- * readings. Under load it pays to wait longer, because each command costs the cluster messages and often a log entry,
- * however small it is.
+ * A steady stream makes one command in each period, unless a command fills up sooner. An entry costs every member
+ * messages, a sync and a fold, however few readings it has.
+ *
+ * Periods end at multiples of this length on the wall clock. So all members pass on their readings at the same moment,
+ * and their commands share entries.
  */
-const DELAY_MS = { few: 5, many: 15 } as const;
-const MANY_READINGS = 512;
+const PERIOD_MS = 250;

@@ -11,7 +11,8 @@ import { readingsIn, type Batch } from '../../../commands/command.ts';
 import type { Clock } from '../../ports/system.ts';
 
 const GAP_MS = 15;
-const MANY_READINGS = 1_024;
+/** A full command. An ordinary stream never fills a command, so it delays no other input. */
+const MANY_READINGS = 8_192;
 
 export class EntryPace {
   readonly #clock: Pick<Clock, 'after'>;
