@@ -38,6 +38,9 @@ export interface Observe {
   readonly replaces?: boolean | undefined;
 }
 
+/** The source name under which carbon readings are logged and counted. */
+export const CARBON = 'carbon';
+
 /** In an array of point times, this value means that the sender gave the point no time. */
 export const NO_TIME = 0;
 

@@ -6,6 +6,7 @@
  * keeps its own timestamp, and is dropped if it arrives too late (docs/internals/adr/0014).
  */
 
+import { CARBON } from '../../../commands/input/observe.ts';
 import type { Shard } from '../../../commands/config/config.ts';
 import { foreignText, owns } from '../../../projections/match/ownership.ts';
 import { hasMarkAt } from '../../lib/text/text.ts';
@@ -304,9 +305,6 @@ export class CarbonLines {
     );
   }
 }
-
-/** The source name under which carbon readings are logged and counted. */
-export const CARBON = 'carbon';
 
 const NEWLINE = 0x0a;
 const SPACE = 0x20;

@@ -7,8 +7,9 @@
  * others. Each call returns quickly, and the memory of all senders together is bounded.
  */
 
+import { CARBON } from '../../../commands/input/observe.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
-import { CARBON, LINE_BYTES_MAX, type CarbonLines } from './carbon-lines.ts';
+import { LINE_BYTES_MAX, type CarbonLines } from './carbon-lines.ts';
 import { unpickle, type Pickled } from './pickle.ts';
 
 /** The maximum size of a frame, as in carbon. A larger frame closes the connection. */

@@ -71,7 +71,7 @@ export class Proposer {
     this.#queue = modules.queue;
     this.#forwarded = new ForwardedRequests(modules.forwardedBytesMax);
     this.#requests = new Requests(this.#queue);
-    this.#pace = new EntryPace(modules.clock, () => this.flushSoon());
+    this.#pace = new EntryPace(modules, () => this.flushSoon());
   }
 
   /** Whether no proposal is queued or in flight. */
@@ -114,7 +114,7 @@ export class Proposer {
   offer(readings: Observe, lost: OnReadingsLost, settled?: (isFolded: boolean) => void): boolean {
     const refusal = this.#ended;
     if (refusal === null && this.#queue.addOffered({ readings, lost, settled }, this.#nowMs())) {
-      this.flushSoon();
+      this.#pace.queued([readings]);
       return true;
     }
     const { code, message: sample } = refusal ?? QUEUE_FULL;
@@ -148,7 +148,7 @@ export class Proposer {
       const encoded = decodeCommands(batch);
       const bytes = batch.length + REQUEST_BYTES;
       const request = { from, incarnation, sequence, settledBelow, encoded, bytes };
-      if (this.#forwarded.add(request)) this.flushSoon();
+      if (this.#forwarded.add(request)) this.#pace.queued(encoded.commands);
       else this.#answerForward(request, { result: 'busy' });
     } catch (error) {
       if (!(error instanceof MalformedCommand)) throw error;
