@@ -50,7 +50,7 @@ import { Cleanups } from './process/cleanups.ts';
 import { EXIT, type ExitCode } from './process/exit.ts';
 import { diskStartupError, exitOf, logFailure, storageError } from './process/failure.ts';
 import { withFlagNames } from './process/flag-names.ts';
-import { letYoungGenerationGrow, memoryShares } from './process/memory-shares.ts';
+import { memoryShares } from './process/memory-shares.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { VERSION } from './version.ts';
@@ -396,7 +396,7 @@ class Daemon {
     });
     this.#node = node;
     transport.enterCluster(clusterId);
-    letYoungGenerationGrow(this.#options.memoryLimitBytes ?? null);
+    this.#instruments.nodeStarts();
     node.start();
     return node;
   }

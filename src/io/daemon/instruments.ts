@@ -14,6 +14,7 @@ import { LimitWarnings } from './limit-warnings.ts';
 import type { DaemonOptions } from './options.ts';
 import type { Cleanups } from './process/cleanups.ts';
 import { Descriptors } from './process/descriptors.ts';
+import { keepCalmHeapSmall } from './process/calm-heap.ts';
 import { Heap } from './process/heap.ts';
 import { anonymousBytes, cgroupMemoryLimitOr, followMemoryLimit } from './process/memory-limit.ts';
 import { MEMORY_LIMIT_MIN } from './process/memory-shares.ts';
@@ -25,6 +26,8 @@ export class Instruments {
   readonly heap: Heap;
   readonly ingestCounters: IngestCounters;
   readonly metrics: Metrics;
+  /** Call this when the node starts, after its state has been loaded. */
+  readonly nodeStarts: () => void;
   readonly #limitWarnings: LimitWarnings;
 
   /** `integrations` lists the integration types that this build can send. */
@@ -65,6 +68,10 @@ export class Instruments {
     cleanups.add('warnings of limits', () => this.#limitWarnings.stop());
     cleanups.add('descriptors', () => this.descriptors.stop());
     cleanups.add('heap', () => this.heap.stop());
+    this.nodeStarts = () => {
+      const modules = { clock: realClock, heap: this.heap };
+      cleanups.add('calm heap', keepCalmHeapSmall(memoryLimitBytes, modules));
+    };
   }
 
   /** Counts and logs input that a limit has rejected. */

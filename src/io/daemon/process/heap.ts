@@ -52,12 +52,12 @@ const AGE_MS = { min: 1_000, max: 30_000 };
 const TRIGGER_BYTES = 72 * MIB;
 
 /**
- * A heap with up to `liveBytesMax` of live data may grow by `percent` between full collections. By default V8 allows a
- * small heap as little as 30 MiB, and that includes buffers which the next scavenge would free. Under load those
- * buffers alone use it up, so full collections would run back to back. V8 still collects halfway to its limit, and when
- * the process is idle.
+ * The percentage by which a heap with up to `liveBytesMax` of live data may grow between full collections. By default
+ * V8 allows a small heap as little as 30 MiB, and that includes buffers which the next scavenge would free. In a storm
+ * those buffers alone use it up, so full collections would run back to back. V8 still collects halfway to its limit,
+ * and when the process is idle.
  */
-const GROWING = { liveBytesMax: 192 * MIB, percent: 250 };
+const GROWING = { liveBytesMax: 192 * MIB, busy: 250, calm: 75 };
 
 /** The heap's share of the memory limit applies only if it is at most this fraction of V8's own limit. */
 const SHARE_OF_V8_MAX = 0.9;
@@ -99,6 +99,7 @@ export class Heap {
   #collectedAtMs = 0;
   #ageMsMax = AGE_MS.min;
   #isRequested = false;
+  #isCalm = false;
   #cancel: () => void = () => undefined;
 
   /** Starts watching the heap, until `stop` is called. */
@@ -142,6 +143,22 @@ export class Heap {
         ? oldGenerationBytes - Math.min(RESERVE_BYTES, oldGenerationBytes / 4)
         : heapBytes;
     this.#setGrowing();
+  }
+
+  /** A calm heap grows less between full collections. See calm-heap.ts. */
+  setCalm(isCalm: boolean): void {
+    if (isCalm === this.#isCalm) return;
+    this.#isCalm = isCalm;
+    this.#setGrowing();
+  }
+
+  /** Gives unused memory back to the system. Does nothing for a large heap, whose collection would cost too much. */
+  shrink(): void {
+    if (this.#live > GROWING.liveBytesMax) return;
+    // V8 reads this flag when a collection begins. Under load, no other collection shrinks the young generation.
+    setFlagsFromString('--optimize-for-size');
+    this.#requestCollection();
+    setFlagsFromString('--no-optimize-for-size');
   }
 
   /** The heap limit in bytes. {@link usedPercent} is relative to it. */
@@ -193,11 +210,12 @@ export class Heap {
 
   /** Sets how much the heap may grow before the next full collection. With 0, V8 chooses. */
   #setGrowing(): void {
-    let percent = this.#live <= GROWING.liveBytesMax ? GROWING.percent : 0;
+    const percentMax = this.#isCalm ? GROWING.calm : GROWING.busy;
+    let percent = this.#live <= GROWING.liveBytesMax ? percentMax : 0;
     if (this.isShare) {
       // Allow growth halfway to the limit, as V8 does with its own limit.
       const halfway = Math.round(50 * (this.#limit / (this.#live || usedOfOldGeneration()) - 1));
-      percent = Math.min(GROWING.percent, Math.max(GROWING_PERCENT_MIN, halfway));
+      percent = Math.min(percentMax, Math.max(GROWING_PERCENT_MIN, halfway));
     }
     setFlagsFromString(`--heap-growing-percent=${percent}`);
   }

@@ -57,7 +57,7 @@ export function memoryShares(limitBytes: number | null = null): MemoryShares {
  * Sets V8's flags for the memory limit. Call it before the daemon is loaded. The sizes of the heap cannot be set once a
  * process runs, but their growth can.
  *
- * The young generation keeps its size until {@link letYoungGenerationGrow}. Nearly all objects that are created during the
+ * The young generation keeps its size until calm-heap.ts takes over. Nearly all objects that are created during the
  * start survive, so V8 would enlarge it to 32 MiB or more, which an idle node does not need.
  */
 export function tuneHeapFor(limitBytes: number | null): void {
@@ -66,13 +66,4 @@ export function tuneHeapFor(limitBytes: number | null): void {
   setFlagsFromString('--no-turbofan');
   setFlagsFromString('--max-optimized-bytecode-size=0');
   setFlagsFromString('--no-sparkplug');
-}
-
-/**
- * Restores V8's default, under which the young generation doubles as the load grows. Does nothing under a memory limit
- * of less than 1 GiB, because V8 may not know the limit and would take up to 128 MiB.
- */
-export function letYoungGenerationGrow(limitBytes: number | null): void {
-  if (limitBytes === null || limitBytes >= 1024 * MIB)
-    setFlagsFromString('--semi-space-growth-factor=2');
 }
