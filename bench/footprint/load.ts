@@ -1,0 +1,157 @@
+/**
+ * Sends the ordinary load in real time. 2,000 hosts each write 15 readings every 10 seconds, over a connection of their
+ * own. The hosts are spread evenly over time and over the members. Prometheus repeats 200 alerts once a minute.
+ */
+
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { SeededRandom } from '../../src/io/lib/seeded-random.ts';
+import { MINUTE_MS, SECOND_MS } from '../../src/io/lib/time/durations.ts';
+import type { Member } from '../cluster/members.ts';
+import { pause, until } from '../cluster/process.ts';
+import type { Receiver } from '../storm/receiver.ts';
+
+const HOSTS = 2_000;
+/** Each host has five series of each kind: with a window, with a plain check, and without a check. */
+const METRICS = ['load', 'cpu', 'net'].flatMap((kind) =>
+  [0, 1, 2, 3, 4].map((i) => `${kind}.${i}`),
+);
+const INTERVAL_MS = 10 * SECOND_MS;
+export const READINGS_PER_SECOND = (HOSTS * METRICS.length * SECOND_MS) / INTERVAL_MS;
+/**
+ * On every 16th host, one series is above its threshold at every fourth reading, and never fires. So one reading in
+ * 1,000 begins a breach.
+ */
+const HOVERING_EVERY = 16;
+const HOVERING_METRIC = METRICS.indexOf('cpu.0');
+/** This many rounds with past timestamps fill the windows of five minutes. */
+const PAST_ROUNDS = 32;
+const ALERTS = 200;
+/** A new series fires this often. The period does not divide a second, so the probes meet every phase of a batch. */
+const PROBE_EVERY_MS = 7_310;
+
+export function configFor(receiver: Receiver): string {
+  return `
+route: {receiver: hook, group_by: ['...'], group_wait: 0s}
+receivers: [{name: hook, webhook_configs: [{url: '${receiver.url}'}]}]
+checks:
+  - {name: HighLoad, series: 'hosts.*.load.*', value: 'avg(series, 5m)', above: 90, for: 5m}
+  - {name: HighCpu, series: 'hosts.*.cpu.*', above: 90, for: 5m}
+  - {name: Probe, series: 'probes.*', above: 90}
+`;
+}
+
+export class OrdinaryLoad {
+  /** For each probe, the milliseconds from its reading to its webhook. */
+  readonly latenciesMs: number[] = [];
+  readonly #members: readonly Member[];
+  readonly #sockets: Socket[] = [];
+  readonly #random = new SeededRandom(1);
+  readonly #values = Float64Array.from(
+    { length: HOSTS * METRICS.length },
+    () => 20 + 50 * this.#random.next(),
+  );
+  #isStopped = false;
+
+  private constructor(members: readonly Member[]) {
+    this.#members = members;
+  }
+
+  /** Resolves when the windows are full, and the load runs. */
+  static async start(members: readonly Member[], receiver: Receiver): Promise<OrdinaryLoad> {
+    const load = new OrdinaryLoad(members);
+    await load.#connect();
+    await load.#fillWindows();
+    void load.#repeat(INTERVAL_MS / HOSTS, (turn) =>
+      load.#write(turn % HOSTS, Math.floor(turn / HOSTS), Date.now()),
+    );
+    void load.#repeat(MINUTE_MS, () => load.#pushAlerts());
+    load.#probe(receiver);
+    return load;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  async #connect(): Promise<void> {
+    for (let host = 0; host < HOSTS; host++) {
+      const { carbon } = (this.#members[host % this.#members.length] as Member).addresses;
+      const socket = connect({ host: '127.0.0.1', port: Number(carbon.split(':')[1]) });
+      this.#sockets.push(socket.setNoDelay());
+      socket.on('close', () => {
+        if (!this.#isStopped)
+          throw new Error(`${carbon} has closed a connection; is the machine busy?`);
+      });
+      await once(socket, 'connect');
+    }
+  }
+
+  async #fillWindows(): Promise<void> {
+    const [member] = this.#members as [Member];
+    const applied = (): Promise<number> => member.metric('tocsin_observations_applied_total');
+    const [before, beginsAt] = [await applied(), Date.now() - PAST_ROUNDS * INTERVAL_MS];
+    for (let round = 0; round < PAST_ROUNDS; round++) {
+      for (let host = 0; host < HOSTS; host++) {
+        this.#write(host, round, beginsAt + (round + host / HOSTS) * INTERVAL_MS);
+      }
+      const sent = (round + 1) * this.#values.length;
+      await until(async () => (await applied()) >= before + sent, 100);
+    }
+  }
+
+  /** Writes the readings of one host: random walks below the thresholds, with two decimals. */
+  #write(host: number, round: number, atMs: number): void {
+    const seconds = Math.floor(atMs / SECOND_MS);
+    let lines = '';
+    for (const [i, metric] of METRICS.entries()) {
+      const series = host * METRICS.length + i;
+      const walked = (this.#values[series] ?? 0) + 4 * this.#random.next() - 2;
+      const value = (this.#values[series] = Math.min(85, Math.max(1, walked)));
+      const isSpike =
+        i === HOVERING_METRIC && host % (4 * HOVERING_EVERY) === (round % 4) * HOVERING_EVERY;
+      lines += `hosts.host-${host}.${metric} ${isSpike ? 95 : value.toFixed(2)} ${seconds}\n`;
+    }
+    this.#sockets[host]?.write(lines);
+  }
+
+  async #pushAlerts(): Promise<void> {
+    const endsAt = new Date(Date.now() + 4 * MINUTE_MS);
+    const alerts = Array.from({ length: ALERTS }, (_, i) => ({
+      labels: { alertname: 'DiskFilling', instance: `host-${i}`, severity: 'warning' },
+      annotations: { summary: `The disk of host-${i} will be full within a day` },
+      endsAt,
+    }));
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' } };
+    for (const { url } of this.#members) {
+      const answer = await fetch(`${url}/api/v2/alerts`, {
+        ...request,
+        body: JSON.stringify(alerts),
+      });
+      if (!answer.ok) throw new Error(`a push was refused: ${await answer.text()}`);
+    }
+  }
+
+  #probe(receiver: Receiver): void {
+    const sentAtMs: number[] = [];
+    receiver.onGroup = (groupKey) => {
+      const probe = Number(/probes\.(\d+)/.exec(groupKey)?.[1]);
+      if (probe >= 0) this.latenciesMs.push(performance.now() - (sentAtMs[probe] ?? NaN));
+    };
+    void this.#repeat(PROBE_EVERY_MS, (probe) => {
+      sentAtMs[probe] = performance.now();
+      this.#sockets[probe % HOSTS]?.write(`probes.${probe} 99 -1\n`);
+    });
+  }
+
+  /** Runs `act` at a fixed rate until the load stops. After a late turn, the next turns catch up. */
+  async #repeat(everyMs: number, act: (turn: number) => void | Promise<void>): Promise<void> {
+    const beganMs = performance.now();
+    for (let turn = 0; !this.#isStopped; turn++) {
+      await act(turn);
+      const restMs = beganMs + (turn + 1) * everyMs - performance.now();
+      if (restMs > 0) await pause(restMs);
+    }
+  }
+}
