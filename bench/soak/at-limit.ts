@@ -92,12 +92,14 @@ export async function fillToLimit(dataDir: string, snapshotMb: number): Promise<
   const head = { ...manifest, ...(await appendFiller(log, 0)) };
   const folded = { since: head.index - 1, count: READINGS_BETWEEN };
   await withStore(folder, (store) => store.save(state, head, folded));
+  // LevelDB compresses the newest snapshot when it is next opened. Only then does the store have its final size.
+  const snapshotBytes = await withStore(folder, (store) => store.bytes());
   await coverInJournal(dataDir, log, manifest, state);
   await log.compressClosed();
   await log.close();
   await makePrivate(dataDir);
 
-  const bytes = log.bytes + (await bytesIn(folder)) + RESERVED_BYTES;
+  const bytes = log.bytes + snapshotBytes + RESERVED_BYTES;
   const limitMb = Math.floor(bytes / DROPPED_FROM_PART / MB);
   return { retention: `14d,${limitMb}MB`, limitBytes: limitMb * MB };
 }
@@ -153,7 +155,7 @@ async function writeMadeUpSnapshots(
   manifests: readonly Manifest[],
   readingsBefore: number,
 ): Promise<void> {
-  const options = { writeBufferSize: TABLE_BYTES, maxFileSize: TABLE_BYTES, compression: false };
+  const options = { writeBufferSize: TABLE_BYTES, maxFileSize: TABLE_BYTES };
   const db = new Level<string, Uint8Array>(folder, { ...options, valueEncoding: 'view' });
   const keys = manifests.flatMap(({ chunks }) =>
     chunks.filter((chunk) => isWindowPage(chunk)).map(([, hash]) => chunkKey(hash)),
