@@ -75,6 +75,15 @@ describe.for(['journal', 'log'] as const)('with only the %s', (source) => {
   });
 });
 
+it('a what-if reads and prints the times of the wall clock', async () => {
+  const run = await site('log');
+  const range = '--from 2026-01-06T13:30 --to 2026-01-06T14:30';
+  const answer = await run(`replay ${range} --set route.group_wait=2m -o json`);
+  expect(JSON.parse(answer)).toMatchObject({ a: { from: '2026-01-06T13:30:00.000Z' } });
+  expect(answer).toContain('"2026-01-06T14:01:00.000Z"');
+  expect(answer).not.toContain('T23:');
+});
+
 describe('the believed clock', () => {
   const AT = Date.parse('2026-01-06T00:00:00Z');
   const clockOf = (...events: Parameters<typeof correctionsOf>[0]) =>

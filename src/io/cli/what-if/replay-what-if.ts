@@ -63,6 +63,15 @@ export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<Ex
   });
 }
 
+function inWallTime(whole: WhatIfDocument, { clock }: Recording): WhatIfDocument {
+  const { change, pages, unknown } = clock.inWallTime(whole);
+  return {
+    ...clock.inWallTime(whole),
+    ...clock.sentencesInWallTime({ change, unknown }),
+    pages: pages.map((each) => ({ ...each, because: clock.sentencesInWallTime(each.because) })),
+  };
+}
+
 async function runAndPrint(
   recording: Recording,
   args: WhatIfArgs & Span & { readonly query: WhatIfQuery },
@@ -131,7 +140,7 @@ async function runAndPrint(
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (!isNotified && problem !== null) return stderr.fail(EXIT.usage, problem);
   }
-  const document = filterByText(recording.clock.inWallTime(whole), flags.text);
+  const document = filterByText(inWallTime(whole, recording), flags.text);
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);

@@ -20,6 +20,7 @@ const TIME_FIELD = /^(at|since|until|nextFlush|regularTick)$|(At|Since|Until)$/;
 /** These fields hold a time only if their value is a string. Their numbers may be log indexes. */
 const BOUND_FIELD = /^(from|to)$|From$/;
 const RFC_3339 = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/;
+const TIMES_IN_TEXT = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/g;
 /** The fields with users' own names and texts, with a configuration, or with a period of the calendar. */
 const UNTOUCHED_FIELDS = new Set(['labels', 'annotations', 'command', 'period', 'absence']);
 
@@ -78,6 +79,16 @@ export class BelievedClock {
       this.#converted.set(value, copy);
     }
     return this.#converted.get(value) as Value;
+  }
+
+  /** Converts the log times within sentences that were written from a fold. */
+  sentencesInWallTime<Value>(sentences: Value): Value {
+    if (this.isLogTime) return sentences;
+    const convert = (time: string): string => {
+      const at = Date.parse(time);
+      return at > 0 ? timeText(this.wallTimeOf(at)) : time;
+    };
+    return JSON.parse(JSON.stringify(sentences).replace(TIMES_IN_TEXT, convert)) as Value;
   }
 
   #objectInWallTime(object: Record<string, unknown>): object {
