@@ -291,3 +291,14 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
         eval_time: 10m
         exp_samples: [{labels: '{alertname="PrometheusCannotReachTocsin"}', value: 1}]
+
+  - name: the size shortens the journal
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_journal_shortened{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_journal_shortened{job="tocsin", instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="TocsinJournalShortened"}', value: 1}]

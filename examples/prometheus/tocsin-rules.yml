@@ -331,3 +331,14 @@ groups:
         annotations:
           summary: 'Tocsin cannot evaluate {{ $value }} of its Prometheus rules'
           description: These rules neither fire nor resolve alerts. `tocsin status` names them, and /tocsin/v1/rules has the errors.
+
+      # --- History is lost -------------------------------------------------------------------------
+      - alert: TocsinJournalShortened
+        expr: count by (job) (tocsin_journal_shortened{job="tocsin"} == 1)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The journal is full on {{ $value }} members of Tocsin, and loses incidents and pages before their age'
+          description: >-
+            `tocsin status` shows how far back each journal reaches. Raise the size in --retention, or lower
+            --journal-retention. See "The journal" in docs/guides/storage.md.

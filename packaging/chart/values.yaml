@@ -92,7 +92,7 @@ logLevel: info
 # History for replay.
 retention:
   time: 14d
-  # How long the history of alerts and pages is kept. The default is 400d, or `time` unless that is 14d or 120h.
+  # How long the history of alerts and pages is kept. The default is 400d, or `time` if that is longer.
   journal: ""
   # Such as 5GB. The default is three quarters of persistence.size.
   size: ""

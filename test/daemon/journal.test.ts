@@ -4,8 +4,8 @@ import { appendFile, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readingsIn } from '../../src/commands/command.ts';
-import { journalAgesFor, parseRetention } from '../../src/io/cli/shared/flag-values.ts';
-import { JournalFolder, rewrite } from '../../src/io/daemon/journal/folder.ts';
+import { journalRetentionFor, parseRetention } from '../../src/io/cli/shared/flag-values.ts';
+import { JournalFolder } from '../../src/io/daemon/journal/folder.ts';
 import { LiveRecorder } from '../../src/io/daemon/journal/live.ts';
 import { NodeJournal } from '../../src/io/daemon/journal/node-journal.ts';
 import { rebuild } from '../../src/io/daemon/journal/rebuild.ts';
@@ -18,7 +18,8 @@ import { decodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
 import { Projection } from '../../src/projections/projection.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { deskWith } from '../replay/incident.ts';
+import { deskWith, FILE } from '../replay/incident.ts';
+import { writeJournal } from '../replay/journal/journals.ts';
 import { DAMAGES } from '../support/file-damage.ts';
 import { HandClock } from '../support/hand-clock.ts';
 import { isJournalWhole, journalEvents } from '../support/journal-files.ts';
@@ -38,7 +39,8 @@ const ignore = (): undefined => undefined;
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 const DEFAULTS = {
-  journalAges: journalAgesFor(14 * DAY_MS),
+  journalRetentionMs: 400 * DAY_MS,
+  now: DESK.now,
   retentionBytes: 20e9,
   queueBytesMax: Infinity,
   dayBytesMax: Infinity,
@@ -52,10 +54,16 @@ async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
   const clock = new HandClock(DESK.now);
   const problems: string[] = [];
   const asked: Stretch[] = [];
-  const modules = { clock, log, logger, onProblem: (text: string) => void problems.push(text) };
+  const warnings: string[] = [];
+  const modules = {
+    clock,
+    log,
+    logger: { ...logger, warn: (text: string) => void warnings.push(text) },
+    onProblem: (text: string) => void problems.push(text),
+  };
 
   /** Starts as a node does whose snapshot is at `startIndex`. */
-  const startAt = (startIndex: number) => {
+  const startAt = (startIndex: number, flags: Partial<typeof DEFAULTS> = {}) => {
     const projection = new Projection(INITIAL_STATE);
     const entries = DESK.log.map((data, i) => {
       const before = projection.state;
@@ -67,14 +75,17 @@ async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
       { ...options, start, recordedIndex: 0, chainAt: (index) => log.chainAt(index) },
       { ...modules, leaderOf: () => null, onHole: ignore },
     );
-    const repair = new Repair(options, {
-      ...modules,
-      live,
-      folder: new JournalFolder(directory, modules),
-      now: () => DESK.now,
-      fetchFromMembers: (hole) => Promise.resolve(void asked.push(hole)).then(() => false),
-      rebuild: (order) => rebuild(order, ignore),
-    });
+    const repair = new Repair(
+      { ...options, ...flags },
+      {
+        ...modules,
+        live,
+        folder: new JournalFolder(directory, modules),
+        now: () => options.now,
+        fetchFromMembers: (hole) => Promise.resolve(void asked.push(hole)).then(() => false),
+        rebuild: (order) => rebuild(order, ignore),
+      },
+    );
     const fold = async (from = 1, to = LAST): Promise<void> => {
       for (const entry of entries.slice(from - 1, to))
         live.folded(entry, (name) => projection.seriesId(name));
@@ -86,7 +97,7 @@ async function site(changes: Partial<typeof DEFAULTS> = {}, segments = {}) {
     return { entries, fold, live, repair, settle };
   };
   const files = async () => (await listJournal([directory])).files;
-  return { asked, clock, directory, files, log, modules, problems, startAt };
+  return { asked, clock, directory, files, log, modules, problems, startAt, warnings };
 }
 
 let liveEvents: readonly string[] | undefined;
@@ -254,7 +265,7 @@ describe('the repair', () => {
 
 describe('retention', () => {
   it.each([0, LAST])('keeps no expired day after a start at index %i', async (index) => {
-    const { files, startAt } = await site({ journalAges: journalAgesFor(DAY_MS) });
+    const { files, startAt } = await site({ journalRetentionMs: DAY_MS });
     const { fold, settle } = startAt(index);
     await fold(index + 1);
     await settle();
@@ -270,25 +281,69 @@ describe('retention', () => {
     expect(asked).toEqual([]);
   });
 
-  it('drops routine events, then the detail of a storm, and only then the oldest day', async () => {
-    const { files, startAt } = await site();
-    const { fold, live } = startAt(0);
+  it('warns when the size shortens the journal, also after a restart, but not when the age does', async () => {
+    const { files, startAt, warnings } = await site({ retentionBytes: 16 * 13_000 });
+    const { fold, live, repair, settle } = startAt(0);
     await fold();
     await live.close();
-    const all = await files();
-    await rewrite(all[1] as JournalFile, 'brief');
+    await settle();
+    expect((await files())[0]?.base.index).toBeGreaterThan(0);
+    expect(repair.coverage?.isShortened).toBe(true);
+    expect(warnings).toEqual(['journal shortened by its size']);
+    const restarted = startAt(LAST);
+    await restarted.settle();
+    expect(restarted.repair.coverage?.isShortened).toBe(true);
+
+    const aged = await site({ journalRetentionMs: DAY_MS });
+    const node = aged.startAt(0);
+    await node.fold();
+    await node.settle();
+    expect([node.repair.coverage?.isShortened, aged.warnings]).toEqual([false, []]);
+  });
+
+  it('extends a journal into the past while retention can still thin its files', async () => {
+    const { directory, files, startAt } = await site();
+    await startAt(LAST).settle();
+    const [oldest, ...rest] = await files();
+    await rm(oldest?.path ?? '');
+
+    await startAt(LAST, { retentionBytes: 16 * bytesOf(rest) }).settle();
+
+    expect(await isJournalWhole(directory, LAST)).toBe(true);
+  });
+
+  it('drops breaches, routine events, the detail of a storm and of other days, and only then the oldest day', async () => {
+    const desk = deskWith(`${FILE}heartbeats: [{name: job, interval: 30d, grace: 1h}]`);
+    for (let i = 0; i < 60; i++) desk.ping('job', 'success', crypto.randomUUID());
+    for (const day of [0, 1, 2]) {
+      for (const value of [95, 20])
+        desk.points(Array.from({ length: 300 }, (_, i) => [`servers.s${i}.cpu`, value])).wait('2s');
+      desk.reading(`servers.day${day}.cpu`, 95).wait('4m');
+      desk.reading(`servers.day${day}.cpu`, 20).until(Date.UTC(2026, 0, 6 + day));
+    }
+    const directory = await temporaryFolder();
+    const last = desk.log.length;
+    await writeJournal(directory, desk.log, { to: last - 2 });
+    // A further file of the last day is thin, so that day had a storm.
+    await writeJournal(directory, desk.log, { from: last - 1, dayBytesMax: 1 });
+    const files = async () => (await listJournal([directory])).files;
+    const stateOf = ({ detail, lacksUnfiredBreaches }: JournalFile): string =>
+      detail === 'full' && lacksUnfiredBreaches ? 'no breaches' : detail;
     const steps: string[] = [];
-    for (let kept = await files(); kept.length === all.length;) {
+    for (let kept = await files(); kept.length === 4;) {
       await applyRetention(kept, { expiredAt: 0, bytesMax: bytesOf(kept) - 1 });
       kept = await files();
-      steps.push(kept.map(({ detail }) => detail).join(', '));
+      steps.push(kept.slice(0, -1).map(stateOf).join(', '));
     }
     expect(steps).toEqual([
-      'no routine, brief, full, full',
-      'no routine, brief, no routine, full',
-      'no routine, brief, no routine, no routine',
-      'no routine, pages, no routine, no routine',
-      'pages, no routine, no routine',
+      'no breaches, full, full',
+      'no breaches, no breaches, full',
+      'no breaches, no breaches, no breaches',
+      'no routine, no breaches, no breaches',
+      'no routine, no breaches, brief',
+      'brief, no breaches, brief',
+      'brief, brief, brief',
+      'brief, brief',
     ]);
   });
 
@@ -296,29 +351,25 @@ describe('retention', () => {
     ['5GB', 400],
     ['14d,5GB', 400],
     ['120h', 400],
-    ['7d', 7],
+    ['7d', 400],
+    ['15d', 400],
     ['500d,1TB', 500],
   ])('keeps the journal of --retention %s for %i days', (flag, days) => {
-    expect(journalAgesFor(parseRetention(flag).ms).ms).toBe(days * DAY_MS);
+    expect(journalRetentionFor(parseRetention(flag).ms)).toBe(days * DAY_MS);
+    expect(journalRetentionFor(parseRetention(flag).ms, 30 * DAY_MS)).toBe(30 * DAY_MS);
   });
 
-  it.each([
-    ['30d', undefined, 400],
-    ['30d', 30 * DAY_MS, 30],
-    ['7d', undefined, 7],
-  ])(
-    'cuts a longer journal under --retention %s and an own age of %s ms to %i days',
-    (flag, own, days) => {
-      expect(journalAgesFor(parseRetention(flag).ms, own).ifLongerMs).toBe(days * DAY_MS);
-    },
-  );
-
-  it('keeps a journal that was already longer than the raised age of the log', async () => {
-    const { files, startAt } = await site({ journalAges: { ms: 1, ifLongerMs: 400 * DAY_MS } });
-    const { fold, settle } = startAt(0);
+  it('deletes nothing after a leap of the clock, and a new member still gets all days', async () => {
+    const { directory, startAt } = await site({ now: DESK.now + 3 * 365 * DAY_MS });
+    const { fold, live, settle } = startAt(0);
     await fold();
+    await live.close();
     await settle();
-    expect(new Set((await files()).map(({ day }) => day)).size).toBe(4);
+    await expectWhole(directory);
+
+    await rm(path.join(directory, 'journal'), { recursive: true });
+    await startAt(LAST).settle();
+    await expectWhole(directory);
   });
 });
 

@@ -4,12 +4,13 @@
  * folders belong to logs of 575f8a6d. Never write these folders again.
  */
 
-import { readdirSync } from 'node:fs';
+import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
+import { temporaryFolder } from '../cli/recording.ts';
 import { LOGS, readLogs } from '../released/pinned-logs.ts';
-import { ALL, answersOf, recordingOf } from '../replay/journal/journals.ts';
+import { ALL, answersOf, dropUnfired, recordingOf } from '../replay/journal/journals.ts';
 
 const PINNED = path.join(import.meta.dirname, 'format-1');
 
@@ -25,4 +26,14 @@ it.each(readdirSync(PINNED))('the pinned journal %s answers as a replay does', a
     differences: [],
   });
   expect(await answersOf(recorded, ALL)).toEqual(await answersOf(recordingOf(entries), ALL));
+
+  // Retention can drop the breaches of such a journal too.
+  const copy = await temporaryFolder();
+  cpSync(path.join(PINNED, name), copy, { recursive: true });
+  await dropUnfired(copy);
+  expect(await verifyJournal(recordingOf(entries, [copy]), true)).toMatchObject({
+    comparedEntries: entries.length,
+    damages: [],
+    differences: [],
+  });
 });

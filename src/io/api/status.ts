@@ -338,6 +338,12 @@ const historyReachSchema = z.object({
   isRepairing: z
     .boolean()
     .describe('Whether the node is still checking, copying or rebuilding its journal.'),
+  isShortened: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if the journal lacks days within `--journal-retention`, because its size has no room for them.',
+    ),
 });
 
 export type HistoryReach = z.infer<typeof historyReachSchema>;

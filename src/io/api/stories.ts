@@ -213,6 +213,12 @@ export const storiesSchema = z.object({
   hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
   more: z.number().describe('The number of further matching alerts that are left out.'),
   unknown: stringList.describe('Parts of the range that are not known.'),
+  breachesLeftOut: z
+    .number()
+    .optional()
+    .describe(
+      'About how many breaches, of any alert, the journal has left out in the range. An alert that fired keeps the start of its breach. Absent if there are none.',
+    ),
   hasEarlier: trueOrAbsent.describe(
     'Present if `days` has left out earlier days on which the alert occurs.',
   ),

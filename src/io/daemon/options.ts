@@ -18,13 +18,6 @@ export interface HostPort {
  */
 export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin';
 
-export interface JournalAges {
-  /** How long the journal keeps a day. */
-  readonly ms: number;
-  /** Replaces `ms` if the journal already has more days than `ms` allows when the node starts. */
-  readonly ifLongerMs: number;
-}
-
 export interface DaemonOptions {
   /** The flag names to use in error messages. Empty if the node was started with `tocsin start`. */
   readonly flagNames: FlagNames;
@@ -78,7 +71,7 @@ export interface DaemonOptions {
   readonly finalizeAfterMs: number | null;
   readonly retentionMs: number;
   readonly retentionBytes: number;
-  readonly journalAges: JournalAges;
+  readonly journalRetentionMs: number;
   /** The memory limit of the process. Null or absent if there is none. */
   readonly memoryLimitBytes?: number | null;
   /** Whether `memoryLimitBytes` comes from the cgroup, and so may change while the process runs. */

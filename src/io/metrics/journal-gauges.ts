@@ -5,6 +5,7 @@ import type { MetricSet } from './metric-set.ts';
 export interface JournalFigures {
   readonly bytes: number;
   readonly holes: readonly unknown[];
+  readonly isShortened: boolean;
   readonly reach: { readonly fromAt: number; readonly to: number } | null;
 }
 
@@ -19,6 +20,10 @@ export function journalGauges(read: () => JournalFigures | null, metrics: Metric
     tocsin_journal_last_index: [
       'Index of the newest entry in the journal of this node.',
       () => read()?.reach?.to ?? 0,
+    ],
+    tocsin_journal_shortened: [
+      '1 if the journal of this node lacks days within its age, because its size has no room for them.',
+      () => Number(read()?.isShortened ?? false),
     ],
     tocsin_journal_oldest_timestamp_seconds: [
       'Time back to which the journal of this node reaches; 0 if it is empty.',

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { DAY_MS } from '../../../src/io/lib/time/durations.ts';
 import { inProcess } from '../in-process.ts';
-import { configFile, scratch, start, together } from '../program.ts';
+import { configFile, scratch, start, together, until } from '../program.ts';
 import { thorough } from '../../support/thorough.ts';
 import { backupAt, damageDay, journalOf, NOW, rangesIn } from '../../journal/copies/days.ts';
 
@@ -23,7 +23,8 @@ it('a new member is ready once it has the days that it keeps', { timeout: 600_00
     start({ config, dataDir: `${folder}/${name}`, name, flags });
   const n1 = await member('n1');
 
-  const n2 = await member('n2', '--join', n1.addresses.peer);
+  // The age of the log does not limit the journal.
+  const n2 = await member('n2', '--join', n1.addresses.peer, '--retention', '2d');
   await together([n1, n2]);
   expect(await rangesIn(`${folder}/n2`)).toEqual(expect.arrayContaining([...days]));
   const n3 = await member('n3', '--join', n1.addresses.peer, '--journal-retention', '2d');
@@ -49,4 +50,28 @@ it('a new member is ready once it has the days that it keeps', { timeout: 600_00
   expect((await run('members', 'remove', 'n1')).stderr).toContain(
     `no other member that answers has the history from ${beginning} to ${timeOfDay(1)}, from ${timeOfDay(2)}`,
   );
+});
+
+it('a node warns in its log, its status and its metrics when the size shortens its journal', async () => {
+  // Given eight days with 200 kB of pages each, and room for 1 MB.
+  const [folder, source] = [await scratch(), await journalOf(8, 200_000, 'pages')];
+  await writeFile(`${folder}/backup`, await backupAt(source, 80));
+  expect((await inProcess('restore', `${folder}/backup`, `${folder}/n1`)).code).toBe(0);
+  const config = await configFile(folder, 'route: {receiver: a}\nreceivers: [{name: a}]\n');
+
+  const node = await start({
+    config,
+    dataDir: `${folder}/n1`,
+    name: 'n1',
+    flags: ['--retention', '16MB'],
+  });
+  await until(async () =>
+    /^tocsin_journal_shortened 1$/m.test(await (await fetch(node.url('/metrics'))).text()),
+  );
+
+  expect(await rangesIn(`${folder}/n1`)).toEqual(expect.arrayContaining(['41-50', '71-80']));
+  expect((await inProcess('status', '--url', node.url(''))).stderr).toMatch(
+    /warning: the journal of n1 is full, and has no incidents and pages before \d{4}-/,
+  );
+  expect(node.log.join('\n')).toMatch(/warn.*journal shortened by its size/i);
 });

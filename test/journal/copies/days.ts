@@ -1,4 +1,4 @@
-/** Journals of many days for the tests of copying. The files are valid, but their only items are random routine pings. */
+/** Journals of many days for the tests of copying. The files are valid, but their only items are random texts. */
 
 import { randomBytes } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
@@ -9,6 +9,7 @@ import { backupFor } from '../../../src/io/daemon/journal/backups.ts';
 import { DAY_MS } from '../../../src/io/lib/time/durations.ts';
 import { FileWriter } from '../../../src/io/replay/journal/file-writer.ts';
 import { JOURNAL_FORMAT, listJournal } from '../../../src/io/replay/journal/files.ts';
+import type { Section } from '../../../src/io/replay/journal/sections.ts';
 import { INITIAL_STATE } from '../../../src/projections/initial.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { scratch } from '../../blackbox/program.ts';
@@ -17,7 +18,11 @@ export const CLUSTER = '5b9e3a52-0000-4000-8000-000000000001';
 export const NOW = Date.now();
 
 /** Returns a data directory with one file of ten entries for each day. The last file ends now. */
-export async function journalOf(days: number, dayBytes = 100): Promise<string> {
+export async function journalOf(
+  days: number,
+  dayBytes = 100,
+  section: Section = 'routine.ping',
+): Promise<string> {
   const directory = await scratch();
   const endOf = (day: number) => ({
     index: 10 * day,
@@ -40,7 +45,7 @@ export async function journalOf(days: number, dayBytes = 100): Promise<string> {
     const item = { ...reach, order: 0, tickAt: reach.at };
     file.add({
       ...item,
-      section: 'routine.ping',
+      section,
       json: `"${randomBytes(dayBytes).toString('base64')}"`,
     });
     await file.close(reach, { ...item, section: 'counts', json: '[10,0]' });

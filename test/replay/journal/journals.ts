@@ -1,7 +1,10 @@
 /** Writes the journal of a log, and asks the history tools the same questions with and without that journal. */
 
 import { redactSecrets } from '../../../src/io/config/redact.ts';
+import { replace } from '../../../src/io/daemon/journal/folder.ts';
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
+import { copyWithoutUnfiredBreaches } from '../../../src/io/replay/journal/drop-breaches.ts';
+import { listJournal } from '../../../src/io/replay/journal/files.ts';
 import { pagesIn } from '../../../src/io/replay/journal/pages-in.ts';
 import { pendingEntryOf } from '../../../src/io/replay/journal/recorder.ts';
 import { JournalWriter } from '../../../src/io/replay/journal/writer.ts';
@@ -19,6 +22,7 @@ import type { AlertQuery } from '../../../src/io/replay/timeline/alert-filter.ts
 import { eventJson } from '../../../src/io/replay/timeline/event-json.ts';
 import { EVENT_KINDS } from '../../../src/io/replay/timeline/timeline-event.ts';
 import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
 
 export const ALL: Range = { from: null, to: null };
 export const EVERY_ALERT: AlertQuery = { kind: 'matchers', matchers: [] };
@@ -28,6 +32,7 @@ interface Writing {
   readonly from?: number;
   readonly to?: number;
   readonly dayBytesMax?: number;
+  readonly clusterId?: string;
   /** Flushes after each entry, and leaves the last file open, as a node that is killed does. */
   readonly isLeftOpen?: boolean;
 }
@@ -35,13 +40,19 @@ interface Writing {
 export async function writeJournal(
   dataDirectory: string,
   log: readonly Uint8Array[],
-  { dayBytesMax = Infinity, from = 1, isLeftOpen = false, to = log.length }: Writing = {},
+  {
+    clusterId = 'test',
+    dayBytesMax = Infinity,
+    from = 1,
+    isLeftOpen = false,
+    to = log.length,
+  }: Writing = {},
 ): Promise<void> {
   const fold = new Fold();
   let [writer, leader] = [null as JournalWriter | null, null as string | null];
   for (const [index, data] of log.slice(0, to).entries()) {
     const start = { index, at: fold.tally.lastAt, state: fold.state!, leader };
-    const options = { dataDirectory, clusterId: 'test', dayBytesMax, chainAt: () => undefined };
+    const options = { dataDirectory, clusterId, dayBytesMax, chainAt: () => undefined };
     if (index + 1 === from) writer = new JournalWriter(start, options);
     const folded = fold.entry({ index: index + 1, term: 1, type: 1, data })!;
     leader = folded.transitions.findLast((each) => each.kind === 'leader')?.node ?? leader;
@@ -50,6 +61,16 @@ export async function writeJournal(
     if (isLeftOpen) await writer?.flush();
   }
   if (!isLeftOpen) await writer?.close();
+}
+
+/** Drops the breaches that never fired from every file of a journal, however little space that frees. */
+export async function dropUnfired(directory: string): Promise<void> {
+  for (const file of (await listJournal([directory])).files) {
+    const copy = copyWithoutUnfiredBreaches(file, (steps) =>
+      Promise.resolve(runToCompletion(steps)),
+    );
+    await replace(file, await copy);
+  }
 }
 
 /** A recording of entries in memory, with the journals of these directories. */

@@ -127,12 +127,23 @@ it('marks the sums of a period in which the journal has a hole', async () => {
   expect(csv.talk).toContain('the journal lacks this time');
 });
 
-it('keeps the interruptions and the hours of a storm whose file was thinned', async () => {
+it('is complete and unchanged after its files have become as thin as they can', async () => {
   const { directory, files } = await site();
-  await rewrite(
+  const before = await jsonOf(directory, ...days('07', '09'));
+  for (const file of files) await rewrite(file, 'pages');
+
+  expect(await jsonOf(directory, ...days('07', '09'))).toEqual(before);
+  expect(before.periods.current.unknown).toEqual([]);
+  expect(before.summary.current).toMatchObject({ incidents: 2, acknowledged: 2 });
+});
+
+it('keeps the interruptions and the hours of a storm whose file release 0.5.0 has thinned', async () => {
+  const { directory, files } = await site();
+  const thin = await rewrite(
     files.find(({ day }) => day === '2026-01-07')!,
     'pages',
   );
+  await rewrite({ ...thin, hasIncidents: undefined }, 'pages');
 
   const { periods, summary } = await jsonOf(directory, ...days('07', '09'));
 

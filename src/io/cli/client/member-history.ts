@@ -57,6 +57,15 @@ export function logTimeWarnings({
   ];
 }
 
+/** Returns a warning for each member whose journal is shortened by its size. */
+export function sizeWarnings(members: readonly Reported[]): readonly string[] {
+  return rowsOf(members).flatMap(({ isShortened, journal, name }) =>
+    isShortened && journal
+      ? `warning: the journal of ${cellText(name)} is full, and has no incidents and pages before ${startText(journal)} (hint: raise the size in --retention)`
+      : [],
+  );
+}
+
 /** Returns a warning if the journal of a removed member has entries that the journals of all `others` lack. */
 export function removalWarnings(
   { history, name }: Reported,

@@ -18,7 +18,7 @@ import { counted } from '../../lib/text/counted.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
-import { historyLines, holeWarnings, logTimeWarnings } from './member-history.ts';
+import { historyLines, holeWarnings, logTimeWarnings, sizeWarnings } from './member-history.ts';
 import { leaderlessLines, removalOf, toleranceLines, troubleLines } from './member-troubles.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
@@ -109,6 +109,7 @@ export async function status(
     ...(removalOf(seen) === undefined ? downWarnings(seen.members) : []),
     ...peerWarnings(answers.toSorted(byName)),
     ...holeWarnings(answers.toSorted(byName)),
+    ...sizeWarnings(answers.toSorted(byName)),
     ...logTimeWarnings(seen),
     ...attentionWarnings(seen),
     ...answers.toSorted(byName).flatMap(unknownKeyWarnings),

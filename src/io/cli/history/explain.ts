@@ -143,8 +143,9 @@ async function explainRecording(
     await diagnostics.lines([error, ...bySummary]);
     return EXIT.usage;
   }
+  const breach = stories.breachesLeftOut === undefined ? 'was in breach' : 'has a recorded breach';
   await diagnostics.lines([
-    `error: no alert ${args.text} fired or was in breach in this range`,
+    `error: no alert ${args.text} fired or ${breach} in this range`,
     ...noStoryLines(stories),
     ...bySummary,
   ]);

@@ -10,6 +10,7 @@ import { truncateToWidth } from '../shared/render-width.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
 import type { Summary } from './replay-print.ts';
+import { leftOutSentences } from '../../replay/journal/left-out-breaches.ts';
 import type { Findings } from '../../replay/reader/findings.ts';
 import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import type { Replay } from '../../replay/recording/run.ts';
@@ -73,6 +74,7 @@ export function closingLines(
     ...knowledgeLines(run, unknown),
     ...(run.entriesInRange === 0 ? ['note: the range contains no log entries'] : []),
     ...(run.journal?.lacksEnd === true ? [LACKS_END] : []),
+    ...leftOutSentences(run.journal?.breachesLeftOut ?? 0).map((text) => `note: ${text}`),
     ...alertFilterLines(run),
     verdict(run, tookMs),
   ];

@@ -17,7 +17,7 @@ import type { FlagNames } from '../../daemon/process/flag-names.ts';
 import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import {
   DEFAULT_RETENTION,
-  journalAgesFor,
+  journalRetentionFor,
   parseAddress,
   parseJoin,
 } from '../shared/flag-values.ts';
@@ -186,7 +186,7 @@ function optionsOf(
     externalUrl,
     startDelayMs: flags['dispatch.startDelay'],
     retentionMs: flags['data.retention'] ?? flags.retention.ms,
-    journalAges: journalAgesFor(
+    journalRetentionMs: journalRetentionFor(
       flags['data.retention'] ?? flags.retention.ms,
       flags.journalRetention,
     ),

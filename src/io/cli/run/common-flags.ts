@@ -19,7 +19,7 @@ import {
   parseOriginPattern,
   parseOrigins,
   parseProxies,
-  journalAgesFor,
+  journalRetentionFor,
   parseRetention,
   type Retention,
 } from '../shared/flag-values.ts';
@@ -63,7 +63,7 @@ export function addCommonFlags(command: Command, carbon: string): void {
       .argParser(parseRetention),
     envOption(
       '--journal-retention <duration>',
-      'how long the history of alerts and pages is kept (default: 400d, or the age in --retention unless that is 14d or 120h)',
+      'how long the history of alerts and pages is kept (default: 400d, or the age in --retention if that is longer)',
     ).argParser(durationFlag),
     envOption(
       '--memory-limit <size>',
@@ -154,7 +154,7 @@ export function commonOptions(flags: CommonFlags) {
     memoryLimitBytes: flags.memoryLimit ?? null,
     retentionMs: flags.retention.ms,
     retentionBytes: flags.retention.bytes,
-    journalAges: journalAgesFor(flags.retention.ms, flags.journalRetention),
+    journalRetentionMs: journalRetentionFor(flags.retention.ms, flags.journalRetention),
     cluster: flags.cluster,
     standalone: flags.standalone,
     shadow: flags.shadow,

@@ -8,7 +8,7 @@ import { parseDuration } from '../../lib/time/durations.ts';
 import { parseNetwork } from '../../config/networks.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { parseHttpUrl } from '../../schema/urls.ts';
-import type { DaemonOptions, HostPort, JournalAges } from '../../daemon/options.ts';
+import type { DaemonOptions, HostPort } from '../../daemon/options.ts';
 import { MEMORY_LIMIT_MIN } from '../../daemon/process/memory-shares.ts';
 
 export interface Retention {
@@ -19,17 +19,13 @@ export interface Retention {
 export const DEFAULT_RETENTION: Retention = { ms: 14 * 86_400_000, bytes: 20e9 };
 
 const DEFAULT_JOURNAL_RETENTION_MS = 400 * 86_400_000;
-/** The chart passes 14d and the Prometheus Operator passes 120h, even if their user has chosen no age. */
-const UNCHOSEN_AGES_MS: ReadonlySet<number> = new Set([DEFAULT_RETENTION.ms, 120 * 3_600_000]);
 
-/** Returns the ages of the journal. Without `--journal-retention`, an age that somebody has chosen for the log applies. */
-export function journalAgesFor(logRetentionMs: number, flagMs?: number): JournalAges {
-  const ms =
-    flagMs ??
-    (UNCHOSEN_AGES_MS.has(logRetentionMs) ? DEFAULT_JOURNAL_RETENTION_MS : logRetentionMs);
-  // Whoever raises the age of the log wants more history, and must not lose a year of the journal by that.
-  const isRaised = flagMs === undefined && logRetentionMs > DEFAULT_RETENTION.ms;
-  return { ms, ifLongerMs: isRaised ? Math.max(ms, DEFAULT_JOURNAL_RETENTION_MS) : ms };
+/**
+ * Returns how long the journal keeps a day. It depends only on the flags, so members with the same flags keep the same
+ * days. By default, the journal is never shorter than the log.
+ */
+export function journalRetentionFor(logRetentionMs: number, flagMs?: number): number {
+  return flagMs ?? Math.max(DEFAULT_JOURNAL_RETENTION_MS, logRetentionMs);
 }
 
 /** The upper limit of `--send-concurrency`. More connections than this would amount to a load test of the receiver. */

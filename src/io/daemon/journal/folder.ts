@@ -9,10 +9,12 @@ import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import {
   closedCopy,
+  decodeHead,
   damageOf,
   JOURNAL_FOLDER,
   listJournal,
   loadChunks,
+  type ClosedForm,
   type DamagedFile,
   type Journal,
   type JournalFile,
@@ -135,7 +137,14 @@ export class JournalFolder {
 
 /** Replaces a file with its closed form, which has at most `detail`. Returns the new file. */
 export async function rewrite(file: JournalFile, detail: Detail): Promise<JournalFile> {
-  const { bytes, name } = await closedCopy(file, { detail });
+  return replace(file, await closedCopy(file, { detail }));
+}
+
+/** Replaces a file with a copy of that file. Returns the new file. */
+export async function replace(
+  file: JournalFile,
+  { bytes, name }: ClosedForm,
+): Promise<JournalFile> {
   const folder = path.dirname(file.path);
   const target = path.join(folder, name);
   await replaceFile(target, bytes, `${target}.tmp`);
@@ -143,5 +152,5 @@ export async function rewrite(file: JournalFile, detail: Detail): Promise<Journa
     await syncDirectory(folder);
     await rm(file.path, { force: true });
   }
-  return { ...file, detail, bytes: bytes.length, path: target, openBytes: null };
+  return { ...decodeHead(bytes), path: target, openBytes: null };
 }

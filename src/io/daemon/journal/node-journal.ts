@@ -64,7 +64,13 @@ interface Parts {
   readonly repair: Repair;
 }
 
-const UNKNOWN: Coverage = { reach: null, bytes: 0, holes: [], isRepairPending: true };
+const UNKNOWN: Coverage = {
+  reach: null,
+  bytes: 0,
+  holes: [],
+  isRepairPending: true,
+  isShortened: false,
+};
 
 export class NodeJournal {
   /**
@@ -141,7 +147,7 @@ export class NodeJournal {
     this.#parts = { log, folder, live, repair };
     this.#rounds = this.#runRounds(this.#parts, canCatchUp);
     logger.info('journal opened', {
-      retentionDays: this.#options.journalAges.ms / DAY_MS,
+      retentionDays: this.#options.journalRetentionMs / DAY_MS,
       bytesMax: journalBytesOf(retentionBytes),
       hint: 'the history of alerts and pages is kept this long, also after the log is deleted; --journal-retention shortens it',
     });

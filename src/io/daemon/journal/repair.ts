@@ -7,21 +7,19 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { DamagedFile, JournalFile } from '../../replay/journal/files.ts';
+import { isThin } from '../../replay/journal/sections.ts';
 import { stretchesOf, type Stretch } from '../../replay/journal/stretches.ts';
-import type { JournalAges } from '../options.ts';
 import { rewrite, type FolderModules, type JournalFolder } from './folder.ts';
 import { checkFreeSpace, dayBytesOf, journalBytesOf } from './limits.ts';
 import type { LiveRecorder } from './live.ts';
-import { applyRetention, bytesOf } from './retention.ts';
+import { applyRetention, bytesOf, expiredAtOf, oldestDayAt } from './retention.ts';
 
 /** The longest time between two rounds. */
 export const ROUND_MS = MINUTE_MS;
 /** The wait before the same hole is tried again. It grows by `factor` with each attempt. */
 const RETRY = { firstMs: 5_000, factor: 4, maxMs: HOUR_MS } as const;
-/** A journal that fills this part of its share is not extended into the past, because retention would undo that. */
+/** A journal whose thin files fill this part of its share is not extended into the past, because retention would undo that. */
 const FULL_PART = 7 / 8;
-/** A journal within its age may have this many further days: a partial day at each end, and the day of a restart. */
-const SPARE_DAYS = 3;
 
 /** Tells the history thread to record the entries `from` to `to`, except for entries before the time `fromAt`. */
 export interface RebuildOrder extends Pick<Stretch, 'from' | 'fromAt' | 'to'> {
@@ -41,11 +39,13 @@ export interface Coverage {
   readonly holes: readonly EntryRange[];
   /** Whether a missing range, also before the oldest recorded entry, is being repaired or has not been tried yet. */
   readonly isRepairPending: boolean;
+  /** Whether the journal lacks days that have not expired, because its size has no room for them. */
+  readonly isShortened: boolean;
 }
 
 export interface RepairOptions {
   readonly dataDirectory: string;
-  readonly journalAges: JournalAges;
+  readonly journalRetentionMs: number;
   readonly retentionBytes: number;
 }
 
@@ -74,29 +74,14 @@ export class Repair {
   #reportedDamage: ReadonlySet<string> = new Set();
   /** Retention has deleted the entries up to this index. */
   #deletedIndex = 0;
-  /** How long a day is kept; null until the first round has counted the days of the journal. */
-  #ageMs: number | null = null;
+  /** Whether retention has deleted a file that had not expired. */
+  #hasDeletedEarly = false;
+  /** Entries before this log time had expired at the latest survey. */
+  #expiredAt = 0;
 
   constructor(options: RepairOptions, modules: RepairModules) {
     this.#options = options;
     this.#modules = modules;
-  }
-
-  /** Entries before this log time have expired. It is the start of a UTC day, because days expire as a whole. */
-  get expiredAt(): number {
-    return Math.floor((this.#modules.now() - (this.#ageMs ?? Infinity)) / DAY_MS) * DAY_MS;
-  }
-
-  #ageFor(files: readonly JournalFile[]): number {
-    const { ifLongerMs, ms } = this.#options.journalAges;
-    const days = new Set(files.map(({ day }) => day)).size;
-    if (ifLongerMs === ms || days <= ms / DAY_MS + SPARE_DAYS) return ms;
-    this.#modules.logger.warn('journal kept for longer than --retention', {
-      days,
-      retentionDays: ifLongerMs / DAY_MS,
-      hint: 'raising --retention deletes no history; set --journal-retention to choose how long the journal is kept',
-    });
-    return ifLongerMs;
   }
 
   /** Runs one round, and returns the time until the next round is due. Rounds must not overlap. */
@@ -115,7 +100,13 @@ export class Repair {
     const count = attempts.get(keyOf(hole))?.count ?? 0;
     // If the last day of a hole cannot be filled, its earlier days must still get their turn.
     const isLastDay = hole.toAt >= dayAgo && count === 0;
-    await this.#fill(hole, isLastDay ? dayAgo : 0).catch((error: Error) =>
+    // The days within the age come first. Older days are needed only if these are too few, as after a leap of the clock.
+    const oldestAt = oldestDayAt(now(), this.#options.journalRetentionMs);
+    const fromAt = Math.max(
+      hole.fromAt,
+      hole.toAt >= oldestAt && count === 0 ? oldestAt : this.#expiredAt,
+    );
+    await this.#fill({ ...hole, fromAt }, isLastDay ? dayAgo : 0).catch((error: Error) =>
       this.#modules.onProblem('journal not repaired', error.message),
     );
     const waitMs = Math.min(RETRY.firstMs * RETRY.factor ** count, RETRY.maxMs);
@@ -126,15 +117,14 @@ export class Repair {
   async #fill(hole: Stretch, rebuildFromAt: number): Promise<void> {
     const { fetchFromMembers, log, onProblem, rebuild } = this.#modules;
     const { dataDirectory, retentionBytes } = this.#options;
-    const fromAt = Math.max(hole.fromAt, this.expiredAt);
     await checkFreeSpace(dataDirectory);
-    const isFetched = await fetchFromMembers({ ...hole, fromAt }).catch((error: Error) =>
+    const isFetched = await fetchFromMembers(hole).catch((error: Error) =>
       onProblem('journal not copied from a member', error.message),
     );
     if (isFetched === true || hole.to < log.firstIndex) return;
     await rebuild({
       from: hole.from,
-      fromAt: Math.max(fromAt, rebuildFromAt),
+      fromAt: Math.max(hole.fromAt, rebuildFromAt),
       to: hole.to,
       dataDirectory: path.resolve(dataDirectory),
       clusterId: log.identity.clusterId,
@@ -144,25 +134,32 @@ export class Repair {
 
   /** Tidies the folder, updates {@link coverage}, and returns the holes that should be filled. */
   async #survey(): Promise<readonly Stretch[]> {
-    const { folder, live, logger } = this.#modules;
+    const { folder, live, logger, now } = this.#modules;
     const { base, flushed } = live;
     const { damaged, files: found } = await folder.survey();
     const isLive = (file: JournalFile): boolean =>
       file.openBytes !== null && file.base.index >= base.index;
     const isLost = flushed !== null && !found.some(({ reach }) => reach.index >= flushed.index);
     if (isLost) live.interrupt('the open file was deleted or damaged');
-    this.#ageMs ??= this.#ageFor(found);
+    this.#expiredAt = expiredAtOf(found, now(), this.#options.journalRetentionMs);
     const limits = {
-      expiredAt: this.expiredAt,
+      expiredAt: this.#expiredAt,
       bytesMax: journalBytesOf(this.#options.retentionBytes),
     };
-    const { deletedIndex, files } = await applyRetention(await tidied(found, isLive), limits);
+    const { deletedIndex, files, hasDeletedEarly } = await applyRetention(
+      await tidied(found, isLive),
+      limits,
+    );
     this.#deletedIndex = Math.max(this.#deletedIndex, deletedIndex);
-    if (deletedIndex > 0)
-      logger.info('old journal files deleted', {
-        oldestDay: files[0]?.day,
-        upToIndex: deletedIndex,
+    this.#hasDeletedEarly ||= hasDeletedEarly;
+    const deleted = { oldestDay: files[0]?.day, upToIndex: deletedIndex };
+    if (hasDeletedEarly)
+      logger.warn('journal shortened by its size', {
+        ...deleted,
+        bytesMax: limits.bytesMax,
+        hint: 'incidents and pages were deleted before their age; raise the size in --retention, of which the journal gets a 16th',
       });
+    else if (deletedIndex > 0) logger.info('old journal files deleted', deleted);
 
     const stretches = stretchesOf(files);
     // Later entries are left to the live recorder.
@@ -181,7 +178,10 @@ export class Repair {
     const recorded = stretches.filter(({ file }) => file !== null);
     const [first, last, bytes] = [recorded[0], recorded.at(-1), bytesOf(files)];
     const holes = missing.filter(({ from }) => from > (first?.from ?? 0));
-    const wanted = (bytes > FULL_PART * limits.bytesMax ? holes : missing).filter(
+    const isFull =
+      bytesOf(files.filter(({ detail }) => isThin(detail))) > FULL_PART * limits.bytesMax;
+    const lacksOldDays = first !== undefined && first.from > 1 && first.fromAt >= limits.expiredAt;
+    const wanted = (isFull ? holes : missing).filter(
       // A rebuilt file could get the name of the later release's file, and replace that file.
       (hole) =>
         !damaged.some((file) => file.isNewer && hole.from <= file.from && file.from <= hole.to),
@@ -193,6 +193,7 @@ export class Repair {
       bytes,
       holes: holes.map(rangeOf),
       isRepairPending: this.#attempts.size < keys.size,
+      isShortened: lacksOldDays && (isFull || this.#hasDeletedEarly),
     };
     return wanted;
   }

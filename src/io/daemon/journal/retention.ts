@@ -1,12 +1,21 @@
 /**
- * Keeps the journal within its age and its size. To save space it gives up, in this order and oldest first: routine
- * events, the detail of storm days, and whole files.
+ * Keeps the journal within its age and its size. To save space it gives up, in this order and oldest first: breaches that
+ * never fired, routine events, the detail of storm days, the detail of all other days, and whole files. So incidents,
+ * pages and people's actions are the last to go.
  */
 
 import { rm } from 'node:fs/promises';
-import type { JournalFile } from '../../replay/journal/files.ts';
-import { DETAILS, isThin, type Detail } from '../../replay/journal/sections.ts';
-import { rewrite } from './folder.ts';
+import { EventLoopYield, realPace } from '../../lib/event-loop-yield.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+import { copyWithoutUnfiredBreaches } from '../../replay/journal/drop-breaches.ts';
+import { bytesOfSections, type JournalFile } from '../../replay/journal/files.ts';
+import { DETAILS, isKept, isThin, type Detail } from '../../replay/journal/sections.ts';
+import { replace, rewrite } from './folder.ts';
+
+/** A file is rewritten only if that frees about this part of it, so that freeing space costs about what is freed. */
+const FREED_PART_MIN = 1 / 8;
+/** A breach that never fired takes about this many times the bytes of the event that ends it. */
+const BREACH_BYTES_FACTOR = 5;
 
 export interface RetentionLimits {
   /** A file expires once all its entries are older than this log time. */
@@ -18,10 +27,26 @@ export interface Retained {
   readonly files: readonly JournalFile[];
   /** The last entry of the newest file that was deleted; 0 if none was. */
   readonly deletedIndex: number;
+  /** Whether a file was deleted for lack of space, although it had not expired. */
+  readonly hasDeletedEarly: boolean;
 }
 
 export function bytesOf(files: readonly JournalFile[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+/** Returns the start of the oldest UTC day that is within `ageMs` of the log time `now`. Days expire as a whole. */
+export function oldestDayAt(now: number, ageMs: number): number {
+  return Math.floor((now - ageMs) / DAY_MS) * DAY_MS;
+}
+
+/**
+ * Returns the log time before which entries have expired. A day expires only once the journal has as many later days as
+ * `ageMs` asks for. Otherwise one start with a clock that is years ahead would delete all history.
+ */
+export function expiredAtOf(files: readonly JournalFile[], now: number, ageMs: number): number {
+  const newestFirst = [...new Set(files.map(({ day }) => Date.parse(day)))].sort((a, b) => b - a);
+  return Math.min(oldestDayAt(now, ageMs), newestFirst[Math.floor(ageMs / DAY_MS)] ?? 0);
 }
 
 /** Thins and deletes closed files. `files` must be sorted, oldest first. */
@@ -38,20 +63,44 @@ export async function applyRetention(
     excess -= file.bytes;
     deletedIndex = Math.max(deletedIndex, file.reach.index);
   };
-  const thin = async (file: JournalFile, detail: Detail): Promise<void> => {
-    if (excess <= 0 || DETAILS.indexOf(file.detail) >= DETAILS.indexOf(detail)) return;
-    // A file that is damaged, or that a full disk has no room to copy, must not stop the deletions.
-    const thinned = await rewrite(file, detail).catch(() => file);
-    kept.set(file.path, thinned);
-    excess -= file.bytes - thinned.bytes;
-  };
   for (const file of closed()) if (file.reach.at < expiredAt) await remove(file);
-  for (const file of closed()) await thin(file, 'no routine');
   // The writer makes a file thin when its day has used up half of its allowance.
   const storms = new Set(files.filter(({ detail }) => isThin(detail)).map(({ day }) => day));
-  for (const detail of ['brief', 'pages'] as const) {
-    for (const file of closed()) if (storms.has(file.day)) await thin(file, detail);
+  const steps: readonly ((file: JournalFile) => Promise<JournalFile>)[] = [
+    withoutUnfiredBreaches,
+    (file) => thinned(file, 'no routine'),
+    (file) => thinned(file, storms.has(file.day) ? 'brief' : file.detail),
+    (file) => thinned(file, 'brief'),
+    (file) => thinned(file, 'pages'),
+  ];
+  for (const step of steps) {
+    for (const file of closed()) {
+      if (excess <= 0) break;
+      // A file that is damaged, or that a full disk has no room to copy, must not stop the deletions.
+      const smaller = await step(file).catch(() => file);
+      kept.set(file.path, smaller);
+      excess -= file.bytes - smaller.bytes;
+    }
   }
+  const hasDeletedEarly = excess > 0 && closed().length > 0;
   for (const file of closed()) if (excess > 0) await remove(file);
-  return { files: [...kept.values()], deletedIndex };
+  return { files: [...kept.values()], deletedIndex, hasDeletedEarly };
+}
+
+/** Drops the breaches that never fired from a file, unless that would free too little. Returns the file as it is then. */
+async function withoutUnfiredBreaches(file: JournalFile): Promise<JournalFile> {
+  if (isThin(file.detail) || file.lacksUnfiredBreaches) return file;
+  const endBytes = await bytesOfSections(file, (section) => section === 'events.recovered');
+  if (BREACH_BYTES_FACTOR * endBytes < FREED_PART_MIN * file.bytes) return file;
+  const slices = new EventLoopYield(realPace);
+  return replace(file, await copyWithoutUnfiredBreaches(file, (steps) => slices.run(steps)));
+}
+
+/** Lowers the detail of a file, unless that would free too little. Returns the file as it is then. */
+async function thinned(file: JournalFile, detail: Detail): Promise<JournalFile> {
+  if (DETAILS.indexOf(file.detail) >= DETAILS.indexOf(detail)) return file;
+  // Every file becomes thin before any file is deleted. The repair recognizes a full journal by that.
+  if (detail === 'brief') return rewrite(file, detail);
+  const freedBytes = await bytesOfSections(file, (section) => !isKept(section, detail));
+  return freedBytes < FREED_PART_MIN * file.bytes ? file : rewrite(file, detail);
 }

@@ -6,7 +6,7 @@ import type { JournalStatus } from './node-journal.ts';
 import type { EntryRange } from './repair.ts';
 
 export function historyReachOf(status: JournalStatus): HistoryReach {
-  const { bytes, holes, isRepairPending, logFrom, reach } = status;
+  const { bytes, holes, isRepairPending, isShortened, logFrom, reach } = status;
   return {
     logFrom: timeOrNull(logFrom?.at ?? 0),
     journal: reach && rangeOf(reach),
@@ -14,6 +14,7 @@ export function historyReachOf(status: JournalStatus): HistoryReach {
     holeCount: holes.length,
     holes: holes.slice(-HOLES_MAX).map(rangeOf),
     isRepairing: isRepairPending,
+    ...(isShortened && { isShortened }),
   };
 }
 

@@ -16,7 +16,10 @@ const SECTIONS = sectionsOf(
 export interface IncidentsQuestion
   extends
     IncidentListeners,
-    Pick<Question, 'isQuick' | 'journal' | 'onEntry' | 'onProgress' | 'onStart' | 'range'>,
+    Pick<
+      Question,
+      'isQuick' | 'journal' | 'needsOnlyIncidents' | 'onEntry' | 'onProgress' | 'onStart' | 'range'
+    >,
     Partial<Pick<Question, 'sections' | 'tables'>> {
   /** Called with each event that is read in the range, including the events that report unknown parts. */
   readonly onEvent?: (event: TimelineEvent, reader: HistoryReader) => void;
@@ -60,6 +63,7 @@ export async function readIncidents(
       sections: SECTIONS,
       alertFilter,
       isQuick,
+      needsOnlyIncidents: question.needsOnlyIncidents,
       onProgress,
       onStart: ({ state }, { at }) => follower.begin(state, at),
     });

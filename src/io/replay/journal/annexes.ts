@@ -5,10 +5,12 @@
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';
 import { policyOfGroup } from '../../../projections/on-call/directory.ts';
+import { checkOfAlert } from '../../../projections/conditions/check-of-alert.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import type { PairedIntegration } from '../../../projections/reload/pairing.ts';
 import { pairingSince } from '../../../projections/reload/renames.ts';
 import { valueOf } from '../../../projections/series/values.ts';
+import { waitingAlertOf } from '../../../projections/sources/registry.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -18,12 +20,18 @@ import { silenceStatus } from '../../../projections/suppressors/silences.ts';
 import type { Story } from '../../api/stories.ts';
 import { evaluationOfAlert } from '../../queries/checks/evaluations.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
+import { breachWords, type BreachWords } from '../checks/breach-words.ts';
 import { zoneOfPerson } from '../messages/nights.ts';
 import { isPageOf } from '../messages/pages.ts';
 import { SOURCE_KINDS } from '../story/definitions.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 
 export interface Annex {
+  /**
+   * For a firing or a deferral: the breach that led to it, which began `lastedMs` earlier. The journal may have left out
+   * the event of that breach.
+   */
+  readonly breach?: BreachWords & { readonly lastedMs: number };
   /** For the firing of an expression check: the values with which it fired. */
   readonly whenFired?: Story['whenFired'];
   /** For a firing: the policies on the routes of the alert. */
@@ -79,14 +87,17 @@ export function* annexOf(
     case 'firing': {
       const { at, check, fingerprint, labels } = event;
       const whenFired = check === null ? undefined : yield* valuesOf(labels, view, at);
-      const policies = (get(state.alerts, fingerprint)?.groups ?? [])
-        .flatMap((key) => get(state.groups, key) ?? [])
-        .flatMap((group) => policyOfGroup(state, group) ?? [])
-        .map(({ name, urgency }) => ({ name, urgency }));
-      if (policies.length === 0) return whenFired && { whenFired };
+      const policies = policiesOf(state, fingerprint);
+      const breach = breachBefore(event, { ...view, state: before });
+      if (policies.length === 0)
+        return (whenFired ?? breach) && { whenFired, ...(breach && { breach }) };
       const dip = get(before.alerts, fingerprint)?.dip;
       const isAfterDip = Math.max(dip?.awaitedUntil ?? 0, dip?.suspended?.until ?? 0) > at;
-      return { whenFired, policies, ...(isAfterDip && { isAfterDip }) };
+      return { whenFired, policies, ...(isAfterDip && { isAfterDip }), ...(breach && { breach }) };
+    }
+    case 'deferred': {
+      const breach = breachBefore(event, { ...view, state: before });
+      return breach && { breach };
     }
     case 'ack':
     case 'resolved': {
@@ -106,6 +117,41 @@ export function* annexOf(
     default:
       return undefined;
   }
+}
+
+/** Returns the policies on the routes of an alert. It runs for each alert of a storm, where `flatMap` would be slow. */
+function policiesOf(state: State, fingerprint: string): NonNullable<Annex['policies']> {
+  const policies = [];
+  for (const key of get(state.alerts, fingerprint)?.groups ?? []) {
+    const group = get(state.groups, key);
+    const policy = group && policyOfGroup(state, group);
+    if (policy !== undefined) policies.push({ name: policy.name, urgency: policy.urgency });
+  }
+  return policies;
+}
+
+/** Returns the breach with which an alert fires or is deferred, or undefined if the alert was not in breach before the entry. */
+function breachBefore(event: EventOf<'deferred' | 'firing'>, before: StateView): Annex['breach'] {
+  const { at, check, labels } = event;
+  const waiting = check === null || 'intake' in event ? undefined : waitingAlertOf(before, labels);
+  if (waiting?.kind !== 'plain' && waiting?.kind !== 'expression' && waiting?.kind !== 'rule')
+    return undefined;
+  const words = breachWords(
+    checkOfAlert(before.state.config?.command.config, labels),
+    waiting.value,
+  );
+  return { ...words, lastedMs: at - waiting.since };
+}
+
+/** Returns the event with which the breach of a firing or a deferral began, or undefined if the annex has no breach. */
+export function breachEventOf(
+  { at, check, index, labels }: EventOf<'deferred' | 'firing'>,
+  annex: Annex | undefined,
+): EventOf<'breach'> | undefined {
+  if (annex?.breach === undefined || check === null) return undefined;
+  const { lastedMs, ...words } = annex.breach;
+  const about = { check, series: labelValue(labels, 'series'), labels };
+  return { index, at: at - lastedMs, what: 'breach', ...about, ...words, firesAt: at };
 }
 
 function* hasSilence({ silences }: State, labels: Labels, at: number): Steps<boolean> {

@@ -7,7 +7,7 @@ import { readingsIn } from '../../../commands/command.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
-import { visitItems, type EntryPosition } from './chunks.ts';
+import { bodiesOf, visitItems, type EntryPosition } from './chunks.ts';
 import type { Chunk, JournalFile } from './files.ts';
 import type { Counts } from './writer.ts';
 
@@ -58,6 +58,22 @@ export function marksIn(chunks: readonly Chunk[]): readonly Mark[] {
       visitItems<Counts>(section, (counts, index, at) => void stored.push({ index, at, counts }));
   }
   return stored;
+}
+
+/**
+ * Returns how many breaches a file has left out in a range. The number may include a minute beyond each end of the range.
+ * `sideOf` is null if the range covers the whole file, which is quicker.
+ */
+export function breachesLeftOutIn(chunks: readonly Chunk[], sideOf: SideOf | null): number {
+  const last = chunks.flatMap(({ sections }) => sections).findLast(({ name }) => name === 'counts');
+  const total = (last && (JSON.parse(bodiesOf(last).at(-1) as string) as Counts)[2]) ?? 0;
+  if (total === 0 || sideOf === null) return total;
+  const marks = marksIn(chunks);
+  const [before, after] = [
+    marks.findLast((mark) => sideOf(mark) < 0),
+    marks.find((mark) => sideOf(mark) > 0),
+  ];
+  return (after === undefined ? total : (after.counts[2] ?? 0)) - (before?.counts[2] ?? 0);
 }
 
 /** Appends a mark for each entry after the last mark, as far as the log has these entries without a gap. */

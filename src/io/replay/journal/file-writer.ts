@@ -9,11 +9,18 @@
 import { appendFile, copyFile, mkdir, open, rename, rm } from 'node:fs/promises';
 import { constants } from 'node:fs';
 import path from 'node:path';
-import { ChunkBuilder, type EncodedItem, type Reach } from './chunks.ts';
+import {
+  ChunkBuilder,
+  decodeFrame,
+  type ChunkHeader,
+  type EncodedItem,
+  type Reach,
+} from './chunks.ts';
 import { encodeHead, fileNameOf, HEAD_BYTES, type Head } from './files.ts';
+import { isInDayAllowance } from './sections.ts';
 
 /** The size of a chunk before compression. It bounds the memory of the writer, and the time to encode a section. */
-const CHUNK_BYTES_MAX = 2 * 1024 * 1024;
+export const CHUNK_BYTES_MAX = 2 * 1024 * 1024;
 /** The blocks are compressed once there are this many, or once they take this many bytes. */
 const BLOCKS_MAX = 600;
 const BLOCK_BYTES_MAX = 512 * 1024;
@@ -26,6 +33,8 @@ export class FileWriter {
   readonly #path: string;
   /** The end of the chunks that never change again; 0 until the file exists. */
   #sealedBytes = 0;
+  /** The bytes outside of the day's allowance: in the sealed chunks, and in the compressed chunk after them. */
+  #exemptBytes = { sealed: 0, packed: 0 };
   /** All items after the sealed chunks. */
   #chunk = new ChunkBuilder();
   /** The items that are not on disk yet. */
@@ -38,6 +47,11 @@ export class FileWriter {
     this.head = head;
     this.#folder = folder;
     this.#path = path.join(folder, fileNameOf(head, true));
+  }
+
+  /** The part of `packedBytes` that counts towards the allowance of the file's day. */
+  get allowanceBytes(): number {
+    return this.packedBytes - this.#exemptBytes.sealed - this.#exemptBytes.packed;
   }
 
   /** Whether {@link seal} must be called before the next item. */
@@ -69,6 +83,7 @@ export class FileWriter {
   async seal(reach: Reach): Promise<void> {
     await this.#pack(reach, true);
     this.#sealedBytes = this.packedBytes;
+    this.#exemptBytes = { sealed: this.packedBytes - this.allowanceBytes, packed: 0 };
     this.#chunk = new ChunkBuilder();
   }
 
@@ -101,6 +116,10 @@ export class FileWriter {
       throw error;
     }
     this.packedBytes = head.bytes;
+    const header = decodeFrame(chunk)?.value as ChunkHeader;
+    this.#exemptBytes.packed = header.sections
+      .filter(([name]) => !isInDayAllowance(name))
+      .reduce((sum, [, bytes]) => sum + bytes, 0);
     [this.#unwritten, this.#blocks, this.#blockBytes] = [[], 0, 0];
   }
 }

@@ -16,7 +16,7 @@ import {
   type Reach,
   type StoredSection,
 } from './chunks.ts';
-import { isKept, type Detail, type Section } from './sections.ts';
+import { isKept, isThin, type Detail, type Section } from './sections.ts';
 
 /** The name of the journal's folder in a data directory. */
 export const JOURNAL_FOLDER = 'journal';
@@ -39,6 +39,10 @@ export interface Head {
   /** The UTC day of the file's entries, such as `2026-01-05`. */
   readonly day: string;
   readonly detail: Detail;
+  /** Present if the file is thin, and has all `INCIDENT_EVENTS`. A copy that release 0.5.0 makes loses both. */
+  readonly hasIncidents?: true | undefined;
+  /** Present once retention has dropped the breaches that never fired, so that it does not search for them again. */
+  readonly lacksUnfiredBreaches?: true | undefined;
   /** The entry before the file's first entry. The file opens with the rows after this entry. */
   readonly base: Reach;
   readonly reach: Reach;
@@ -74,6 +78,12 @@ export interface Chunk {
   readonly sections: readonly StoredSection[];
 }
 
+/** The name and the content of a closed file. */
+export interface ClosedForm {
+  readonly name: string;
+  readonly bytes: Buffer;
+}
+
 class NewerFormat extends Error {}
 
 export function fileNameOf({ base, day, reach }: Head, isOpen: boolean): string {
@@ -82,7 +92,9 @@ export function fileNameOf({ base, day, reach }: Head, isOpen: boolean): string 
 
 export function encodeHead(head: Head): Buffer {
   const { base, bytes, clusterId, day, detail, format, leader, reach } = head;
-  const frame = encodeFrame({ format, clusterId, leader, day, detail, base, reach, bytes });
+  const { hasIncidents, lacksUnfiredBreaches } = head;
+  const content = { detail, hasIncidents, lacksUnfiredBreaches };
+  const frame = encodeFrame({ format, clusterId, leader, day, ...content, base, reach, bytes });
   return Buffer.concat([MAGIC, frame], HEAD_BYTES);
 }
 
@@ -183,7 +195,7 @@ async function withReader<Result>(
 async function* chunksIn(
   read: Read,
   size: number,
-  isWanted: (section: Section) => boolean,
+  isWanted: (section: Section, bytes: number) => boolean,
 ): AsyncGenerator<Chunk & { readonly end: number }> {
   for (let offset = HEAD_BYTES; offset < size;) {
     const frame = decodeFrame(await read(offset, CHUNK_HEADER_BYTES_MAX));
@@ -192,7 +204,7 @@ async function* chunksIn(
     const sections: StoredSection[] = [];
     offset += frame.length;
     for (const [name, length, textBytes, crc] of header.sections) {
-      if (isWanted(name)) {
+      if (isWanted(name, length)) {
         const bytes = await read(offset, length);
         if (bytes.length < length || crc32(bytes) !== crc)
           throw new Error(`the section ${name} at byte ${offset} is damaged`);
@@ -210,7 +222,7 @@ async function* chunksIn(
  */
 export function loadChunks(
   file: JournalFile,
-  isWanted: (section: Section) => boolean,
+  isWanted: (section: Section, bytes: number) => boolean,
 ): Promise<readonly Chunk[]> {
   const load = async (read: Read): Promise<readonly Chunk[]> => {
     const { bytes, detail } = file.openBytes ? file : decodeHead(await read(0, HEAD_BYTES));
@@ -224,6 +236,19 @@ export function loadChunks(
     : load(readerOf(file.openBytes));
 }
 
+/** Returns the size of some sections of a file, without reading these sections. Rejects as {@link loadChunks} does. */
+export async function bytesOfSections(
+  file: JournalFile,
+  isCounted: (section: Section) => boolean,
+): Promise<number> {
+  let sum = 0;
+  await loadChunks(file, (section, bytes) => {
+    if (isCounted(section)) sum += bytes;
+    return false;
+  });
+  return sum;
+}
+
 /**
  * Returns a file in its closed form, with less detail or an earlier end if `changes` says so. Readers ignore the records
  * after the end. Rejects as {@link loadChunks} does.
@@ -231,13 +256,19 @@ export function loadChunks(
 export async function closedCopy(
   file: JournalFile,
   changes: Partial<Pick<Head, 'detail' | 'reach'>> = {},
-): Promise<{ readonly name: string; readonly bytes: Buffer }> {
+): Promise<ClosedForm> {
   const head = { ...file, ...changes };
+  if (isThin(head.detail) && !isThin(file.detail)) head.hasIncidents = true;
   const parts: Buffer[] = [];
   for (const { reach, sections } of await loadChunks(file, (name) => isKept(name, head.detail))) {
     if (sections.length > 0) parts.push(encodeChunk(reach, sections));
     if (reach.index > head.reach.index) break;
   }
+  return closedForm(head, parts);
+}
+
+/** Returns the closed file that has this head and these encoded chunks. */
+export function closedForm(head: Head, parts: readonly Buffer[]): ClosedForm {
   const bytes = parts.reduce((sum, { length }) => sum + length, HEAD_BYTES);
   return {
     name: fileNameOf(head, false),

@@ -1,7 +1,8 @@
 /**
  * Turns folded entries into the items of the journal: their events, and the rows that they change. It touches no file.
  *
- * The items depend only on the log, so every member records the same.
+ * The items depend only on the log, so every member records the same. Only the choice of the breaches that are left out
+ * also depends on the allowance, and on the entry at which the recorder began.
  */
 
 import { readingsIn } from '../../../commands/command.ts';
@@ -18,6 +19,7 @@ import type { Folded } from '../recording/fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Timeline } from '../timeline/timeline.ts';
 import { annexOf, type Annex } from './annexes.ts';
+import { BreachAllowance } from './breach-allowance.ts';
 import { Masks } from './masks.ts';
 import { patchBetween } from './patches.ts';
 import { changedRows, isSameGroup } from './rows.ts';
@@ -94,10 +96,16 @@ export class Recorder {
   readonly masks = new Masks();
   readonly #timeline = new Timeline();
   readonly #waiting = new WaitingRows();
+  readonly #breaches = new BreachAllowance(this.#waiting);
   /** The tables as they were last recorded. */
   #tables: Tables = INITIAL_STATE;
   /** For each group, the index of the last entry in which one of its alerts has fired again. */
   readonly #joinedAt = new Map<string, number>();
+
+  /** The number of breaches that have been counted in place of being recorded. */
+  get breachesLeftOut(): number {
+    return this.#breaches.leftOut;
+  }
 
   /** Starts from the state after an entry with the time `at`. */
   *begin(state: State, at: number): Steps<void> {
@@ -116,16 +124,23 @@ export class Recorder {
     }
   }
 
-  /** Yields the items of the next entry. It may leave out items that a file of this detail does not keep. */
-  *record({ at, change, index }: PendingEntry, detail: Detail): Items {
+  /**
+   * Yields the items of the next entry. It may leave out items that a file of this detail does not keep. Without
+   * `breachesPerHour`, it records every breach, even in a flood.
+   */
+  *record({ at, change, index }: PendingEntry, detail: Detail, breachesPerHour?: number): Items {
     if (change === null) {
       for (const event of this.#timeline.silenceEnds({ index, at }))
         yield itemOf('events.expired', event, at, undefined);
       return;
     }
     const { after, before } = change;
-    const view = viewOf(change);
-    const events = yield* this.#timeline.eventsInSteps({ index, at }, change);
+    const [view, viewBefore] = [viewOf(after, change), viewOf(before, change)];
+    const transitions =
+      breachesPerHour === undefined
+        ? change.transitions
+        : yield* this.#breaches.select(change.transitions, viewBefore, at, breachesPerHour);
+    const events = yield* this.#timeline.eventsInSteps({ index, at }, { ...change, transitions });
     const lastEvents: LastEvents = new Map();
     for (const event of events) {
       const annex = yield* annexOf(event, before, view);
@@ -193,7 +208,7 @@ export class Recorder {
   }
 }
 
-function viewOf({ after: state, seriesId }: Change): StateView {
+function viewOf(state: State, { seriesId }: Change): StateView {
   return {
     state,
     seriesId(name) {

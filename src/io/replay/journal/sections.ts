@@ -53,7 +53,7 @@ export type Section =
   | 'routine.sample'
   /** The pings that report no failure. */
   | 'routine.ping'
-  /** The numbers of entries and readings since the start of the file, at least once a minute. */
+  /** The numbers of entries, of readings and of left-out breaches since the start of the file, at least once a minute. */
   | 'counts'
   /** The index: the fingerprint and the labels of each alert that the file mentions. */
   | 'labels';
@@ -79,8 +79,8 @@ export interface Item {
 }
 
 /**
- * How much a file holds, from most to least. `brief` and `pages` are for storms: such a file is thin, and has no state
- * of alerts and groups.
+ * How much a file holds, from most to least. `brief` and `pages` are for storms and for a journal that is full: such
+ * a file is thin, and has no state of alerts and groups.
  */
 export const DETAILS = ['full', 'no routine', 'brief', 'pages'] as const;
 
@@ -96,24 +96,36 @@ const ACTIONS: readonly EventKind[] = [
   ...(['override', 'cancel', 'link', 'revoke', 'admin', 'config', 'definition'] as const),
 ];
 
+/** The events that make an incident, apart from its pages and from people's actions. Thin files of release 0.5.0 lack some. */
+export const INCIDENT_EVENTS: readonly EventKind[] = [
+  'firing',
+  'resolved',
+  'step',
+  'paused',
+  'stopped',
+];
+
 const ALWAYS_KEPT: ReadonlySet<Section> = new Set<Section>([
   'pages',
   'counts',
   'events.leader',
-  ...ACTIONS.map((kind) => `events.${kind}` as const),
+  ...[...ACTIONS, ...INCIDENT_EVENTS].map((kind) => `events.${kind}` as const),
   ...(['config', 'reducers', 'definitions', 'overrides'] as const).flatMap(
     (table) => [`base.${table}`, `rows.${table}`] as const,
   ),
 ]);
 
-const KEPT_IF_BRIEF: ReadonlySet<Section> = new Set<Section>([
-  'events.firing',
-  'events.resolved',
-  'events.outcome',
-]);
+/**
+ * Whether a section counts towards the allowance of a day. Breaches have an allowance of their own, so that they never
+ * make a day thin. They fill the table `waiting` and most of the index too.
+ */
+export function isInDayAllowance(section: Section): boolean {
+  const isOfBreaches = section === 'events.breach' || section === 'events.recovered';
+  return !isOfBreaches && section !== 'labels' && tableOf(section) !== 'waiting';
+}
 
 /** Whether a file of this detail keeps a section. */
 export function isKept(section: Section, detail: Detail): boolean {
   if (!isThin(detail)) return detail === 'full' || !section.startsWith('routine.');
-  return ALWAYS_KEPT.has(section) || (detail === 'brief' && KEPT_IF_BRIEF.has(section));
+  return ALWAYS_KEPT.has(section) || (detail === 'brief' && section === 'events.outcome');
 }

@@ -1,6 +1,6 @@
 /** Follows the pending and deferred alerts for the journal, which keeps none of the tables that they are stored in. */
 
-import { fingerprint, type Labels } from '../../../commands/labels.ts';
+import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import { waitingAlertOf, waitingAlertsInSteps } from '../../../projections/sources/registry.ts';
 import type { StateView, WaitingAlert } from '../../../projections/sources/source.ts';
@@ -16,13 +16,20 @@ export type LastEvents = Map<string, Pick<TimelineEvent, 'what'> & { readonly la
 
 /**
  * The most waiting alerts that are followed. Each takes about 500 bytes, which no node reserves, and all series can breach
- * at once. A further alert has its events in the journal, but no row.
+ * at once. A further breach is only counted. A further deferral has its events in the journal, but no row.
  */
 export const WAITING_ROWS_MAX = 10_000;
 
 export class WaitingRows {
   /** The waiting alerts by fingerprint. */
   readonly rows = new Map<string, WaitingAlert>();
+  /** The number of rows for each value of the label `series`. */
+  readonly #rowsBySeries = new Map<string, number>();
+
+  /** Whether a waiting alert has this value of the label `series`. An alert without that label has the empty value. */
+  hasSeries(series: string): boolean {
+    return this.#rowsBySeries.has(series);
+  }
 
   /** Reads all waiting alerts of a state. */
   *scan(state: State): Changes {
@@ -64,7 +71,12 @@ export class WaitingRows {
   #set(key: string, alert: WaitingAlert | undefined): RowBody<WaitingAlert> | undefined {
     if (this.#isFull && !this.rows.has(key)) return undefined;
     const row = alert && { ...alert, newestValue: 0 };
-    if (isSameData(this.rows.get(key), row)) return undefined;
+    const old = this.rows.get(key);
+    if (isSameData(old, row)) return undefined;
+    const series = labelValue((row ?? old)?.labels ?? [], 'series');
+    const count = (this.#rowsBySeries.get(series) ?? 0) + Number(!old) - Number(!row);
+    if (count === 0) this.#rowsBySeries.delete(series);
+    else this.#rowsBySeries.set(series, count);
     if (row === undefined) this.rows.delete(key);
     else this.rows.set(key, row);
     return [key, row ?? null];

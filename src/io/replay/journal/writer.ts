@@ -8,15 +8,18 @@
 import path from 'node:path';
 import type { State } from '../../../projections/state.ts';
 import { runToCompletion, type Steps } from '../../../projections/store/steps.ts';
-import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { EncodedItem, EntryPosition, Reach } from './chunks.ts';
 import { FileWriter } from './file-writer.ts';
-import { JOURNAL_FOLDER, JOURNAL_FORMAT, listJournal } from './files.ts';
+import { bytesOfSections, JOURNAL_FOLDER, JOURNAL_FORMAT, listJournal } from './files.ts';
 import { Recorder, type Items, type PendingEntry } from './recorder.ts';
-import { isKept, type Detail } from './sections.ts';
+import { isInDayAllowance, isKept, isThin, type Detail } from './sections.ts';
 
 /** A file is closed once its records take this much, and no less than the rows with which it opened. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Breaches may take this part of a day's allowance in addition, if each takes `bytesEach` with its end and its rows. */
+const BREACHES = { part: 1 / 2, bytesEach: 50 } as const;
 
 /** The last entry before the run, with the state after that entry. */
 export interface WriterStart extends EntryPosition {
@@ -41,8 +44,8 @@ export interface WriterOptions {
   readonly redact?: (source: string) => Promise<string>;
 }
 
-/** The body of an item of the section `counts`. It counts the entries with commands. */
-export type Counts = readonly [entries: number, readings: number];
+/** The body of an item of the section `counts`. It counts the entries with commands. A missing number is 0. */
+export type Counts = readonly [entries: number, readings: number, breachesLeftOut?: number];
 
 /** Work that yields a function wherever it must wait for that function's promise, and undefined in between. */
 type Work = Generator<(() => Promise<void>) | void, void>;
@@ -59,9 +62,11 @@ export class JournalWriter {
   #flushedIndex: number;
   #file: FileWriter | null = null;
   #baseBytes = 0;
-  /** The bytes that the other files of the current day take; null until the folder has been read. */
+  /** The bytes that the other files of the current day take of its allowance; null until the folder has been read. */
   #dayBytes: number | null = null;
   #counts: Counts = [0, 0];
+  /** The number of breaches that the recorder had left out when the current file began. */
+  #leftOutBefore = 0;
 
   constructor({ at, index, leader, state }: WriterStart, options: WriterOptions) {
     this.#options = options;
@@ -106,7 +111,7 @@ export class JournalWriter {
     if (file === null) return;
     this.#file = null;
     await file.close(await this.#reach(), this.#countsItem());
-    this.#dayBytes = (this.#dayBytes ?? 0) + file.packedBytes;
+    this.#dayBytes = (this.#dayBytes ?? 0) + file.allowanceBytes;
   }
 
   *#recordAll(entries: Iterable<PendingEntry>): Work {
@@ -126,7 +131,9 @@ export class JournalWriter {
       const file = this.#file as FileWriter;
       if (change !== null && change.before.config !== change.after.config)
         yield* this.#prepare(change.after);
-      yield* this.#write(file, entry, this.#recorder.record(entry, file.head.detail));
+      const { detail } = file.head;
+      const items = this.#recorder.record(entry, detail, this.#breachesPerHour(detail));
+      yield* this.#write(file, entry, items);
       for (const each of change?.transitions ?? [])
         if (each.kind === 'leader') this.#leader = each.node;
       this.#last = { index, at };
@@ -140,6 +147,11 @@ export class JournalWriter {
     if (redact !== undefined) yield () => this.#recorder.masks.prepare(state, redact);
   }
 
+  #breachesPerHour(detail: Detail): number {
+    const perDay = (BREACHES.part * this.#options.dayBytesMax) / BREACHES.bytesEach;
+    return isThin(detail) ? 0 : (perDay * HOUR_MS) / DAY_MS;
+  }
+
   #isFileDone(): boolean {
     if (this.#file === null) return false;
     const { head, packedBytes } = this.#file;
@@ -148,7 +160,7 @@ export class JournalWriter {
   }
 
   #detail(): Detail {
-    const bytes = (this.#dayBytes ?? 0) + (this.#file?.packedBytes ?? 0);
+    const bytes = (this.#dayBytes ?? 0) + (this.#file?.allowanceBytes ?? 0);
     const { dayBytesMax } = this.#options;
     if (bytes > dayBytesMax) return 'pages';
     return bytes > dayBytesMax / 2 ? 'brief' : 'full';
@@ -162,20 +174,20 @@ export class JournalWriter {
     yield () => file.seal(base);
     this.#baseBytes = file.packedBytes;
     this.#counts = [0, 0];
+    this.#leftOutBefore = this.#recorder.breachesLeftOut;
   }
 
   async #create(day: string): Promise<void> {
     const { clusterId, dataDirectory } = this.#options;
-    this.#dayBytes ??= (await listJournal([dataDirectory])).files
-      .filter((each) => each.day === day)
-      .reduce((sum, { bytes }) => sum + bytes, 0);
-    const base = await this.#reach();
+    this.#dayBytes ??= await allowanceTaken(dataDirectory, day);
+    const [base, detail] = [await this.#reach(), this.#detail()];
     this.#file = new FileWriter(path.join(dataDirectory, JOURNAL_FOLDER), {
       format: JOURNAL_FORMAT,
       clusterId,
       leader: this.#leader,
       day,
-      detail: this.#detail(),
+      detail,
+      ...(isThin(detail) && { hasIncidents: true }),
       base,
       reach: base,
       bytes: 0,
@@ -194,7 +206,8 @@ export class JournalWriter {
   }
 
   #countsItem(): EncodedItem {
-    const json = JSON.stringify(this.#counts);
+    const leftOut = this.#recorder.breachesLeftOut - this.#leftOutBefore;
+    const json = JSON.stringify(leftOut === 0 ? this.#counts : [...this.#counts, leftOut]);
     return { section: 'counts', ...this.#last, order: 0, tickAt: this.#last.at, json };
   }
 
@@ -203,6 +216,17 @@ export class JournalWriter {
     const chain = Buffer.from((await this.#options.chainAt(index)) ?? []).toString('hex');
     return { index, at: this.#last.at, chain };
   }
+}
+
+/** Returns how many bytes of a day's allowance the existing files of that day take. */
+async function allowanceTaken(dataDirectory: string, day: string): Promise<number> {
+  let sum = 0;
+  for (const file of (await listJournal([dataDirectory])).files) {
+    if (file.day !== day) continue;
+    const exempt = bytesOfSections(file, (section) => !isInDayAllowance(section));
+    sum += file.bytes - (await exempt.catch(() => 0));
+  }
+  return sum;
 }
 
 /** Advances `work` until it must wait. Returns the function to wait for, or null once the work is done. */

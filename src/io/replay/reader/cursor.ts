@@ -34,6 +34,8 @@ export class Cursor {
   /** The numbers of entries with commands and of readings in the range so far, if the question asks for counts. */
   entries = 0;
   readings = 0;
+  /** About how many breaches the journal has left out in the range so far, if the question asks for breaches. */
+  breachesLeftOut = 0;
   /** The leader before the range, if it has become known on the way. */
   firstLeader: string | null = null;
   readonly unknown: Unknown[] = [];

@@ -20,7 +20,11 @@ export interface Findings extends Pick<
   readonly tally: Pick<Replay['tally'], 'entries' | 'lastIndex' | 'readings'>;
   readonly proof: Pick<Replay['proof'], 'compared' | 'differences' | 'matched'>;
   /** Present if the journal has supplied a part of the range. */
-  readonly journal?: { readonly days: number; readonly lacksEnd: boolean };
+  readonly journal?: {
+    readonly days: number;
+    readonly lacksEnd: boolean;
+    readonly breachesLeftOut: number;
+  };
 }
 
 export function findingsOf(reader: HistoryReader): Findings {
@@ -60,6 +64,6 @@ export function findingsOf(reader: HistoryReader): Findings {
       matched: sum(({ proof }) => proof.matched),
       differences: replays.flatMap(({ proof }) => proof.differences),
     },
-    ...(days > 0 && { journal: { days, lacksEnd } }),
+    ...(days > 0 && { journal: { days, lacksEnd, breachesLeftOut: cursor.breachesLeftOut } }),
   };
 }

@@ -6,8 +6,15 @@ import type { Alert } from '../../../projections/state.ts';
 import { entries, get } from '../../../projections/store/table.ts';
 import type { Annex } from '../journal/annexes.ts';
 import { bodiesOf, type EntryPosition } from '../journal/chunks.ts';
-import { extentOf, marksIn, type Extent, type SideOf } from '../journal/extent.ts';
+import {
+  breachesLeftOutIn,
+  extentOf,
+  marksIn,
+  type Extent,
+  type SideOf,
+} from '../journal/extent.ts';
 import { loadChunks, type Chunk, type JournalFile } from '../journal/files.ts';
+import { BreachStarts } from '../journal/left-out-breaches.ts';
 import {
   EMPTY_STATE,
   recordsIn,
@@ -51,6 +58,8 @@ export class FromJournal implements EntryLookup {
   /** The selected alerts of the previous file. A late outcome can name an alert that is no longer in the state. */
   #selectedBefore: readonly string[] = [];
   readonly #selected = new WeakMap<JournalFile, readonly string[]>();
+  /** Null until a file has left out breaches, and again after a stretch that the journal has not supplied. */
+  #breachStarts: BreachStarts | null = null;
 
   constructor(recording: Recording, cursor: Cursor) {
     this.#recording = recording;
@@ -122,13 +131,14 @@ export class FromJournal implements EntryLookup {
       (name) => tables.includes(name) && name !== 'waiting',
     );
     const hasExtent = exact === 'counts' || isAtEdge;
+    const wantsBreaches = sections.has('events.breach');
     // A history begins with its group's first tick in the range, which is in the sample only by chance.
     const isAtStart = first === null || stretch.fromAt < first.at + SAMPLE_MS;
     const chunks = await loadChunks(file, (section: Section) => {
       const table = tableOf(section);
       if (table !== undefined)
         return tables.includes(table) && !(section.startsWith('base.') && carried.includes(table));
-      if (section === 'counts') return hasExtent;
+      if (section === 'counts') return hasExtent || wantsBreaches;
       if (isIdle && ALERT_SECTIONS.has(section)) return false;
       if (isSkipped && section !== 'events.gap') return false;
       return sections.has(section === 'routine.withhold' && isAtStart ? 'routine.sample' : section);
@@ -140,6 +150,11 @@ export class FromJournal implements EntryLookup {
     const log = exact === undefined || isQuick === true ? null : this.#recording;
     const extent = hasExtent ? await extentOf(file, chunks, sideOf, log) : null;
     if (extent === null && file.base.at === 0) this.beganAt = marksIn(chunks)[0]?.at ?? 0;
+    const leftOut = wantsBreaches ? breachesLeftOutIn(chunks, isAtEdge ? sideOf : null) : 0;
+    this.#cursor.breachesLeftOut += leftOut;
+    if (this.#loaded.index !== stretch.from - 1) this.#breachStarts = null;
+    if (leftOut > 0 || (wantsBreaches && isThin(file.detail)))
+      this.#breachStarts ??= new BreachStarts(stretch.fromAt);
     this.#moment = new JournalMoment(withOnly(this.#moment.state, carried));
     const searched = selected !== null && selected.length <= SEARCHED_ALERTS_MAX ? selected : null;
     // The states at the ends of a known part are examined as a whole, so they need all groups.
@@ -200,6 +215,8 @@ export class FromJournal implements EntryLookup {
   #apply(record: JournalRecord): void {
     this.#before = this.#moment;
     this.#annexes = record.annexes;
+    for (const { at, index } of this.#breachStarts?.restore(record) ?? [])
+      if (isInRange(this.#cursor.range, index, at)) this.#cursor.breachesLeftOut--;
     const state = withChanges(this.#moment.state, record);
     if (state !== this.#moment.state) this.#moment = new JournalMoment(state);
   }

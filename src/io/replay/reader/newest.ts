@@ -1,5 +1,6 @@
 /** Reads a range backwards, one stretch at a time, so that the newest events cost the same in a history of any age. */
 
+import { leftOutSentences } from '../journal/left-out-breaches.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
@@ -27,7 +28,7 @@ export async function newestIn<Row>(
   rowOf: (event: TimelineEvent, reader: HistoryReader) => Row | undefined,
 ): Promise<Newest<Row>> {
   const journal = question.journal ?? (await journalOf(recording, question.range.to));
-  let [rows, lastIndex] = [[] as readonly Row[], 0];
+  let [rows, lastIndex, leftOut] = [[] as readonly Row[], 0, 0];
   const unknown: string[][] = [];
   for (const stretch of stretchesIn(journal, question.range).toReversed()) {
     const range = narrowed(question.range, stretch);
@@ -46,9 +47,11 @@ export async function newestIn<Row>(
       if (row !== undefined && own.push(row) >= 2 * wanted) own = own.slice(-wanted);
     });
     rows = rows.concat(own.slice(-wanted).reverse());
+    leftOut += reader.cursor.breachesLeftOut;
     lastIndex ||= reader.lastRead.index;
     if (rows.length > limit) break;
   }
+  unknown.push([...leftOutSentences(leftOut)]);
   const more = rows.length > limit;
   return { rows: rows.slice(0, limit), more, unknown: unknown.flat(), lastIndex };
 }

@@ -53,6 +53,8 @@ export interface Question {
   readonly isQuick?: boolean | undefined;
   /** True if even a thin file keeps all of `tables` and `sections`. The range of such a file then counts as known. */
   readonly needsOnlyThinSections?: true;
+  /** True if a thin file with `hasIncidents` keeps all that the tool needs. The range of such a file then counts as known. */
+  readonly needsOnlyIncidents?: true | undefined;
   /** `ends` finds the exact first and last entry of the range, and `counts` also counts its entries and readings. */
   readonly exact?: 'ends' | 'counts';
   /** The files to read, if the caller has listed them already. */
@@ -66,11 +68,14 @@ export interface Question {
 }
 
 /** Whether a file of the journal is too thin to give the states that a question needs. */
-export function isTooThin({ detail }: JournalFile, question: Question): boolean {
+export function isTooThin({ detail, hasIncidents }: JournalFile, question: Question): boolean {
+  if (hasIncidents && question.needsOnlyIncidents) return false;
   return isThin(detail) && question.needsOnlyThinSections !== true;
 }
 
 const FURTHER_SECTIONS: Readonly<Partial<Record<EventKind, readonly Section[]>>> = {
+  // The annexes of these events have the starts of breaches that the journal has left out.
+  breach: ['events.firing', 'events.deferred'],
   accepted: ['pages'],
   outcome: ['pages'],
   withhold: ['repeats', 'routine.sample', 'routine.withhold'],

@@ -1,6 +1,7 @@
 /** Says what a report leaves out in every format, because one of its lists has reached its limit. */
 
 import { countedWithCommas } from '../../lib/text/counted.ts';
+import { leftOutSentences } from '../journal/left-out-breaches.ts';
 import type { Report } from './report.ts';
 
 const LACKS_END =
@@ -8,6 +9,7 @@ const LACKS_END =
 
 /** Returns one sentence for each list that was cut. */
 export function omissionsOf({
+  breachesLeftOut,
   facts,
   lacksEnd,
   moreStories,
@@ -33,5 +35,6 @@ export function omissionsOf({
   return omitted
     .filter(([count]) => count > 0)
     .map(([count, noun, which]) => `Not listed: ${countedWithCommas(count, noun)} ${which}.`)
+    .concat(leftOutSentences(breachesLeftOut).map((text) => `Not listed: ${text}.`))
     .concat(lacksEnd ? [LACKS_END] : []);
 }

@@ -78,6 +78,8 @@ export interface Report extends Pick<
   readonly root: string;
   /** Whether only the journal has the end of the range, so that there is no root hash. */
   readonly lacksEnd: boolean;
+  /** About how many breaches of the range the journal has left out. */
+  readonly breachesLeftOut: number;
 }
 
 /** Builds a report. Also returns the reader, which says which parts of the range were damaged or unknown. */
@@ -147,6 +149,7 @@ export async function reportOf(
     chain,
     root: end === null ? '' : rootOf(end.state, new PageHashes()),
     lacksEnd: reader.lacksEnd,
+    breachesLeftOut: reader.cursor.breachesLeftOut,
   };
   return { report, reader };
 }

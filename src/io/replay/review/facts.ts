@@ -37,6 +37,8 @@ export async function readFacts(
     },
     tables: owners.hasTeams ? ['config', 'definitions'] : ['config'],
     alertFilter: null,
+    // A thin file has no state of alerts. That state only supplies carried incidents, which a review does not count.
+    needsOnlyIncidents: true,
     onStart: ({ state }, { at, index }) => owners.take(state, { at, index: index - 1 }),
     onEntry(entry) {
       if (entry.after !== null) owners.take(entry.after.state, entry);

@@ -19,6 +19,8 @@ import { causeText } from '../timeline/events/alerts.ts';
 
 /** The parts of the state before the range that the first lines of a history need. */
 export interface Beginning {
+  /** Says why the breach has no event. */
+  readonly note: string;
   /** The index of the entry before the range. */
   readonly index: number;
   readonly limit: AlertLimit | null;

@@ -140,6 +140,11 @@ export class AlertStory {
     return this.#check === null;
   }
 
+  /** Whether the history has the start of the alert's current breach or firing. */
+  get hasEpisode(): boolean {
+    return this.#clock !== null;
+  }
+
   get isOver(): boolean {
     return this.#state === 'resolved';
   }
@@ -154,14 +159,14 @@ export class AlertStory {
   }
 
   /** Adds a breach that began before the range. */
-  addCarriedBreach(waiting: WaitingAlert, { index, limit, config }: Beginning): void {
+  addCarriedBreach(waiting: WaitingAlert, { index, limit, note, config }: Beginning): void {
     const { check, deferredAt, gapsMs, labels, since, value, waitsFor } = waiting;
     const words = breachWords(checkOfAlert(config, labels), value);
     this.#begin('for', since);
     this.#check = check;
     this.#breach = waitsFor === undefined ? ENDED : { ...ENDED, waitsFor };
     const [shortText, key] = [readingText(words), words.condition];
-    const text = `${shortText} (before the range)`;
+    const text = `${shortText} (${note})`;
     this.#lines.add({ at: since, index }, { what: 'breach', text, shortText, key });
     // Gaps do not count towards the check's `for` duration.
     this.#clock?.pause(gapsMs, since + gapsMs);

@@ -61,10 +61,14 @@ export async function explain(
   const isKnown = reader.unknown.length === 0;
   const folded = collector.areAllClosed ? null : await reader.foldEnd();
   const { endsAt, firstRead, lastRead } = reader;
-  const [{ first }, { moment }] = [reader.cursor, reader];
+  const [{ breachesLeftOut, first }, { moment }] = [reader.cursor, reader];
   // If the range has no entries, its last state is also its first state.
   if (first === null && moment !== null && isKnown)
     begin(moment, lastRead.index - Number(lastRead.at > endsAt));
+  if (breachesLeftOut > 0 && moment !== null && folded !== null) {
+    collector.begin(moment, lastRead.index, 'left out of the journal');
+    collector.addWaiting(moment.state);
+  }
   const { more, stories: found } = collector.finish(whyNot, moment, endsAt);
   const end = reader.isEndKnown ? folded : null;
   const hasNoStory = found.length === 0 && isKnown && end !== null && query.kind === 'matchers';
@@ -80,6 +84,7 @@ export async function explain(
       )),
     more,
     unknown: collector.unknown,
+    ...(breachesLeftOut > 0 && { breachesLeftOut }),
     ...(reader.hasEarlier && { hasEarlier: true }),
   };
   return { stories, reader };

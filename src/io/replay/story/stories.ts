@@ -11,6 +11,7 @@ import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import type { Stories, Story } from '../../api/stories.ts';
 import { openAlertKey } from '../../../projections/intakes/definitions.ts';
+import { breachEventOf } from '../journal/annexes.ts';
 import type { HistoryEntry, Moment } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
@@ -65,11 +66,16 @@ export class StoryCollector {
 
   /**
    * Records the pending and deferred alerts in `before`, which is the state just before the range, after the entry at
-   * `index`.
+   * `index`. `note` says why their breaches have no events.
    */
-  begin(before: Moment, index: number): void {
+  begin(before: Moment, index: number, note = 'before the range'): void {
     const { state } = before;
-    const beginning = { index, limit: limitReached(state), config: state.config?.command.config };
+    const beginning = {
+      index,
+      note,
+      limit: limitReached(state),
+      config: state.config?.command.config,
+    };
     for (const waiting of before.waiting()) {
       const { labels } = waiting;
       if (!this.#filter.select(labels)) continue;
@@ -98,6 +104,12 @@ export class StoryCollector {
 
   take(event: TimelineEvent, reader: HistoryReader): void {
     const { state } = reader;
+    if (event.what === 'firing' || event.what === 'deferred') {
+      // The journal may have left out a breach that began before the range.
+      const breach = breachEventOf(event, reader.annexOf(event));
+      const story = breach && this.#storyOf(fingerprint(event.labels), event.labels, state);
+      if (breach && story?.hasEpisode === false) story.onBreach(breach);
+    }
     switch (event.what) {
       case 'breach':
       case 'recovered':

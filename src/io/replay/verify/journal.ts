@@ -6,6 +6,7 @@
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import type { AlertingState, State } from '../../../projections/state.ts';
 import { runToCompletion } from '../../../projections/store/steps.ts';
+import { marksIn } from '../journal/extent.ts';
 import {
   damageOf,
   listJournal,
@@ -23,7 +24,14 @@ import {
   type JournalRecord,
 } from '../journal/records.ts';
 import { differingRow } from '../journal/rows.ts';
-import { isKept, KEYED_TABLES, tableOf, WHOLE_TABLES } from '../journal/sections.ts';
+import {
+  INCIDENT_EVENTS,
+  isKept,
+  isThin,
+  KEYED_TABLES,
+  tableOf,
+  WHOLE_TABLES,
+} from '../journal/sections.ts';
 import { stretchesOf } from '../journal/stretches.ts';
 import type { Folded } from '../recording/fold.ts';
 import { earliestKnown } from '../recording/range.ts';
@@ -95,10 +103,16 @@ class Comparison {
   #lastAt = 0;
   #stored = EMPTY_STATE;
   #replayed = EMPTY_STATE;
+  /** By index: how many breaches the file says that it has left out up to that entry. */
+  readonly #counted: ReadonlyMap<number, number>;
+  /** How many breaches the file lacks so far; null until the replay has reached one of the file's counts. */
+  #leftOut: number | null = null;
 
   constructor(file: JournalFile, chunks: readonly Chunk[]) {
     this.#file = file;
     this.#records = recordsIn(chunks);
+    const counted = marksIn(chunks).map(({ counts, index }) => [index, counts[2] ?? 0] as const);
+    this.#counted = new Map([[file.base.index, 0], ...counted]);
     this.#next = this.#records.next().value as JournalRecord | undefined;
   }
 
@@ -127,6 +141,7 @@ class Comparison {
       this.#recordOf(recorder.base(this.#file.detail), index, 0),
     );
     this.#storedUpTo(index);
+    this.#leftOut = this.#counted.get(index) ?? null;
     this.#compareTables(index, [EMPTY_STATE, EMPTY_STATE]);
     return recorder;
   }
@@ -135,9 +150,25 @@ class Comparison {
     const before = [this.#stored, this.#replayed] as const;
     const record = this.#recordOf(items, index, at);
     this.#replayed = withChanges(this.#replayed, record);
-    if (!isSameData(this.#storedUpTo(index).map(factsOf), record.events.map(factsOf)))
-      this.difference ??= `the events of entry ${index}`;
+    const stored = this.#storedUpTo(index).map(factsOf);
+    let matched = 0;
+    for (const event of record.events) {
+      if (isSameData(stored[matched], factsOf(event))) matched++;
+      else if (!this.#mayLack(event)) this.difference ??= `the events of entry ${index}`;
+      else if (event.what === 'breach' && this.#leftOut !== null) this.#leftOut++;
+    }
+    if (matched < stored.length) this.difference ??= `the events of entry ${index}`;
+    const counted = isThin(this.#file.detail) ? undefined : this.#counted.get(index);
+    if (counted !== undefined && counted !== (this.#leftOut ??= counted))
+      this.difference ??= `the number of breaches up to entry ${index}`;
     this.#compareTables(index, before);
+  }
+
+  /** Whether the file may lack an event of the replay, although it has the detail for that event. */
+  #mayLack({ what }: TimelineEvent): boolean {
+    const { detail, hasIncidents } = this.#file;
+    if (what === 'breach' || what === 'recovered') return true;
+    return isThin(detail) && hasIncidents !== true && INCIDENT_EVENTS.includes(what);
   }
 
   #compareTables(index: number, before: readonly [AlertingState, AlertingState]): void {

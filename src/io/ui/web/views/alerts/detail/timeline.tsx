@@ -115,6 +115,9 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
         </Button>
       )}
       {!isOld && all.length === 0 && <p class="soft">Nothing is recorded about it.</p>}
+      {!isOld && value?.breachesLeftOut !== undefined && (
+        <p class="soft">To save space, some breaches that never fired are left out.</p>
+      )}
       <ol>
         {shown.map((line, position) => (
           <PastStep
