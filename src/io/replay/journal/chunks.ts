@@ -49,6 +49,12 @@ const NUMBERS_PER_ITEM = 5;
 /** The estimated size of the numbers of one item, as text. */
 const ITEM_BYTES = 16;
 const QUALITY = 4;
+/** A section of alerts with this much text is from a storm. The lower quality takes a fifth of the time for such a text. */
+const STORM = {
+  bytes: 128 * 1024,
+  quality: 1,
+  sections: /^(events\.firing|rows\.alerts)$/,
+} as const;
 /** V8 hashes a longer string only by its length, so many such keys would make a Map slow. */
 const SHARED_BODY_MAX = 16_000;
 
@@ -132,8 +138,9 @@ export class ChunkBuilder {
     for (const [name, { encodedLines, numbers, pendingLines }] of this.#sections) {
       const firstLine = Buffer.from(JSON.stringify(numbers));
       const text = Buffer.concat([firstLine, ...encodedLines, Buffer.from(pendingLines)]);
+      const isOfStorm = text.length >= STORM.bytes && STORM.sections.test(name);
       const params = {
-        [constants.BROTLI_PARAM_QUALITY]: QUALITY,
+        [constants.BROTLI_PARAM_QUALITY]: isOfStorm ? STORM.quality : QUALITY,
         [constants.BROTLI_PARAM_SIZE_HINT]: text.length,
       };
       stored.push(

@@ -87,10 +87,25 @@ export const firing = defineEvent('firing', FIRING_FIELDS, {
   text: (event) => firedText(event) + summarySuffix(event),
   shortText: (event) => firedText(event) + shortSummarySuffix(event),
   fromTransition: {
-    firing({ kind, ...alert }, { at, index }, { after }) {
-      const row = after === null ? undefined : get(after.alerts, alert.fingerprint);
+    firing(alert, { at, index }, { after }) {
+      const { annotations, check, fingerprint, generatorUrl, labels, pushedBy, startsAt } = alert;
+      const row = after === null ? undefined : get(after.alerts, fingerprint);
       const replaces = row?.replaces;
-      const event = { index, at, what: kind, ...alert, ...(replaces && { replaces }) };
+      // The fields are copied by name, because a rest pattern is slow in a storm.
+      const event = {
+        index,
+        at,
+        what: alert.kind,
+        fingerprint,
+        labels,
+        startsAt,
+        annotations,
+        generatorUrl,
+        check,
+        value: alert.value,
+        pushedBy,
+        ...(replaces && { replaces }),
+      };
       if (after !== null && row?.origin?.kind === 'intake') {
         const { hasRisen } = replacementOf(after, get(after.alerts, replaces?.[0] ?? ''));
         // The row has the texts at the end of the entry, and a later event of the entry may have changed them.
