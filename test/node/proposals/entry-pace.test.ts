@@ -40,10 +40,12 @@ it('carbon readings that three members pass on at the same moment share one entr
   expect(counts.length).toBeLessThanOrEqual(24);
 });
 
+const failIfLost = ({ code }) => expect.fail(code);
+
 it.each([
   ['a push', (node) => void node.propose([alert('Down')])],
-  ['a poll', (node) => node.offer({ ...observed(node, { a: 1 }), source: 'g' }, expect.fail)],
-  ['a new series', (node) => node.offer(observed(node, { b: 1 }), expect.fail)],
+  ['a poll', (node) => node.offer({ ...observed(node, { a: 1 }), source: 'g' }, failIfLost)],
+  ['a new series', (node) => node.offer(observed(node, { b: 1 }), failIfLost)],
 ])('%s does not wait for the readings of other members', async (_what, send) => {
   const { time, hosts, offer, entriesWith } = await members();
   const { node } = hosts[0].process;
