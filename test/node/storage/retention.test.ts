@@ -145,20 +145,23 @@ describe('at the size limit, with many snapshots,', () => {
   }
 
   /** Adds 10 entries and a snapshot with a page of its own. Returns the bytes of the snapshot. */
-  async function grow(log: Log, snapshots: SnapshotStore): Promise<number> {
+  async function grow(log: Log, snapshots: SnapshotStore, pageBytes = 0): Promise<number> {
     for (const each of entries(log.lastIndex + 1, log.lastIndex + 10))
       await log.append({ entries: [each] });
     const index = log.lastIndex;
-    const state = { ...INITIAL_STATE, seen: { 0: { 0: { keys: [0], rows: [index] } } } };
+    const state = {
+      ...INITIAL_STATE,
+      seen: { 0: { 0: { keys: [0], rows: [`${index}`.padEnd(pageBytes)] } } },
+    };
     return (await snapshots.save(state, { ...meta, index })).bytesWritten;
   }
 
   /** Returns 50 snapshots and their log as a restarted node finds them, and the limit that they have just reached. */
-  async function atLimit() {
+  async function atLimit(pageBytes = 0) {
     const db = new CountingDatabase();
     const log = await logOf(0);
     const earlier = await openSimulated(db);
-    for (let i = 0; i < 50; i++) await grow(log, earlier);
+    for (let i = 0; i < 50; i++) await grow(log, earlier, pageBytes);
     const bytes = (bytesOf(log) + 2 * (await db.bytes())) / (7 / 8 - 1 / 16);
     return { db, log, snapshots: await openSimulated(db), bytes };
   }
@@ -176,6 +179,17 @@ describe('at the size limit, with many snapshots,', () => {
     }
     expect(db.rewrittenBytes).toBeGreaterThan(0);
     expect(db.rewrittenBytes).toBeLessThanOrEqual(2 * savedBytes);
+  });
+
+  test('the history stays long although the snapshots are much larger than the log', async () => {
+    const { db, ...node } = await atLimit(50_000);
+    let savedBytes = 0;
+    for (let round = 0; round < 60; round++) {
+      savedBytes += await grow(node.log, node.snapshots, 50_000);
+      await enforce({ ...node, newest: node.log.lastIndex });
+      expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(20);
+    }
+    expect(db.rewrittenBytes).toBeLessThan(25 * savedBytes);
   });
 
   test('a much lower limit frees the space of the dropped snapshots at once', async () => {

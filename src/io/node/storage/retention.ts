@@ -54,11 +54,13 @@ const TAKEN_UP_TO = 1 - WAITING_PART;
  * Space reserved for LevelDB's compaction, during which the rewritten files exist twice. It rewrites all of a small
  * store, and about this many bytes of a large store.
  */
-const REWRITTEN_BYTES_MAX = 128 * 1024 * 1024;
+const REWRITTEN_BYTES_MAX = 160 * 1024 * 1024;
 /** To free one byte at once, a compaction may rewrite this many bytes of the snapshot store. */
 const REWRITTEN_PER_EXCESS_MAX = 4;
 /** For each byte that was saved since the last compaction, the next compaction may rewrite this many bytes. */
 const REWRITTEN_PER_SAVED_MAX = 2;
+/** A compaction is due before the log shrinks below this fraction of its largest size since the last compaction. */
+const LOG_KEPT_MIN = 3 / 4;
 /** Space reserved for entries that have left the queue but are not yet written. */
 const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 /** The most rounds of dropping in one check. The next check continues the work. */
@@ -86,6 +88,8 @@ export class Retention {
   readonly #bytesMax: number;
   /** The size of the snapshot store when it was last measured. */
   #snapshotBytes = 0;
+  /** The largest measured size of the log since the last compaction. */
+  #logBytesPeak = 0;
   /** Whether the history exceeds the limit although nothing more can be dropped. */
   #isOver = false;
   #hasWarned = false;
@@ -139,20 +143,26 @@ export class Retention {
 
   /** Frees some disk space. Returns false if nothing more may be dropped. */
   async #freeSpace(excess: number): Promise<boolean> {
-    const { snapshots, takeSnapshot } = this.#modules;
-    if (this.#isWorthCompacting(excess) && (await snapshots.reclaim())) return true;
+    if (this.#isWorthCompacting(excess) && (await this.#compact())) return true;
     if (await this.#dropOldest(excess)) return true;
-    if (this.#canCutMore() && (await takeSnapshot())) return true;
-    return snapshots.reclaim();
+    if (this.#canCutMore() && (await this.#modules.takeSnapshot())) return true;
+    return this.#compact();
+  }
+
+  /** Frees the space of deleted snapshots. Returns false if there are none. */
+  async #compact(): Promise<boolean> {
+    const hasFreed = await this.#modules.snapshots.reclaim();
+    if (hasFreed) this.#logBytesPeak = 0;
+    return hasFreed;
   }
 
   /**
    * Whether to compact the snapshot store before any history is dropped.
    *
    * Chunks are stored under their hashes, so the chunks of a dropped snapshot are spread over all of LevelDB's files,
-   * and a compaction rewrites the whole store. That cost must be in proportion either to the space that is needed, or
-   * to the snapshots that were saved since the last compaction. Until then, deleted chunks count towards the limit, and
-   * dropping the log makes the room.
+   * and a compaction rewrites the whole store. That cost must be in proportion to the space that is needed, to the
+   * history that would be dropped, or to the snapshots that were saved since the last compaction. Until then, deleted
+   * chunks count towards the limit, and dropping the log makes the room.
    */
   #isWorthCompacting(excess: number): boolean {
     const storeBytes = this.#snapshotBytes;
@@ -160,6 +170,7 @@ export class Retention {
     if (2 * storeBytes <= excess) return false;
     return (
       storeBytes <= REWRITTEN_PER_EXCESS_MAX * excess ||
+      this.#modules.log.bytes - excess < LOG_KEPT_MIN * this.#logBytesPeak ||
       storeBytes <= REWRITTEN_PER_SAVED_MAX * this.#modules.snapshots.bytesSinceReclaim()
     );
   }
@@ -172,6 +183,7 @@ export class Retention {
 
   async #bytes(): Promise<number> {
     this.#snapshotBytes = await this.#modules.snapshots.bytes();
+    this.#logBytesPeak = Math.max(this.#logBytesPeak, this.#modules.log.bytes);
     return this.#modules.log.bytes + this.#snapshotBytes;
   }
 
