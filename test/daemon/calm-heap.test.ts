@@ -1,6 +1,8 @@
 /** The young generation of this process, under a load of short-lived rows. */
 
+import { once } from 'node:events';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { Worker } from 'node:worker_threads';
 import { expect, it, onTestFinished } from 'vitest';
 import { keepCalmHeapSmall } from '../../src/io/daemon/process/calm-heap.ts';
 import { Heap } from '../../src/io/daemon/process/heap.ts';
@@ -45,4 +47,18 @@ it('grows while the process is busy, shrinks when it is calm, and stays small un
 
   storm();
   expect(youngMib()).toBeGreaterThan(16);
+});
+
+it('a thread that starts after the heap has shrunk gets the usual young generation', async () => {
+  const heapLimitOfThread = async () => {
+    const code = `require('worker_threads').parentPort.postMessage(require('v8').getHeapStatistics().heap_size_limit)`;
+    const [limit] = await once(new Worker(code, { eval: true }), 'message');
+    return limit;
+  };
+  setFlagsFromString('--max-semi-space-size=0');
+  const usual = await heapLimitOfThread();
+  const heap = new Heap(new HandClock(0));
+  onTestFinished(() => heap.stop());
+  heap.shrink();
+  expect(await heapLimitOfThread()).toBe(usual);
 });

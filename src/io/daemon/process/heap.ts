@@ -159,6 +159,8 @@ export class Heap {
     setFlagsFromString('--optimize-for-size');
     this.#requestCollection();
     setFlagsFromString('--no-optimize-for-size');
+    // On Node.js 20 the first flag has also limited the young generation of all later threads, which makes them slow.
+    setFlagsFromString(`--max-semi-space-size=${givenMib('semi', process)}`);
   }
 
   /** The heap limit in bytes. {@link usedPercent} is relative to it. */
@@ -280,18 +282,25 @@ interface Started extends Pick<NodeJS.Process, 'env' | 'execArgv'> {
   readonly versions: { readonly v8: string };
 }
 
+/** Returns the last value of `--max-old-space-size` or `--max-semi-space-size`, or 0 if that option is not given. */
+function givenMib(space: 'old' | 'semi', { env, execArgv }: Started): number {
+  const options = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
+  return Number(
+    new RegExp(`.*--max[-_]${space}[-_]space[-_]size[= ](\\d+)`).exec(options)?.[1] ?? 0,
+  );
+}
+
 /** Returns the limit of the old generation in bytes. V8 reports only the limit of both generations together. */
 export function oldGenerationLimit(
-  { env, execArgv, versions }: Started = process,
+  started: Started = process,
   heapBytes = getHeapStatistics().heap_size_limit,
 ): number {
-  const options = [env['NODE_OPTIONS'] ?? '', ...execArgv].join(' ');
-  // Prefer the last `--max-old-space-size` option. It is exact, whereas the size of the young generation differs
+  // Prefer the `--max-old-space-size` option. It is exact, whereas the size of the young generation differs
   // between V8 versions.
-  const given = Number(/.*--max[-_]old[-_]space[-_]size[= ](\d+)/.exec(options)?.[1]);
+  const given = givenMib('old', started);
   if (given > 0) return given * MIB;
-  const semiSpace = /.*--max[-_]semi[-_]space[-_]size[= ](\d+)/.exec(options)?.[1];
-  const semiSpaceMib = Number(semiSpace) || defaultSemiSpaceMib(heapBytes / MIB, versions.v8);
+  const semiSpaceMib =
+    givenMib('semi', started) || defaultSemiSpaceMib(heapBytes / MIB, started.versions.v8);
   // The young generation is three semi-spaces, whose size V8 rounds up to a power of two.
   const young = 3 * MIB * 2 ** Math.ceil(Math.log2(semiSpaceMib));
   return Math.max(MIB, heapBytes - young);
