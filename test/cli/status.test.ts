@@ -319,6 +319,14 @@ describe('status', () => {
     expect(lines.join('')).not.toContain('\u001b');
   });
 
+  test('accepts a timeout that is longer than the longest timer', async () => {
+    const io = { stdout: new Captured(), stderr: new Captured(), finish: () => undefined };
+    const args = ['--url', await node(answering(NODE)), '--timeout', '60d'];
+    await statusCommand(io).parseAsync(args, { from: 'user' });
+
+    expect(io.stdout.text).toContain(NODE.name);
+  });
+
   test.each([
     [['--url', 'ftp://x'], 'write for example http://127.0.0.1:9093'],
     [['--timeout', '0s'], 'write for example 5s'],

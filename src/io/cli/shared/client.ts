@@ -64,6 +64,8 @@ export async function call({
       return { ok: false, message: `${url} requires credentials: ${CREDENTIALS_HINT}` };
     }
     const text = await textOf(answer, answerBytesMax);
+    // A body without a length ends without an error when the timeout closes its connection.
+    signal.throwIfAborted();
     const isText = status < 300 && textType?.test(String(answer.headers['content-type'])) === true;
     return { ok: true, status, json: isText ? text : jsonOf(text, status) };
   } catch (error) {
@@ -136,9 +138,12 @@ export function parseUrl(text: string): string {
   throw new InvalidArgumentError('write for example http://127.0.0.1:9093.');
 }
 
+/** The longest timer that Node.js can set, which is 24 days. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+
 function parseTimeout(text: string): number {
   const parsed = parseDuration(text);
-  if (parsed.ok && parsed.value > 0) return parsed.value;
+  if (parsed.ok && parsed.value > 0) return Math.min(parsed.value, TIMEOUT_MS_MAX);
   throw new InvalidArgumentError('write for example 5s.');
 }
 
