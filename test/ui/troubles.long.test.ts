@@ -88,10 +88,10 @@ alerting:
     // then
     await expect.poll(status, PATIENT).not.toMatch(/refuses|cannot use/);
     await page.getByText(refusal).first().waitFor({ state: 'detached' });
-    const lines = () =>
-      daemon.log.join('\n').match(/trouble(?: ended)?: a sender is refused/g) ?? [];
-    await until(() => lines().at(-1)?.includes('ended') === true);
-    expect(lines().filter((line) => line.includes('ended'))).toHaveLength(1);
+    const lines = () => daemon.log.filter((line) => line.includes('refused-sender'));
+    await until(() => lines().at(-1)?.includes('trouble ended') === true);
+    expect(lines()[0]).toMatch(/error.*a sender is refused/);
+    expect(lines().filter((line) => line.includes('trouble ended'))).toHaveLength(1);
     expect(daemon.log.join('\n')).toMatch(/error.*the file of a secret is unusable/);
   },
   300_000,
