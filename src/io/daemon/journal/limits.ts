@@ -15,7 +15,12 @@ export function journalBytesOf(retentionBytes: number): number {
 
 /** Returns the allowance of one day of the journal. */
 export function dayBytesOf(retentionBytes: number): number {
-  return Math.max(DAY_BYTES_MIN, Math.floor(journalBytesOf(retentionBytes) * DAY_PART));
+  return dayBytesOfJournal(journalBytesOf(retentionBytes));
+}
+
+/** Returns the allowance of one day in a journal of this size. */
+export function dayBytesOfJournal(journalBytes: number): number {
+  return Math.max(DAY_BYTES_MIN, Math.floor(journalBytes * DAY_PART));
 }
 
 /** Rejects if the disk is nearly full. A node stops when its log cannot be written, so the journal must stop earlier. */

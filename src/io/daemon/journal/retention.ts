@@ -1,21 +1,33 @@
 /**
  * Keeps the journal within its age and its size. To save space it gives up, in this order and oldest first: breaches that
- * never fired, routine events, the detail of storm days, the detail of all other days, and whole files. So incidents,
- * pages and people's actions are the last to go.
+ * never fired, routine events, the detail of storm days, the detail of all other days, the incidents of oversized days,
+ * and whole files. So ordinary incidents, pages and people's actions are the last to go.
  */
 
 import { rm } from 'node:fs/promises';
 import { EventLoopYield, realPace } from '../../lib/event-loop-yield.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { copyWithoutUnfiredBreaches } from '../../replay/journal/drop-breaches.ts';
-import { bytesOfSections, type JournalFile } from '../../replay/journal/files.ts';
-import { DETAILS, isKept, isThin, type Detail } from '../../replay/journal/sections.ts';
+import { bytesOfSections, closedCopy, type JournalFile } from '../../replay/journal/files.ts';
+import {
+  DETAILS,
+  isKept,
+  isOfIncidents,
+  isThin,
+  type Detail,
+} from '../../replay/journal/sections.ts';
 import { replace, rewrite } from './folder.ts';
+import { dayBytesOfJournal } from './limits.ts';
 
 /** A file is rewritten only if that frees about this part of it, so that freeing space costs about what is freed. */
 const FREED_PART_MIN = 1 / 8;
 /** A breach that never fired takes about this many times the bytes of the event that ends it. */
 const BREACH_BYTES_FACTOR = 5;
+/** A day is oversized if the events of its incidents alone take more than this part of a day's allowance. */
+const OVERSIZED_PART = 1 / 8;
+
+/** Makes a file smaller if it can, and returns the file as it is then. */
+type Step = (file: JournalFile) => Promise<JournalFile>;
 
 export interface RetentionLimits {
   /** A file expires once all its entries are older than this log time. */
@@ -66,14 +78,14 @@ export async function applyRetention(
   for (const file of closed()) if (file.reach.at < expiredAt) await remove(file);
   // The writer makes a file thin when its day has used up half of its allowance.
   const storms = new Set(files.filter(({ detail }) => isThin(detail)).map(({ day }) => day));
-  const steps: readonly ((file: JournalFile) => Promise<JournalFile>)[] = [
+  const steps: readonly Step[] = [
     withoutUnfiredBreaches,
     (file) => thinned(file, 'no routine'),
     (file) => thinned(file, storms.has(file.day) ? 'brief' : file.detail),
     (file) => thinned(file, 'brief'),
     (file) => thinned(file, 'pages'),
   ];
-  for (const step of steps) {
+  const take = async (step: Step): Promise<void> => {
     for (const file of closed()) {
       if (excess <= 0) break;
       // A file that is damaged, or that a full disk has no room to copy, must not stop the deletions.
@@ -81,10 +93,35 @@ export async function applyRetention(
       kept.set(file.path, smaller);
       excess -= file.bytes - smaller.bytes;
     }
+  };
+  for (const step of steps) await take(step);
+  if (excess > 0) {
+    const oversized = await filesOfOversizedDays(closed(), dayBytesOfJournal(bytesMax));
+    await take(async (file) =>
+      oversized.has(file)
+        ? replace(file, await closedCopy(file, { detail: 'pages' }, false))
+        : file,
+    );
   }
   const hasDeletedEarly = excess > 0 && closed().length > 0;
   for (const file of closed()) if (excess > 0) await remove(file);
   return { files: [...kept.values()], deletedIndex, hasDeletedEarly };
+}
+
+/** Returns the files that have events of incidents, and whose day is oversized. Flapping alerts cause such days. */
+async function filesOfOversizedDays(
+  files: readonly JournalFile[],
+  dayBytesMax: number,
+): Promise<ReadonlySet<JournalFile>> {
+  const bytesByDay = new Map<string, number>();
+  const withIncidents: JournalFile[] = [];
+  for (const file of files) {
+    const bytes = await bytesOfSections(file, isOfIncidents).catch(() => 0);
+    bytesByDay.set(file.day, (bytesByDay.get(file.day) ?? 0) + bytes);
+    if (bytes > 0) withIncidents.push(file);
+  }
+  const bytesMax = OVERSIZED_PART * dayBytesMax;
+  return new Set(withIncidents.filter(({ day }) => (bytesByDay.get(day) ?? 0) > bytesMax));
 }
 
 /** Drops the breaches that never fired from a file, unless that would free too little. Returns the file as it is then. */

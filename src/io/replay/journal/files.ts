@@ -225,10 +225,11 @@ export function loadChunks(
   isWanted: (section: Section, bytes: number) => boolean,
 ): Promise<readonly Chunk[]> {
   const load = async (read: Read): Promise<readonly Chunk[]> => {
-    const { bytes, detail } = file.openBytes ? file : decodeHead(await read(0, HEAD_BYTES));
-    if (detail !== file.detail) throw Object.assign(new Error('replaced'), { code: 'ENOENT' });
+    const head: Head = file.openBytes ? file : decodeHead(await read(0, HEAD_BYTES));
+    if (head.detail !== file.detail || (file.hasIncidents && !head.hasIncidents))
+      throw Object.assign(new Error('replaced'), { code: 'ENOENT' });
     const chunks: Chunk[] = [];
-    for await (const chunk of chunksIn(read, bytes, isWanted)) chunks.push(chunk);
+    for await (const chunk of chunksIn(read, head.bytes, isWanted)) chunks.push(chunk);
     return chunks;
   };
   return file.openBytes === null
@@ -251,16 +252,19 @@ export async function bytesOfSections(
 
 /**
  * Returns a file in its closed form, with less detail or an earlier end if `changes` says so. Readers ignore the records
- * after the end. Rejects as {@link loadChunks} does.
+ * after the end. `keepsIncidents` may be false only for a thin copy. Rejects as {@link loadChunks} does.
  */
 export async function closedCopy(
   file: JournalFile,
   changes: Partial<Pick<Head, 'detail' | 'reach'>> = {},
+  keepsIncidents = true,
 ): Promise<ClosedForm> {
   const head = { ...file, ...changes };
   if (isThin(head.detail) && !isThin(file.detail)) head.hasIncidents = true;
+  if (!keepsIncidents) head.hasIncidents = undefined;
+  const isCopied = (section: Section): boolean => isKept(section, head.detail, keepsIncidents);
   const parts: Buffer[] = [];
-  for (const { reach, sections } of await loadChunks(file, (name) => isKept(name, head.detail))) {
+  for (const { reach, sections } of await loadChunks(file, isCopied)) {
     if (sections.length > 0) parts.push(encodeChunk(reach, sections));
     if (reach.index > head.reach.index) break;
   }

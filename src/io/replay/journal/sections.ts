@@ -96,7 +96,7 @@ const ACTIONS: readonly EventKind[] = [
   ...(['override', 'cancel', 'link', 'revoke', 'admin', 'config', 'definition'] as const),
 ];
 
-/** The events that make an incident, apart from its pages and from people's actions. Thin files of release 0.5.0 lack some. */
+/** The events that make an incident, apart from its pages and from people's actions. A thin file without `hasIncidents` lacks some or all. */
 export const INCIDENT_EVENTS: readonly EventKind[] = [
   'firing',
   'resolved',
@@ -105,11 +105,19 @@ export const INCIDENT_EVENTS: readonly EventKind[] = [
   'stopped',
 ];
 
+const INCIDENT_SECTIONS: ReadonlySet<Section> = new Set(
+  INCIDENT_EVENTS.map((kind) => `events.${kind}` as const),
+);
+
+export function isOfIncidents(section: Section): boolean {
+  return INCIDENT_SECTIONS.has(section);
+}
+
 const ALWAYS_KEPT: ReadonlySet<Section> = new Set<Section>([
   'pages',
   'counts',
   'events.leader',
-  ...[...ACTIONS, ...INCIDENT_EVENTS].map((kind) => `events.${kind}` as const),
+  ...ACTIONS.map((kind) => `events.${kind}` as const),
   ...(['config', 'reducers', 'definitions', 'overrides'] as const).flatMap(
     (table) => [`base.${table}`, `rows.${table}`] as const,
   ),
@@ -124,8 +132,9 @@ export function isInDayAllowance(section: Section): boolean {
   return !isOfBreaches && section !== 'labels' && tableOf(section) !== 'waiting';
 }
 
-/** Whether a file of this detail keeps a section. */
-export function isKept(section: Section, detail: Detail): boolean {
+/** Whether a file of this detail keeps a section. Only a thin file can do without the events of incidents. */
+export function isKept(section: Section, detail: Detail, keepsIncidents = true): boolean {
   if (!isThin(detail)) return detail === 'full' || !section.startsWith('routine.');
+  if (isOfIncidents(section)) return keepsIncidents;
   return ALWAYS_KEPT.has(section) || (detail === 'brief' && section === 'events.outcome');
 }

@@ -31,7 +31,10 @@ export interface WriterStart extends EntryPosition {
 export interface WriterOptions {
   readonly dataDirectory: string;
   readonly clusterId: string;
-  /** The allowance of one day. Beyond half of it the detail is `brief`, and beyond all of it the detail is `pages`. */
+  /**
+   * The allowance of one day. Beyond half of it the detail is `brief`. Beyond all of it the detail is `pages`, without the
+   * events of incidents, because flapping alerts can fire without end.
+   */
   readonly dayBytesMax: number;
   /**
    * Returns the log's chain hash at an entry, or undefined if it is not known. The writer asks only for the last entry
@@ -187,7 +190,7 @@ export class JournalWriter {
       leader: this.#leader,
       day,
       detail,
-      ...(isThin(detail) && { hasIncidents: true }),
+      ...(detail === 'brief' && { hasIncidents: true }),
       base,
       reach: base,
       bytes: 0,
@@ -195,10 +198,11 @@ export class JournalWriter {
   }
 
   *#write(file: FileWriter, { at, index }: EntryPosition, items: Items): Work {
+    const { detail, hasIncidents = false } = file.head;
     let order = 0;
     for (const item of items) {
       yield;
-      if (item === undefined || !isKept(item.section, file.head.detail)) continue;
+      if (item === undefined || !isKept(item.section, detail, hasIncidents)) continue;
       if (file.isFull) yield async () => file.seal(await this.#reach());
       const { body, section, tickAt = at } = item;
       file.add({ section, index, at, order: order++, tickAt, json: JSON.stringify(body) });
