@@ -1,11 +1,13 @@
 /** A real node starts with its clock nine hours ahead. After the correction, the history has the right times. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
 import { isJournalWhole } from '../../support/journal-files.ts';
 import { Leaping } from '../../support/leaping-clock.ts';
 import { thorough } from '../../support/thorough.ts';
 import { hasTool } from '../../support/tools.ts';
+import { CHROMIUM, openBrowser, openPage } from '../../ui/browser.ts';
+import { textOf } from '../../ui/expectations.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, isReady, Receiver, scratch, start, until } from '../program.ts';
 import { ask, onCallConfig } from './questions.ts';
@@ -83,6 +85,21 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no clock can be wrong
       expect((await inProcess('status', '--url', node.url(''))).stderr).toMatch(
         /warning: log time is (8h59m\w*|9h\w*) ahead of the wall clock/,
       );
+
+      // The page of an alert asks the history about the alert's start, which the present state has in log time.
+      if (CHROMIUM === '') return;
+      const [busy] = (await node.get('/api/v2/alerts?filter=alertname=Busy')) as {
+        fingerprint: string;
+      }[];
+      const browser = await openBrowser();
+      onTestFinished(() => browser.close());
+      const { page } = await openPage(browser, node.url(`/#/alerts/${busy?.fingerprint}`));
+      const timeline = page.getByRole('region', { name: 'Timeline' });
+      await textOf(timeline).toMatch(/it fired/i);
+      await textOf(page.locator('.readings figcaption')).toContain('latest 95');
+      await timeline.getByRole('button', { name: 'Details' }).click();
+      await page.getByLabel('Person or receiver').selectOption('ana');
+      await textOf(page.locator('.why-not [role=status]')).toMatch(/ana was (paged|notified)/);
     },
   );
 });

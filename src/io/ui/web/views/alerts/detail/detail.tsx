@@ -19,6 +19,7 @@ import { filtersText } from '../../../core/filters.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
+import { useWallTime } from '../../../core/wall-time.ts';
 import { AckButtons } from '../actions/ack-buttons.tsx';
 import { AckTerms } from '../actions/acks.tsx';
 import { NoteButtons } from '../actions/note-buttons.tsx';
@@ -42,6 +43,7 @@ interface AlertDetailProps {
 
 export function AlertDetail({ row, details }: AlertDetailProps) {
   const { ack, alert, since } = row;
+  const wallTimeOf = useWallTime();
   const { annotations, fingerprint, generatorURL, labels } = alert;
   // Show no Source link if it would lead back here, as it does for the alert of a check.
   const source = generatorURL.endsWith(`#/alerts/${fingerprint}`) ? null : safeUrl(generatorURL);
@@ -158,12 +160,13 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         )}
         <PresentTimeline
           fingerprint={fingerprint}
-          since={since}
+          since={wallTimeOf(since)}
+          notedAt={wallTimeOf(Date.parse(details?.notes?.[0]?.at ?? ''))}
           alert={pending === null ? explanation.value?.alerts[0] : undefined}
           details={details}
         />
         {origin !== null && (
-          <OriginValues origin={origin} fingerprint={fingerprint} since={since} />
+          <OriginValues origin={origin} fingerprint={fingerprint} since={wallTimeOf(since)} />
         )}
       </div>
       <section class="more">

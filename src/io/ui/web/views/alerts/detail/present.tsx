@@ -23,17 +23,18 @@ const LEAD_MS = 3_600_000;
 
 interface PresentProps {
   readonly fingerprint: string;
-  /** When the alert began, in epoch milliseconds. */
+  /** When the alert began, in epoch milliseconds of the wall clock. */
   readonly since: number;
+  /** When the alert's first note was written, by the same clock. NaN if the alert has no note. */
+  readonly notedAt: number;
   /** Undefined until it is loaded, and for a pending alert. */
   readonly alert: ExplainedAlert | undefined;
   readonly details: AlertDetails | undefined;
 }
 
-export function PresentTimeline({ alert, details, fingerprint, since }: PresentProps) {
+export function PresentTimeline({ alert, details, fingerprint, notedAt, since }: PresentProps) {
   // Notes outlast a brief recovery, so they can be older than the alert.
-  const notedAt = Date.parse(details?.notes?.[0]?.at ?? '') || Infinity;
-  const history = useAlertHistory(fingerprint, Math.min(since, notedAt) - LEAD_MS);
+  const history = useAlertHistory(fingerprint, Math.min(since, notedAt || Infinity) - LEAD_MS);
   useRefreshAfterChange(alert && changeKeyOf(alert, details), history.refresh);
   const isMuted = alert?.groups.every(({ blocker }) => blocker?.kind === 'muted');
   // The state forgets a notification after a day, and a reload may begin a new group.

@@ -15,7 +15,7 @@ import { now } from '../../../core/time.ts';
 interface ReadingsProps {
   readonly series: string;
   readonly lines: readonly Line[];
-  /** When the alert began, in epoch milliseconds. */
+  /** When the alert began, in epoch milliseconds of the wall clock. */
   readonly since: number;
 }
 

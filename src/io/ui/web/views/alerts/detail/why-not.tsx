@@ -15,7 +15,7 @@ import { whyNotSentences } from './why-not-text.ts';
 
 interface WhyNotProps {
   readonly fingerprint: string;
-  /** When the alert began, in epoch milliseconds. */
+  /** When the alert began, in epoch milliseconds of the wall clock. */
   readonly since: number;
   readonly groups: ExplainedAlert['groups'];
 }
