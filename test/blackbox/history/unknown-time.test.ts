@@ -49,7 +49,8 @@ async function expectUnknownSince(node: Daemon, from: string, cause: string): Pr
   await Promise.all(
     [...commands, 'config log'].map(async (command) => {
       const text = expect.stringContaining(command.startsWith('review') ? 'unknown: ' : cause);
-      expect.soft(await ask(node, command), command).toEqual({ code: 3, text });
+      const code = command === 'config log' ? 0 : 3;
+      expect.soft(await ask(node, command), command).toEqual({ code, text });
     }),
   );
 }

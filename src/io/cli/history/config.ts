@@ -27,6 +27,7 @@ import { definitionIn, definitionsIn } from '../../replay/recording/definitions.
 import { actorSuffix } from '../../replay/timeline/event-fields.ts';
 import { changesText } from '../../replay/timeline/events/config.ts';
 import { detailText, whoText } from '../../replay/timeline/timeline-event.ts';
+import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import type { ListRow } from '../shared/documents.ts';
 import {
   DEFINITIONS_UNKNOWN,
@@ -190,6 +191,9 @@ async function log(
   }
   await out.lines(listLines('configurations', COLUMNS, rows, format));
   await diagnostics.lines(unknown.map((sentence) => `unknown: ${sentence}`));
+  // The list has every configuration that this member has applied, so the unrecorded times do not change the exit code.
+  const unrecorded = recording.clock.inWallTime(recording.unrecorded);
+  await diagnostics.lines(unrecorded.map((part) => `note: ${unknownText(part)}`));
   return unknown.length === 0 ? EXIT.ok : EXIT.unknown;
 }
 

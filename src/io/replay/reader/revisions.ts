@@ -18,7 +18,6 @@ import { revisionsInLog, type Revision } from '../recording/definition-history.t
 import { limitedTo, type Recording } from '../recording/recording.ts';
 import { changesBetween } from '../timeline/configuration-changes.ts';
 import { journalOf, replacing, stretchesIn } from './plan.ts';
-import { unknownText } from '../timeline/unknown-events.ts';
 
 export interface RevisionsRead extends ConfigurationsRead {
   /** Receives a sentence for each run of entries that neither the journal nor the log has. */
@@ -95,7 +94,6 @@ async function* byStretch(
     }
     if (to >= logFrom) yield revisionsInLog(partOfLog(recording, stretch), read);
   }
-  read.unknown?.push(...recording.clock.inWallTime(recording.unrecorded).map(unknownText));
 }
 
 /** Returns the log from the last snapshot before the entry `from`, up to the entry `to`. */
