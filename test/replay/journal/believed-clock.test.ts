@@ -116,6 +116,21 @@ describe('the believed clock', () => {
       expect([clock.wallTimeOf(at), clock.logTimeOf(at)]).toEqual([at, at]);
   });
 
+  it.for([0, AT - 5 * DAY_MS])(
+    'keeps the times since a start after the time %d, if a later start with a slow clock is undone',
+    (previousAt) => {
+      const [pagedAt, slowAt] = [AT + HOUR_MS, AT + 2 * HOUR_MS];
+      const clock = clockOf(
+        { at: AT, previousAt },
+        { at: slowAt, previousAt: slowAt - 1 },
+        { at: slowAt + 100, offsetMs: -5 * HOUR_MS },
+        { at: slowAt + MINUTE_MS, previousAt: slowAt + 100 },
+        { at: slowAt + MINUTE_MS + 100, offsetMs: 0 },
+      );
+      expect([clock.wallTimeOf(pagedAt), clock.logTimeOf(pagedAt)]).toEqual([pagedAt, pagedAt]);
+    },
+  );
+
   it('reads a time at which the node was down as the moment of its next start', () => {
     const start = { at: AT + 1, previousAt: AT };
     const first = { at: AT - 5_000, previousAt: 0 };

@@ -85,6 +85,7 @@ async function auditedRecords(recording: Recording): Promise<readonly ClockRecor
 export function correctionsOf(events: readonly ClockEvent[]): readonly Correction[] {
   const corrections: Correction[] = [];
   let starts: Start[] = [];
+  const records = events.filter((event): event is ClockRecord => 'offsetMs' in event);
   for (const event of events) {
     starts = starts.filter(({ at }) => at >= event.at - WRONG_CLOCK_MS_MAX);
     if ('previousAt' in event) {
@@ -92,11 +93,13 @@ export function correctionsOf(events: readonly ClockEvent[]): readonly Correctio
       continue;
     }
     const { at, offsetMs } = event;
-    const setBackMs = offsetAfter(corrections.at(-1) ?? { at, offsetMs: 0 }, at) - offsetMs;
+    const before = corrections.at(-1) ?? { at, offsetMs: 0 };
+    const setBackMs = offsetAfter(before, at) - offsetMs;
     if (Math.abs(setBackMs) < RECORDED_OFFSET_MS_MIN) continue;
+    const mayUndoLeap = setBackMs > 0 && !records.some((later) => cancels(later, event, before));
     // If log time has leapt forward by as much as the clock is now set back, that leap was the mistake.
     const leap = starts.findLast(
-      (each) => setBackMs > 0 && each.at - each.previousAt > setBackMs - RECORDED_OFFSET_MS_MIN,
+      (each) => mayUndoLeap && each.at - each.previousAt > setBackMs - RECORDED_OFFSET_MS_MIN,
     );
     const start = leap ?? starts.findLast((each) => each.at >= at - FIRST_RECORD_MS);
     const from = start === undefined ? at : Math.max(start.at, start.previousAt + 1);
@@ -104,4 +107,12 @@ export function correctionsOf(events: readonly ClockEvent[]): readonly Correctio
     starts = [];
   }
   return corrections;
+}
+
+/** Whether `later` soon sets the clock forward to where it was before `record`. The clock of `record` was then the mistake. */
+function cancels(later: ClockRecord, record: ClockRecord, before: ClockRecord): boolean {
+  const { at, offsetMs } = later;
+  if (at <= record.at || at > record.at + WRONG_CLOCK_MS_MAX) return false;
+  const isSetForward = offsetMs - offsetAfter(record, at) >= RECORDED_OFFSET_MS_MIN;
+  return isSetForward && offsetMs > offsetAfter(before, at) - RECORDED_OFFSET_MS_MIN;
 }
