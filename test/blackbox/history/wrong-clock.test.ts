@@ -1,6 +1,7 @@
 /** A real node starts with its clock nine hours ahead. After the correction, the history has the right times. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { ReadingsAnswer } from '../../../src/io/api/history.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
 import { isJournalWhole } from '../../support/journal-files.ts';
 import { Leaping } from '../../support/leaping-clock.ts';
@@ -78,6 +79,8 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no clock can be wrong
       const readings = await ask(node, `/readings?series=web.cpu&step=1s&${query}`);
       const [readAt = 0] = (JSON.parse(readings.text) as { at: number[] }).at;
       expect(Math.abs(readAt - beganAt)).toBeLessThan(HOUR_MS);
+      const plot = (await node.get('/tocsin/v1/readings?series=web.cpu')) as ReadingsAnswer;
+      expect(Math.round((plot.to - plot.from) / MINUTE_MS)).toBe(180);
       const past = await fetch(node.url('/api/v2/alerts?at=now'));
       expect(await past.text()).toContain('Busy');
       expect(Date.parse(past.headers.get('Tocsin-At') ?? '')).toBeLessThan(beganAt + HOUR_MS);

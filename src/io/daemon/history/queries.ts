@@ -12,7 +12,7 @@ import {
   type RecentQuery,
 } from '../../api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
-import { MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
+import { HOUR_MS, MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
 import { Previewer } from '../../replay/preview/previewer.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import type { Point, Range } from '../../replay/recording/point.ts';
@@ -41,6 +41,9 @@ const LIMITS = {
   stepsDefault: 400,
   stepsMax: 5_000,
 } as const;
+
+/** The length of a plot without `from`. */
+const PLOT_MS_DEFAULT = 3 * HOUR_MS;
 
 type Query = URLSearchParams;
 
@@ -142,9 +145,11 @@ export class HistoryQueries {
     const { now, appliedIndex } = asked.present;
     const isOpen = range.to?.kind === 'index' && range.to.index === appliedIndex;
     const to = range.to === null || isOpen ? now : await timeOf(recording, range.to, now);
-    const from =
-      range.from === null ? to - 3 * 60 * MINUTE_MS : await timeOf(recording, range.from, 0);
     const { clock, unrecorded } = recording;
+    const from =
+      range.from === null
+        ? clock.logTimeOf(clock.wallTimeOf(to) - PLOT_MS_DEFAULT)
+        : await timeOf(recording, range.from, 0);
     const span = { from: clock.wallTimeOf(from), to: clock.wallTimeOf(to) };
     const step = stepOf(query.get('step'), span.to - span.from);
     if (typeof step === 'string') return refused(400, step);
