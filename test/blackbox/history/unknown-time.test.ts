@@ -86,6 +86,9 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
       code: 410,
       text: expect.stringContaining('restored or recovered'),
     });
+    const check = { name: 'Hot', series: '*.cpu', above: 50 };
+    const preview = await node.post('/tocsin/v1/preview', { check, from });
+    expect(await preview.text()).toContain('restored or recovered');
     const whatIf = ['--from', '-2h', '--set', 'checks.Busy.above=99'];
     expect((await inProcess('replay', `${folder}/new`, ...whatIf)).code).toBe(3);
   });

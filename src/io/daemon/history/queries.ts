@@ -111,7 +111,10 @@ export class HistoryQueries {
       },
     });
     if (!result.ok) return refused(result.status, result.message);
-    return Response.json(recording.clock.inWallTime(result.preview));
+    const { from, to, warnings } = result.preview;
+    const unknown = unknownIn(recording, Date.parse(from), { kind: 'time', at: Date.parse(to) });
+    const preview = recording.clock.inWallTime(result.preview);
+    return Response.json({ ...preview, warnings: [...warnings, ...unknown] });
   }
 
   /**
@@ -145,7 +148,7 @@ export class HistoryQueries {
     const { now, appliedIndex } = asked.present;
     const isOpen = range.to?.kind === 'index' && range.to.index === appliedIndex;
     const to = range.to === null || isOpen ? now : await timeOf(recording, range.to, now);
-    const { clock, unrecorded } = recording;
+    const { clock } = recording;
     const from =
       range.from === null
         ? clock.logTimeOf(clock.wallTimeOf(to) - PLOT_MS_DEFAULT)
@@ -166,8 +169,7 @@ export class HistoryQueries {
         onProgress: asked.onProgress,
       },
     );
-    const shown = { from: { kind: 'time', at: from }, to: range.to } as const;
-    const unknown = clock.inWallTime(unrecorded.filter((part) => touches(shown, part)));
+    const unknown = unknownIn(recording, from, range.to);
     const answer: ReadingsAnswer = {
       series,
       ...span,
@@ -175,7 +177,7 @@ export class HistoryQueries {
       ...columns,
       // An interval may begin before a correction of the clock, so its end determines the offset.
       at: columns.at.map((at) => clock.wallTimeOf(at + step) - step),
-      ...(unknown.length > 0 && { unknown: unknown.map(unknownText) }),
+      ...(unknown.length > 0 && { unknown }),
     };
     return Response.json(answer);
   }
@@ -198,6 +200,12 @@ async function rangeOf(
   const { from, to } = range.value;
   const isOpen = to === null || (to.kind === 'time' && to.at >= present.appliedAt);
   return { from, to: isOpen ? { kind: 'index', index: appliedIndex } : to };
+}
+
+/** Returns a sentence for each unrecorded time between the log time `fromAt` and `to`. */
+function unknownIn({ clock, unrecorded }: Recording, fromAt: number, to: Point | null): string[] {
+  const range = { from: { kind: 'time', at: fromAt }, to } as const;
+  return clock.inWallTime(unrecorded.filter((part) => touches(range, part))).map(unknownText);
 }
 
 async function timeOf(recording: Recording, point: Point, otherwise: number): Promise<number> {

@@ -10,7 +10,7 @@ import { useData } from '../../../core/data.ts';
 import { numberText } from '../../../core/numbers.ts';
 import { pastPoint } from '../../../core/past.ts';
 import type { Line } from '../../../core/thresholds.ts';
-import { now } from '../../../core/time.ts';
+import { inPageZone, now } from '../../../core/time.ts';
 
 interface ReadingsProps {
   readonly series: string;
@@ -61,6 +61,11 @@ export function Readings({ lines, series, since }: ReadingsProps) {
       {value !== null && value.at.length > 0 && (
         <LazyPlot readings={value} lines={kept} markedAt={since} />
       )}
+      {value?.unknown?.map((text) => (
+        <p key={text} class="soft small">
+          {inPageZone(text)}
+        </p>
+      ))}
     </figure>
   );
 }
