@@ -1,15 +1,17 @@
 /** The history tools read and print the believed wall clock, while log time is hours ahead of it. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
 import { clockDetail, clockRecordOf } from '../../../src/io/lib/time/clock-records.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../src/io/lib/time/durations.ts';
-import { correctionsOf } from '../../../src/io/replay/reader/times.ts';
+import { journalOf } from '../../../src/io/replay/reader/plan.ts';
+import { correctionsOf, withTimes } from '../../../src/io/replay/reader/times.ts';
 import { BelievedClock } from '../../../src/io/replay/recording/believed-clock.ts';
 import { inProcess } from '../../blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
 import { acknowledge, COMPANY, down } from '../incidents/company.ts';
 import { deskWith } from '../incident.ts';
+import { recordingOf, writeJournal } from './journals.ts';
 
 const SCHEDULE = `schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2026-01-05T18:00', shift: 1d}]}]`;
 /** The wall clock is corrected to this time, when log time is 22:00 of the same Tuesday. */
@@ -82,6 +84,50 @@ it('a what-if reads and prints the times of the wall clock', async () => {
   expect(JSON.parse(answer)).toMatchObject({ a: { from: '2026-01-06T13:30:00.000Z' } });
   expect(answer).toContain('"2026-01-06T14:01:00.000Z"');
   expect(answer).not.toContain('T23:');
+});
+
+describe('in a journal of twenty days', () => {
+  const dayAt = (day: number): number => CORRECTED_AT + day * DAY_MS;
+  const hourOf = (day: number) =>
+    ({
+      from: { kind: 'time', at: dayAt(day) },
+      to: { kind: 'time', at: dayAt(day) + HOUR_MS },
+    }) as const;
+
+  /** The clock is set back by ten minutes on the day 3. The recording has a checkpoint before each file that is read. */
+  async function twentyDays() {
+    const desk = deskWith(COMPANY);
+    for (let day = 0; day < 20; day++) {
+      desk.until(dayAt(day)).append({ kind: 'clock' });
+      const detail = clockDetail('node-1', -10 * MINUTE_MS);
+      if (day === 3) desk.append({ kind: 'admin', action: 'acceptClock', subject: 'id', detail });
+    }
+    const directory = await temporaryFolder();
+    await writeJournal(directory, desk.log);
+    return { ...recordingOf(desk.log, [directory]), checkpoint: vi.fn<() => undefined>() };
+  }
+
+  it('a question about one hour reads the nearby and the newest days, and lists the files once', async () => {
+    const whole = await twentyDays();
+    const recording = await withTimes(whole, { range: hourOf(10) });
+    expect(whole.checkpoint.mock.calls.length).toBeLessThanOrEqual(10);
+    expect((await journalOf(recording, hourOf(10).to)).files).toBe(recording.journal?.files);
+  });
+
+  it.for([false, true])(
+    'finds the offset of a range; only the log is read: %s',
+    async (readsOnlyLog) => {
+      const { clock } = await withTimes(await twentyDays(), { range: hourOf(3), readsOnlyLog });
+      expect(clock.wallTimeOf(dayAt(3) + HOUR_MS)).toBeLessThan(dayAt(3) + 51 * MINUTE_MS);
+    },
+  );
+
+  it('a plot lists only the newest files', async () => {
+    const whole = await twentyDays();
+    const recording = await withTimes(whole, { range: hourOf(19), readsOnlyLog: true });
+    expect(whole.checkpoint.mock.calls.length).toBeLessThanOrEqual(4);
+    expect(recording.journal).toBeUndefined();
+  });
 });
 
 describe('the believed clock', () => {

@@ -12,12 +12,13 @@ import { Output } from '../shared/render-output.ts';
 
 /**
  * Opens the recording, calls `run`, and closes the recording. If the directory cannot be opened, prints the reason and
- * returns its exit code.
+ * returns its exit code. With `range`, only the times in that range are certain to be converted to the wall clock.
  */
 export async function inRecording(
   directory: string,
   { behind, checkpoint, lastIndex, stderr }: Omit<Terminals, 'stdout'>,
   run: (recording: Recording) => Promise<ExitCode>,
+  range?: WrittenRange,
 ): Promise<ExitCode> {
   const opened = await openRecording(directory);
   if (!opened.ok) return new Output(stderr).fail(EXIT[opened.code], opened.message);
@@ -25,23 +26,31 @@ export async function inRecording(
   await new Output(stderr).lines(recording.notes);
   try {
     const applied = lastIndex === undefined ? recording : limitedTo(recording, lastIndex);
-    return await run(await withTimes(applied, behind));
+    return await run(await withTimes(applied, { behind, range }));
   } finally {
     await recording.close();
   }
 }
 
+interface RangeInDirectory {
+  readonly directory: string;
+  readonly written: WrittenRange;
+  /** True if the command also reads the time outside of its range, as a review does for the period before. */
+  readonly readsOutside?: boolean;
+}
+
 /** Like {@link inRecording}, but also resolves the range that the user wrote. An invalid range is a usage error. */
 export function inRange(
-  { directory, written }: { readonly directory: string; readonly written: WrittenRange },
+  { directory, readsOutside = false, written }: RangeInDirectory,
   io: Omit<Terminals, 'stdout'>,
   run: (recording: Recording, range: Range) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  return inRecording(directory, io, async (recording) => {
+  const runInRange = async (recording: Recording): Promise<ExitCode> => {
     const range = await rangeIn(recording, written);
     const diagnostics = new Output(io.stderr);
     if (!range.ok) return diagnostics.fail(EXIT.usage, sentenceOf(range));
     await diagnostics.lines(clampNotes(written, range.value));
     return run(recording, range.value);
-  });
+  };
+  return inRecording(directory, io, runInRange, readsOutside ? undefined : written);
 }

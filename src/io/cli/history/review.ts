@@ -56,7 +56,7 @@ export function reviewCommand(io: CommandIo): Command {
     await new Output(io.stderr).lines(remarks);
     const run = (recording: Recording, range: Range): Promise<ExitCode> =>
       printReview(recording, range, flags, io);
-    io.finish(await inRange({ directory, written }, io, run));
+    io.finish(await inRange({ directory, written, readsOutside: true }, io, run));
   });
 }
 

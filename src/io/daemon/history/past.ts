@@ -85,7 +85,11 @@ export class Past {
       asked.present.appliedIndex,
     );
     try {
-      const recording = await withTimes(applied, behindOf(asked.present));
+      const recording = await withTimes(applied, {
+        behind: behindOf(asked.present),
+        range: { from: value, to: value },
+        readsOnlyLog: true,
+      });
       const point = await pointIn(recording, value);
       if (!point.ok) return refused(400, `at=${text}: ${point.message}`);
       const at = point.value.kind === 'time' ? point.value.at : 0;

@@ -12,6 +12,7 @@ import {
   type RecentQuery,
 } from '../../api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
+import type { Parsed } from '../../lib/parsed.ts';
 import { HOUR_MS, MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
 import { Previewer } from '../../replay/preview/previewer.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
@@ -23,7 +24,7 @@ import { RecentReader } from '../../replay/readings/recent.ts';
 import { minutesIn } from '../../replay/readings/segment-readings.ts';
 import { identityOf } from '../../replay/readings/series-identity.ts';
 import { limitedTo, type Recording } from '../../replay/recording/recording.ts';
-import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
+import { parseRange, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
 import { touches } from '../../replay/recording/unknown.ts';
 import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import { incidents } from './incidents.ts';
@@ -82,8 +83,22 @@ export class HistoryQueries {
     const applied = limitedTo(opened, asked.present.appliedIndex);
     // The node asks for recent readings itself, very often, and in log time.
     const isInternal = path === RECENT_READINGS_PATH;
-    const recording = isInternal ? applied : await withTimes(applied, behindOf(asked.present));
-    const range = await rangeOf(recording, query, asked);
+    const texts = { from: query.get('from') ?? undefined, to: query.get('to') ?? undefined };
+    const { now, offsetMs } = asked.present;
+    const written = parseRange(texts, { now: now + offsetMs, zone: null });
+    if (!written.ok) return refusedRange(written);
+    const isPlot = path === HISTORY_PATHS.readings;
+    const { from, to } = written.value.range;
+    // A plot without `from` covers only the hours before its end. A review also reads the period before its range.
+    const start = from ?? (isPlot ? (to ?? ({ kind: 'time', at: now } as const)) : null);
+    const recording = isInternal
+      ? applied
+      : await withTimes(applied, {
+          behind: behindOf(asked.present),
+          range: path === HISTORY_PATHS.review ? undefined : { from: start, to },
+          readsOnlyLog: isPlot,
+        });
+    const range = await rangeOf(recording, written.value.range, asked);
     return range instanceof Response ? range : answer(recording, { asked, query, range });
   }
 
@@ -98,7 +113,13 @@ export class HistoryQueries {
     if (opened instanceof Response) return opened;
     const { appliedAt, offsetMs, status } = present;
     const { index: appliedIndex, now } = query;
-    const recording = await withTimes(limitedTo(opened, appliedIndex));
+    // The previewer refuses a range that cannot be parsed.
+    const texts = { from: query.from, to: query.to };
+    const written = parseRange(texts, { now: now + offsetMs, zone: null });
+    const recording = await withTimes(limitedTo(opened, appliedIndex), {
+      range: written.ok ? written.value.range : undefined,
+      readsOnlyLog: true,
+    });
     const result = await this.#previewer.preview(recording, query, {
       appliedIndex,
       now,
@@ -186,20 +207,18 @@ export class HistoryQueries {
 /** Returns the requested range, limited to the entries that the node had applied, or an error response. */
 async function rangeOf(
   recording: Recording,
-  query: Query,
+  written: WrittenRange,
   { present }: QueryContext,
 ): Promise<Range | Response> {
-  const { appliedIndex, now, offsetMs } = present;
-  const texts = { from: query.get('from') ?? undefined, to: query.get('to') ?? undefined };
-  const written = parseRange(texts, { now: now + offsetMs, zone: null });
-  const range = written.ok ? await rangeIn(recording, written.value.range) : written;
-  if (!range.ok) {
-    const hint = range.hint === '' ? '' : ` (hint: ${range.hint})`;
-    return refused(400, `${range.message.replaceAll('--', '')}${hint}`);
-  }
+  const range = await rangeIn(recording, written);
+  if (!range.ok) return refusedRange(range);
   const { from, to } = range.value;
   const isOpen = to === null || (to.kind === 'time' && to.at >= present.appliedAt);
-  return { from, to: isOpen ? { kind: 'index', index: appliedIndex } : to };
+  return { from, to: isOpen ? { kind: 'index', index: present.appliedIndex } : to };
+}
+
+function refusedRange({ hint, message }: Extract<Parsed<never>, { ok: false }>): Response {
+  return refused(400, `${message.replaceAll('--', '')}${hint === '' ? '' : ` (hint: ${hint})`}`);
 }
 
 /** Returns a sentence for each unrecorded time between the log time `fromAt` and `to`. */

@@ -27,7 +27,7 @@ export async function journalOf(
   recording: Recording,
   to: Range['to'] = null,
 ): Promise<ListedJournal> {
-  let journal = await listJournal(recording.directories);
+  let journal = recording.journal ?? (await listJournal(recording.directories));
   const newest = (): JournalFile | undefined =>
     journal.files.toSorted((a, b) => a.reach.index - b.reach.index).at(-1);
   const file = newest();

@@ -29,6 +29,7 @@ import { createReadOnlyDisk } from '../../disk/real-disk.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { PageHashes } from '../../snapshots/root.ts';
 import { headOf, type ManifestHead } from '../../ports/snapshots.ts';
+import type { Journal } from '../journal/files.ts';
 import { BelievedClock } from './believed-clock.ts';
 import { exportNoteIn, noteText } from './export-note.ts';
 import { lastOf, readJoined } from './joined-log.ts';
@@ -51,6 +52,8 @@ export interface Recording {
   readonly clock: BelievedClock;
   /** The times in which the cluster may have acted, although the log lacks no index. `withTimes` finds them. */
   readonly unrecorded: readonly Unknown[];
+  /** The journal's files, if `withTimes` has listed all of them. A query then needs no second listing. */
+  readonly journal?: Journal;
   /** Yields the entries of a range, and any damage between them. */
   read(range: LogRange): AsyncGenerator<LogItem, void, undefined>;
   /**
