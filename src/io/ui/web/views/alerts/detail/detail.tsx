@@ -19,7 +19,7 @@ import { filtersText } from '../../../core/filters.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
-import { useWallTime } from '../../../core/wall-time.ts';
+import { useWallTime } from './wall-time.ts';
 import { AckButtons } from '../actions/ack-buttons.tsx';
 import { AckTerms } from '../actions/acks.tsx';
 import { NoteButtons } from '../actions/note-buttons.tsx';

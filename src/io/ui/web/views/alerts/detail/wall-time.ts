@@ -4,8 +4,8 @@
  */
 
 import { useMemo } from 'preact/hooks';
-import type { NodeStatusAnswer } from '../../../api/status.ts';
-import { useData } from './data.ts';
+import type { NodeStatusAnswer } from '../../../../../api/status.ts';
+import { useData } from '../../../core/data.ts';
 
 /** While log time is ahead, it runs slower by this fraction, as `lib/time/clock-records.ts` says. */
 const SLEW_RATE = 0.01;
