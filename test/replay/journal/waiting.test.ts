@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { WAITING_ROWS_MAX, WaitingRows } from '../../../src/io/replay/journal/waiting.ts';
+import { evaluationOf, ruleMonitors } from '../../support/rule-groups.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 
@@ -20,4 +21,17 @@ it('follows a limited number of pending alerts, and further ones once there is r
   desk.points(all('a', WAITING_ROWS_MAX, 1));
   scanned();
   expect(waiting.rows.size).toBe(5);
+});
+
+it('writes no row when only the value of a pending rule changes', () => {
+  const desk = new Desk({ config: config({ monitors: ruleMonitors('15s', { for: '1h' }) }) });
+  const waiting = new WaitingRows();
+  const rowsAfter = (values: Record<string, number>) => {
+    desk.wait('15s').append(...evaluationOf(desk.state, desk.now, values));
+    return [...waiting.scan(desk.state)].filter((row) => row !== undefined);
+  };
+
+  expect(rowsAfter({ a: 91 })).toMatchObject([[expect.any(String), { value: 91 }]]);
+  expect(rowsAfter({ a: 92 })).toEqual([]);
+  expect(rowsAfter({})).toEqual([[expect.any(String), null]]);
 });

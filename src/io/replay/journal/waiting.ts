@@ -72,7 +72,9 @@ export class WaitingRows {
     if (this.#isFull && !this.rows.has(key)) return undefined;
     const row = alert && { ...alert, newestValue: 0 };
     const old = this.rows.get(key);
-    if (isSameData(old, row)) return undefined;
+    // The value of a rule changes at each evaluation. That change alone is not worth a row.
+    const compared = old?.kind === 'rule' && row ? { ...row, value: old.value } : row;
+    if (isSameData(old, compared)) return undefined;
     const series = labelValue((row ?? old)?.labels ?? [], 'series');
     const count = (this.#rowsBySeries.get(series) ?? 0) + Number(!old) - Number(!row);
     if (count === 0) this.#rowsBySeries.delete(series);
