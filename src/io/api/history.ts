@@ -22,7 +22,9 @@ export const timelineLineSchema = z
   .describe(
     'An event as `tocsin replay -o jsonl` prints it. The last line has `what: "end"`, `unknown` with the parts of ' +
       'the range that are not known, and `more`: whether events were left out because of `limit`. Its `reach` has ' +
-      '`journalFrom` and `logFrom`: the times at which the journal and the log of this node begin, or null.',
+      '`journalFrom` and `logFrom`: the times at which the journal and the log of this node begin, or null. If ' +
+      'breaches were requested and the journal has left some out, the last line also has `breachesLeftOut`: about how ' +
+      'many breaches, of any alert, are missing in the part of the range that was read.',
   );
 
 const recordedPageSchema = z.object({

@@ -2,13 +2,13 @@
 
 import { rm, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { timeline as timelineAnswer } from '../../../src/io/daemon/history/event-queries.ts';
+import type { QueryContext } from '../../../src/io/daemon/history/past.ts';
 import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
 import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
 import { BURST } from '../../../src/io/replay/journal/breach-allowance.ts';
 import { closedForm, listJournal, loadChunks } from '../../../src/io/replay/journal/files.ts';
 import { encodeChunk } from '../../../src/io/replay/journal/chunks.ts';
-import { newestIn } from '../../../src/io/replay/reader/newest.ts';
-import { sectionsOf } from '../../../src/io/replay/reader/question.ts';
 import { verifyJournal } from '../../../src/io/replay/verify/journal.ts';
 import { inProcess } from '../../blackbox/in-process.ts';
 import { record, temporaryFolder } from '../../cli/recording.ts';
@@ -222,10 +222,8 @@ describe('in a data directory', () => {
   });
 
   it('the tools say how many breaches were left out, and count the range as known', async () => {
-    const { directory, run } = await site();
+    const { run } = await site();
     const sentence = 'the journal has left out about 95 breaches of this range';
-    const question = { range: ALL, tables: [], alertFilter: null, onProgress: () => undefined };
-    const history = { ...question, sections: sectionsOf(['breach']) };
 
     expect(await run('explain', `series="${REAL}"`)).toMatchObject({
       code: 0,
@@ -238,12 +236,30 @@ describe('in a data directory', () => {
       code: 0,
       stdout: expect.stringContaining(sentence),
     });
-    expect(
-      await newestIn(recordingOf(desk.log, [directory]), history, 1_000, () => 1),
-    ).toMatchObject({
-      unknown: [expect.stringContaining(sentence)],
-    });
   });
+
+  it.each([
+    ['newest=true', 95],
+    ['newest=false', 95],
+    ['newest=true&what=firing&alert=HighCpu', undefined],
+    ['newest=false&without=breach&alert=HighCpu', undefined],
+  ])(
+    'the timeline with %s has no unknown part, and breachesLeftOut is %s',
+    async (query, count) => {
+      const { recorded } = await journalOf(desk);
+      const asked = { onProgress: (): void => undefined } as QueryContext;
+
+      const answer = await timelineAnswer(recorded, {
+        asked,
+        query: new URLSearchParams(query),
+        range: ALL,
+      });
+
+      const lastLine = (await answer.text()).trim().split('\n').at(-1) ?? '';
+      const end = JSON.parse(lastLine) as Record<string, unknown>;
+      expect([end['unknown'], end['breachesLeftOut']]).toEqual([[], count]);
+    },
+  );
 
   it('explain finds a left-out breach that is still pending', async () => {
     const { run } = await site(realBeganIndex + 1);

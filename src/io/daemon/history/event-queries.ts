@@ -95,6 +95,7 @@ export async function timeline(
   const listing: Listing = {
     limit,
     isNewestFirst: query.get('newest') === 'true',
+    wantsBreaches: wanted.has('breach'),
     rowOf(event, reader) {
       if (!wanted.has(event.what)) return undefined;
       const failingSince = failingSinceOf(event, reader);
@@ -120,6 +121,7 @@ type Listed = Question & { readonly journal: ListedJournal };
 interface Listing {
   readonly limit: number;
   readonly isNewestFirst: boolean;
+  readonly wantsBreaches: boolean;
   /** Returns a function that writes the line of an event, or undefined if the event is not wanted. */
   readonly rowOf: (event: TimelineEvent, reader: HistoryReader) => (() => string) | undefined;
 }
@@ -147,10 +149,16 @@ async function* lines(
   listing: Listing,
 ): AsyncGenerator<string> {
   const read = listing.isNewestFirst ? newestFirst : oldestFirst;
-  const { lastIndex: index, more, ...rest } = yield* read(recording, question, listing);
+  const {
+    breachesLeftOut,
+    lastIndex: index,
+    more,
+    ...rest
+  } = yield* read(recording, question, listing);
   const unknown = [...rest.unknown, ...routineNotes(recording, question)];
   const reach = await reachOf(recording, question.journal);
-  yield `${JSON.stringify({ what: 'end', index, unknown, more, reach })}\n`;
+  const leftOut = listing.wantsBreaches && breachesLeftOut > 0 && { breachesLeftOut };
+  yield `${JSON.stringify({ what: 'end', index, unknown, more, reach, ...leftOut })}\n`;
 }
 
 async function* newestFirst(
@@ -170,17 +178,21 @@ async function* oldestFirst(
 ): AsyncGenerator<string, Ending> {
   const reader = new HistoryReader(recording, question);
   const unknown: string[] = [];
+  const ending = (more: boolean): Ending => {
+    const { cursor, lastRead } = reader;
+    return { lastIndex: lastRead.index, unknown, breachesLeftOut: cursor.breachesLeftOut, more };
+  };
   let count = 0;
   for await (const events of reader.runs()) {
     for (const event of events) {
       if (isUnknownPart(event)) unknown.push(detailText(event));
       const line = rowOf(event, reader);
       if (line === undefined) continue;
-      if (count++ >= limit) return { lastIndex: reader.lastRead.index, unknown, more: true };
+      if (count++ >= limit) return ending(true);
       yield line();
     }
   }
-  return { lastIndex: reader.lastRead.index, unknown, more: false };
+  return ending(false);
 }
 
 /** Returns a sentence if the question asks for routine events that the journal has dropped to save space. */

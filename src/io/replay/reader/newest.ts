@@ -1,6 +1,5 @@
 /** Reads a range backwards, one stretch at a time, so that the newest events cost the same in a history of any age. */
 
-import { leftOutSentences } from '../journal/left-out-breaches.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
@@ -16,6 +15,8 @@ export interface Newest<Row> {
   readonly more: boolean;
   /** Sentences about the unknown parts of the stretches that were read, oldest first. */
   readonly unknown: readonly string[];
+  /** About how many breaches the journal has left out in the stretches that were read. */
+  readonly breachesLeftOut: number;
   /** The index of the last entry of the range; 0 if the range has no entry. */
   readonly lastIndex: number;
 }
@@ -28,7 +29,7 @@ export async function newestIn<Row>(
   rowOf: (event: TimelineEvent, reader: HistoryReader) => Row | undefined,
 ): Promise<Newest<Row>> {
   const journal = question.journal ?? (await journalOf(recording, question.range.to));
-  let [rows, lastIndex, leftOut] = [[] as readonly Row[], 0, 0];
+  let [rows, lastIndex, breachesLeftOut] = [[] as readonly Row[], 0, 0];
   const unknown: string[][] = [];
   for (const stretch of stretchesIn(journal, question.range).toReversed()) {
     const range = narrowed(question.range, stretch);
@@ -47,11 +48,10 @@ export async function newestIn<Row>(
       if (row !== undefined && own.push(row) >= 2 * wanted) own = own.slice(-wanted);
     });
     rows = rows.concat(own.slice(-wanted).reverse());
-    leftOut += reader.cursor.breachesLeftOut;
+    breachesLeftOut += reader.cursor.breachesLeftOut;
     lastIndex ||= reader.lastRead.index;
     if (rows.length > limit) break;
   }
-  unknown.push([...leftOutSentences(leftOut)]);
   const more = rows.length > limit;
-  return { rows: rows.slice(0, limit), more, unknown: unknown.flat(), lastIndex };
+  return { rows: rows.slice(0, limit), more, unknown: unknown.flat(), breachesLeftOut, lastIndex };
 }
