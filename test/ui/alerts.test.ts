@@ -191,6 +191,19 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await expect.poll(rows).toContain('DatabaseDown');
   });
 
+  longIt('says that the journal may have left out a pending breach', async () => {
+    await page.route(/explain\?/, async (route) => {
+      const stories = (await (await route.fetch()).json()) as object;
+      await route.fulfill({ json: { ...stories, breachesLeftOut: 95 } });
+    });
+    await open('#/alerts/fedcba9876543210');
+    await page.getByText('A pending breach may be left out until its alert fires.').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+    expect(await page.getByRole('region', { name: 'Timeline' }).innerText()).not.toContain(
+      'never fired',
+    );
+  });
+
   it('shows what changes without a reload, and text from outside as text', async () => {
     await open('#/alerts?q=hostile');
     await page.getByText('No alert matches').waitFor();

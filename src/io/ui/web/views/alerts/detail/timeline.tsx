@@ -116,7 +116,10 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
       )}
       {!isOld && all.length === 0 && <p class="soft">Nothing is recorded about it.</p>}
       {!isOld && value?.breachesLeftOut !== undefined && (
-        <p class="soft">To save space, some breaches that never fired are left out.</p>
+        <p class="soft">
+          To save space, the journal has left out some breaches. A pending breach may be left out
+          until its alert fires.
+        </p>
       )}
       <ol>
         {shown.map((line, position) => (
