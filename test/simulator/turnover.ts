@@ -78,6 +78,8 @@ export class Turnover {
     await this.cluster.time.until(this.cluster.boot(founder));
     const hosts = [founder, ...(await this.arrive(size - 1))];
     this.#push();
+    // A silence begins with a member's last frame. Without this pause, it could begin before the last member joined.
+    await this.pass(2_000);
     return hosts
       .map((host) => ({ host, rank: this.#random.next() }))
       .toSorted((a, b) => a.rank - b.rank)
