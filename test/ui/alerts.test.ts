@@ -204,6 +204,16 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     );
   });
 
+  longIt('History has a plain note about the breaches that the journal has left out', async () => {
+    const end = { what: 'end', index: 1, unknown: [], more: false, breachesLeftOut: 95 };
+    const answer = { contentType: 'application/x-ndjson', body: `${JSON.stringify(end)}\n` };
+    await page.route(/history\/timeline\?/, (route) => route.fulfill(answer));
+    await open('#/history?show=all');
+    const note = await page.getByText('has left out about 95 breaches').innerText();
+    await page.unrouteAll({ behavior: 'wait' });
+    expect(note).toMatch(/^To save space/);
+  });
+
   it('shows what changes without a reload, and text from outside as text', async () => {
     await open('#/alerts?q=hostile');
     await page.getByText('No alert matches').waitFor();

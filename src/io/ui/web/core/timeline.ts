@@ -17,6 +17,8 @@ export interface TimelineAnswer {
   readonly more: boolean;
   /** Descriptions of the parts of the range that the server does not know. */
   readonly unknown: readonly string[];
+  /** About how many breaches the journal has left out; 0 if no breaches were requested. */
+  readonly breachesLeftOut: number;
   /** The times at which the journal and the log begin. Each is null if the server has none, or does not say. */
   readonly journalFrom: string | null;
   readonly logFrom: string | null;
@@ -49,5 +51,6 @@ export async function readTimeline(
     events: lines.slice(0, -1),
     more: end?.['more'] === true,
     unknown: (end?.['unknown'] ?? []) as readonly string[],
+    breachesLeftOut: Number(end?.['breachesLeftOut'] ?? 0),
   };
 }

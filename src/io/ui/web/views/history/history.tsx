@@ -279,6 +279,13 @@ function Entries({ answer, query }: Query & { readonly answer: TimelineAnswer })
   return (
     <>
       <Reach {...answer} />
+      {answer.breachesLeftOut > 0 && (
+        <p class="soft small">
+          To save space, the journal has left out about{' '}
+          {counted(answer.breachesLeftOut, 'breach', 'breaches')} of all alerts in this range. An
+          alert that fired keeps the start of its breach.
+        </p>
+      )}
       {unknown.map((text) => (
         <p key={text} class="caveat tone-calm">
           Not known: {inPageZone(text)}
