@@ -254,7 +254,9 @@ describe.skipIf(!hasEtcd)('--etcd', () => {
 
       await etcd.start();
       const ghost = { nodeId: 'ghost', name: 'ghost', peerAddress: n1.addresses.http };
+      // No node creates a cluster while etcd lists a member, so this entry expires like the entry of a dead node.
       await etcd.client
+        .lease(10, { autoKeepAlive: false })
         .put('/tocsin/prod/members/ghost')
         .value(JSON.stringify({ ...ghost, httpAddress: 'x:1' }));
       await etcd.client.put('/tocsin/prod/members/junk').value('{{{');
