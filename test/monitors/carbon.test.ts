@@ -28,13 +28,14 @@ async function listener(
   options: Partial<CarbonOptions> = {},
   clock = realClock,
   canEvaluate = () => true,
+  machineClock = clock,
 ) {
   const ingest = new KeepingIngest();
   const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock: realClock, logger });
   const started = await listenCarbon(
     { host: '127.0.0.1', port: 0, ...options },
-    { canEvaluate, clock, ingest, ingestCounters, logger },
+    { canEvaluate, clock, machineClock, ingest, ingestCounters, logger },
   );
   if (!started.ok) throw new Error(started.message);
   open.push(started.listener);
@@ -485,4 +486,11 @@ describe('the carbon ports at a stop', () => {
       { reason: 'not-committed', count: 320, total: 321 },
     ]);
   });
+});
+
+it('batches readings by the clock of the machine, on which the members agree', async () => {
+  const logClock = { ...realClock, after: () => () => undefined };
+  const { ingest, port } = await listener({}, logClock, () => true, realClock);
+  (await connect(port)).write('a 1\n');
+  await expect.poll(() => ingest.readings()).toEqual([['a', 1]]);
 });

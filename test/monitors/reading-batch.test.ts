@@ -23,9 +23,9 @@ function source({ isPoll = false, clock = new StandingClock() } = {}) {
 }
 
 describe('a stream of readings', () => {
-  it.each([1, 7, 60, 119, 239])('with a reading every %d ms makes four commands a second', (ms) => {
+  it.each([1, 7, 60, 112, 224])('with a reading every %d ms makes one command in 225 ms', (ms) => {
     const { clock, add, offeredAt, waitsMs } = source();
-    const count = Math.floor(9_600 / ms);
+    const count = Math.floor(9_000 / ms);
     for (let i = 0; i < count; i++) {
       add();
       clock.pass(ms);
@@ -33,7 +33,7 @@ describe('a stream of readings', () => {
     clock.pass(250);
     expect(offeredAt.length).toBeLessThanOrEqual(42);
     expect(waitsMs()).toHaveLength(count);
-    expect(Math.max(...waitsMs())).toBeLessThanOrEqual(240);
+    expect(Math.max(...waitsMs())).toBeLessThanOrEqual(225);
   });
 
   it('is passed on at the same moments as a stream that began later', () => {

@@ -69,6 +69,7 @@ export async function bindCarbon(
     { ...carbon, lateAfterMs, connectionsMax, waitingBytesMax },
     {
       ...modules,
+      machineClock: realClock,
       canEvaluate,
       // Until the node is ready, its state may have an outdated `shard` setting, so nothing is filtered here. The fold
       // still refuses the series of other shards.

@@ -256,6 +256,6 @@ const SHORT_DELAY_MS = 5;
  * messages, a sync and a fold, however few readings it has.
  *
  * Periods end at multiples of this length on the wall clock. So all members pass on their readings at the same moment,
- * and their commands share one entry. The leader waits up to 10 ms for them, which makes 250 ms in all.
+ * and their commands share one entry. The leader waits up to 25 ms for them, which makes 250 ms in all.
  */
-const PERIOD_MS = 240;
+const PERIOD_MS = 225;

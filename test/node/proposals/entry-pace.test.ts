@@ -32,12 +32,10 @@ it('carbon readings that three members pass on at the same moment share one entr
   const { time, hosts, offer, entriesWith } = await members();
   for (let period = 0; period < 20; period++) {
     hosts.forEach(offer);
-    await time.run(240);
+    await time.run(225);
   }
   const counts = entriesWith('observe').map(({ count }) => count);
-  expect(counts.reduce((sum, count) => sum + count)).toBe(60);
-  // A tick that falls into the wait ends it early.
-  expect(counts.length).toBeLessThanOrEqual(24);
+  expect(counts).toEqual(Array(20).fill(3));
 });
 
 const failIfLost = ({ code }) => expect.fail(code);

@@ -48,6 +48,11 @@ export interface CarbonOptions {
 
 export interface CarbonModules {
   readonly clock: Clock;
+  /**
+   * The clock by which readings are batched, if `clock` follows log time. A follower's log time lags behind the leader's
+   * by some tens of milliseconds, so the members would not pass on their readings at the same moment.
+   */
+  readonly machineClock?: Clock;
   readonly ingest: Ingest;
   readonly ingestCounters: IngestCounters;
   readonly logger: Logger;
@@ -86,12 +91,12 @@ export async function listenCarbon(
   options: CarbonOptions,
   modules: CarbonModules,
 ): Promise<CarbonStarted> {
-  const { canEvaluate, clock } = modules;
+  const { canEvaluate, clock, machineClock = clock } = modules;
   const turns = new ReadingTurns(clock, options.waitingBytesMax, canEvaluate);
   const readers: Readers = {
     turns,
     table: new SeriesTable(),
-    batch: new ReadingBatch({ source: CARBON }, modules),
+    batch: new ReadingBatch({ source: CARBON }, { ...modules, clock: machineClock }),
     ingestCounters: modules.ingestCounters,
     // Use the time at which the line arrived, so that a line does not become late while it waits for the node to
     // start.

@@ -13,7 +13,7 @@ import { readingsIn, type Batch, type Command } from '../../../commands/command.
 import { CARBON } from '../../../commands/input/observe.ts';
 import type { ProposerModules } from './proposer-modules.ts';
 
-const GATHER_MS = 10;
+const GATHER_MS = 25;
 const GAP_MS = 15;
 /** A full command. An ordinary stream never fills a command, so it holds back no other input. */
 const MANY_READINGS = 8_192;
@@ -35,6 +35,11 @@ export class EntryPace {
   /** Whether inputs and outcomes are being held back. They still go out with an entry that carries a decision. */
   get isHolding(): boolean {
     return this.#cancelGap !== null;
+  }
+
+  /** Whether the leader waits for the readings of other members. It flushes at the end of that wait. */
+  get isGathering(): boolean {
+    return this.#isGathering;
   }
 
   /** Called when these commands have been queued. Flushes at once, or when the readings of all members are due. */

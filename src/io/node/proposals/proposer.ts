@@ -182,7 +182,7 @@ export class Proposer {
     const { leader, tick } = this.#modules.leadership;
     this.#requests.retryUnanswered(leader(), tick(), this.#self.nodeId);
     this.#requests.expire(this.#nowMs() - PROPOSAL_TIMEOUT_MS);
-    this.flushSoon();
+    if (!this.#pace.isGathering) this.flushSoon();
   }
 
   /** Called when the Raft core has given a proposed entry its index. */
