@@ -30,8 +30,9 @@ const words = process.argv.slice(2);
 const firstFlag = words.findIndex((word) => word.startsWith('--'));
 const names = firstFlag < 0 ? words : words.slice(0, firstFlag);
 const flags = words.slice(names.length);
-// `targets` only runs others.
-const wanted = names.length > 0 ? names : known.filter((name) => name !== 'targets');
+// The ordinary load comes first. `targets` only runs other benchmarks.
+const all = new Set(['footprint', ...known.filter((name) => name !== 'targets')]);
+const wanted = names.length > 0 ? names : [...all];
 const unknown = wanted.find((name) => !known.includes(name));
 if (unknown !== undefined) {
   process.stderr.write(`there is no bench ${unknown}; there are ${known.join(', ')}\n`);
