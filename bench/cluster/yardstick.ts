@@ -1,7 +1,7 @@
 /**
  * Makes the time bounds of the benchmarks independent of the machine. A bound is a ratio to the yardstick: a fixed piece
  * of JavaScript that has nothing of Tocsin, and is timed in the same run. To be readable, a bound is written as the
- * milliseconds that it allows on the reference machine of docs/reference/performance.md.
+ * milliseconds that it allows on the reference machine of bench/README.md.
  */
 
 /** The time of the yardstick on the reference machine. */
