@@ -59,8 +59,8 @@ const REWRITTEN_BYTES_MAX = 160 * 1024 * 1024;
 const REWRITTEN_PER_EXCESS_MAX = 4;
 /** For each byte that was saved since the last compaction, the next compaction may rewrite this many bytes. */
 const REWRITTEN_PER_SAVED_MAX = 2;
-/** A compaction is due before the log shrinks below this fraction of its largest size since the last compaction. */
-const LOG_KEPT_MIN = 3 / 4;
+/** A compaction is due before fewer than this fraction of the most snapshots since the last compaction are left. */
+const SNAPSHOTS_KEPT_MIN = 3 / 4;
 /** Space reserved for entries that have left the queue but are not yet written. */
 const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 /** The most rounds of dropping in one check. The next check continues the work. */
@@ -88,8 +88,8 @@ export class Retention {
   readonly #bytesMax: number;
   /** The size of the snapshot store when it was last measured. */
   #snapshotBytes = 0;
-  /** The largest measured size of the log since the last compaction. */
-  #logBytesPeak = 0;
+  /** The most snapshots that a drop has found since the last compaction. */
+  #snapshotsPeak = 0;
   /** Whether the history exceeds the limit although nothing more can be dropped. */
   #isOver = false;
   #hasWarned = false;
@@ -152,7 +152,7 @@ export class Retention {
   /** Frees the space of deleted snapshots. Returns false if there are none. */
   async #compact(): Promise<boolean> {
     const hasFreed = await this.#modules.snapshots.reclaim();
-    if (hasFreed) this.#logBytesPeak = 0;
+    if (hasFreed) this.#snapshotsPeak = 0;
     return hasFreed;
   }
 
@@ -160,9 +160,9 @@ export class Retention {
    * Whether to compact the snapshot store before any history is dropped.
    *
    * Chunks are stored under their hashes, so the chunks of a dropped snapshot are spread over all of LevelDB's files,
-   * and a compaction rewrites the whole store. That cost must be in proportion to the space that is needed, to the
-   * history that would be dropped, or to the snapshots that were saved since the last compaction. Until then, deleted
-   * chunks count towards the limit, and dropping the log makes the room.
+   * and a compaction rewrites the whole store. That cost must be in proportion either to the space that is needed, or
+   * to the snapshots that were saved since the last compaction. Until then, deleted chunks count towards the limit, and
+   * dropping the log makes the room.
    */
   #isWorthCompacting(excess: number): boolean {
     const storeBytes = this.#snapshotBytes;
@@ -170,7 +170,6 @@ export class Retention {
     if (2 * storeBytes <= excess) return false;
     return (
       storeBytes <= REWRITTEN_PER_EXCESS_MAX * excess ||
-      this.#modules.log.bytes - excess < LOG_KEPT_MIN * this.#logBytesPeak ||
       storeBytes <= REWRITTEN_PER_SAVED_MAX * this.#modules.snapshots.bytesSinceReclaim()
     );
   }
@@ -183,7 +182,6 @@ export class Retention {
 
   async #bytes(): Promise<number> {
     this.#snapshotBytes = await this.#modules.snapshots.bytes();
-    this.#logBytesPeak = Math.max(this.#logBytesPeak, this.#modules.log.bytes);
     return this.#modules.log.bytes + this.#snapshotBytes;
   }
 
@@ -198,6 +196,10 @@ export class Retention {
     const wanted = Math.max(excess - this.#snapshotBytes, excess / 2);
     const next = others.find(({ index }) => this.#logBytesUpTo(index) >= wanted) ?? others.at(-1);
     if (next === undefined) return false;
+    // If the snapshots outweigh the log, dropping the log alone would take most of the history.
+    this.#snapshotsPeak = Math.max(this.#snapshotsPeak, usable.length);
+    const isShort = usable.length - usable.indexOf(next) < SNAPSHOTS_KEPT_MIN * this.#snapshotsPeak;
+    if (isShort && 2 * this.#snapshotBytes > excess && (await this.#compact())) return true;
     await this.#beginAt(next.index);
     return true;
   }
