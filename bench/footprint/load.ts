@@ -91,13 +91,15 @@ export class OrdinaryLoad {
   async #fillWindows(): Promise<void> {
     const [member] = this.#members as [Member];
     const applied = (): Promise<number> => member.metric('tocsin_observations_applied_total');
+    const dropped = (): Promise<number> => member.metric('tocsin_observations_dropped_total');
     const [before, beginsAt] = [await applied(), Date.now() - PAST_ROUNDS * INTERVAL_MS];
     for (let round = 0; round < PAST_ROUNDS; round++) {
       for (let host = 0; host < HOSTS; host++) {
         this.#write(host, round, beginsAt + (round + host / HOSTS) * INTERVAL_MS);
       }
       const sent = (round + 1) * this.#values.length;
-      await until(async () => (await applied()) >= before + sent, 100);
+      await until(async () => (await applied()) >= before + sent || (await dropped()) > 0, 100);
+      if ((await dropped()) > 0) throw new Error(`${member.name} has dropped readings`);
     }
   }
 

@@ -64,8 +64,8 @@ const TABLE_BYTES = 8 * MB;
 const SETTLED_MS = 1_000;
 /** Retention begins to drop at 7/8 of what the journal and the plots leave of `--retention`, if that is under 8 GB. */
 const DROPPED_FROM_PART = (7 / 8) * (29 / 32);
-/** What release 0.5.0 reserves. A build that reserves more drops the difference in its first round. */
-const RESERVED_BYTES = 80 * 2 ** 20;
+/** What retention reserves for compaction and for writes in progress. */
+const RESERVED_BYTES = 176 * 2 ** 20;
 
 /**
  * Appends history to `dataDir`, with `snapshotMb` of snapshots, at most 6,000. The directory must belong to a cluster of one node
