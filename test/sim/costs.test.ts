@@ -65,23 +65,23 @@ test('the commit of an alert travels with its decision', async () => {
 });
 
 test.each([
-  ['a few readings are appended as they come', 10, { min: 150, max: 200 }],
-  ['thousands of readings share fewer entries', 2_000, { min: 60, max: 70 }],
-])('every 5 ms for a second: %s', async (_, count, entries) => {
+  ['a few polled readings are appended as they come', 10, { min: 35, max: 50 }],
+  ['full commands share fewer entries', 8_192, { min: 12, max: 20 }],
+])('every 5 ms for 250 ms: %s', async (_, count, entries) => {
   // given
   const { cluster, leader } = await watchedCluster();
   const calm = Object.fromEntries(Array.from({ length: count }, (__, i) => [`web${i}.cpu`, 1]));
   await cluster.time.until(leader.propose([observed(leader, calm)]));
-  const [readings, before] = [observed(leader, calm), leader.view().index];
+  const [readings, before] = [{ ...observed(leader, calm), source: 'g' }, leader.view().index];
   let lost = 0;
   // when
-  for (let ms = 0; ms < 1_000; ms += 5) {
+  for (let ms = 0; ms < 250; ms += 5) {
     leader.offer(readings, () => lost++);
     await cluster.time.run(5);
   }
   leader.offer(observed(leader, { 'web7.cpu': 99 }), () => lost++);
   const appended = leader.view().index - before;
-  await cluster.time.run(40);
+  await cluster.time.run(65);
   // then
   expect(appended).toBeGreaterThanOrEqual(entries.min);
   expect(appended).toBeLessThanOrEqual(entries.max);

@@ -15,7 +15,7 @@ import { campaign } from './main.ts';
 import { reportOn } from './shortest.ts';
 
 /** Together they cover every row of the coverage table, in the long run each row by more than one of them. */
-const FIXED = [5, 20, 30, 37, 44, 46, 81, ...thorough([7, 8, 26, 48, 93, 96, 97], [])];
+const FIXED = [5, 20, 30, 37, 44, 46, 81, 96, ...thorough([7, 8, 26, 48, 93, 97, 102], [])];
 /**
  * Runs that once failed, each for a reason of its own. They use the faults and the founding builds that there
  * were then, because others make a different run of the same seed.

@@ -259,6 +259,8 @@ describe('the history', () => {
   test('keeps the newest snapshot and the log after it, and warns that these exceed the limit', async () => {
     const world = await new World({ ...BUSY, retentionBytes: 1_000 }).start();
     await work(world, 60);
+    // The last entry may have caused a snapshot, and retention runs after that snapshot.
+    await world.wait('1s');
     expect(snapshotIndexes(world.snapshots)).toHaveLength(1);
     expect(world.warnings.filter((each) => each.includes('more room than it may'))).toHaveLength(1);
     const { firstIndex, snapshotIndex } = world.node.status();
