@@ -6,7 +6,7 @@
 import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { envOption } from './environment.ts';
-import { send, textOf } from './http-request.ts';
+import { DELAY_MS_MAX, send, textOf } from './http-request.ts';
 import { urlOption, webClientOption } from './node-address.ts';
 import { readWebClient, type WebClient } from './web-client.ts';
 
@@ -138,12 +138,9 @@ export function parseUrl(text: string): string {
   throw new InvalidArgumentError('write for example http://127.0.0.1:9093.');
 }
 
-/** The longest timer that Node.js can set, which is 24 days. */
-const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-
 function parseTimeout(text: string): number {
   const parsed = parseDuration(text);
-  if (parsed.ok && parsed.value > 0) return Math.min(parsed.value, TIMEOUT_MS_MAX);
+  if (parsed.ok && parsed.value > 0) return Math.min(parsed.value, DELAY_MS_MAX);
   throw new InvalidArgumentError('write for example 5s.');
 }
 

@@ -11,8 +11,8 @@ import { connectOptions, type WebClient } from './web-client.ts';
 
 /** The longest wait for a connection, even if the command waits longer for the answer. */
 const CONNECT_MS = 10_000;
-/** The longest delay of a timer. Node.js would run a timer with a longer delay at once. */
-const DELAY_MS_MAX = 2 ** 31 - 1;
+/** The longest delay of a timer, which is 24 days. Node.js would run a timer with a longer delay at once. */
+export const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export interface HttpRequest {
   readonly web: WebClient | undefined;
