@@ -166,12 +166,16 @@ export class Retention {
    */
   #isWorthCompacting(excess: number): boolean {
     const storeBytes = this.#snapshotBytes;
-    // A compaction takes time, during which the log grows. So it comes first only if it can free enough.
-    if (2 * storeBytes <= excess) return false;
+    if (!this.#canCompactionFree(excess)) return false;
     return (
       storeBytes <= REWRITTEN_PER_EXCESS_MAX * excess ||
       storeBytes <= REWRITTEN_PER_SAVED_MAX * this.#modules.snapshots.bytesSinceReclaim()
     );
+  }
+
+  /** A compaction takes time, during which the log grows. So it comes before a drop only if it can free enough. */
+  #canCompactionFree(excess: number): boolean {
+    return 2 * this.#snapshotBytes > excess;
   }
 
   /** Returns the space reserved for writes that do not check the limit. */
@@ -199,7 +203,7 @@ export class Retention {
     // If the snapshots outweigh the log, dropping the log alone would take most of the history.
     this.#snapshotsPeak = Math.max(this.#snapshotsPeak, usable.length);
     const isShort = usable.length - usable.indexOf(next) < SNAPSHOTS_KEPT_MIN * this.#snapshotsPeak;
-    if (isShort && 2 * this.#snapshotBytes > excess && (await this.#compact())) return true;
+    if (isShort && this.#canCompactionFree(excess) && (await this.#compact())) return true;
     await this.#beginAt(next.index);
     return true;
   }
