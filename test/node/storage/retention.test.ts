@@ -59,17 +59,23 @@ async function snapshotsAt(times: Readonly<Record<number, number>>): Promise<Sna
 interface Kept {
   readonly log: Log;
   readonly snapshots: SnapshotStore;
-  readonly newest: number;
+  readonly newest?: number;
   readonly bytes?: number;
   readonly ms?: number;
   readonly now?: number;
 }
 
 /** Enforces the limits once; returns the indexes up to which the log was cut. */
-async function enforce({ log, snapshots, newest, now = 0, ...limits }: Kept): Promise<number[]> {
+async function enforce(kept: Kept): Promise<number[]> {
   const cuts: number[] = [];
+  await retentionOf(kept, cuts).enforce();
+  return cuts;
+}
+
+/** Without `newest`, the newest snapshot is at the end of the log. */
+function retentionOf({ log, snapshots, newest, now = 0, ...limits }: Kept, cuts: number[] = []) {
   const time = new VirtualTime();
-  const retention = new Retention(
+  return new Retention(
     {
       snapshotEntries: 2,
       retentionBytes: limits.bytes ?? 1e12,
@@ -80,13 +86,11 @@ async function enforce({ log, snapshots, newest, now = 0, ...limits }: Kept): Pr
       logger: SILENT,
       log,
       snapshots,
-      newest: () => newest,
+      newest: () => newest ?? log.lastIndex,
       takeSnapshot: () => Promise.resolve(false),
       onPrune: (index) => cuts.push(index),
     },
   );
-  await retention.enforce();
-  return cuts;
 }
 
 async function indexesOf(snapshots: SnapshotStore): Promise<readonly number[]> {
@@ -183,13 +187,21 @@ describe('at the size limit, with many snapshots,', () => {
 
   test('the history stays long although the snapshots are much larger than the log', async () => {
     const { db, ...node } = await atLimit(50_000);
+    const retention = retentionOf(node);
     let savedBytes = 0;
     for (let round = 0; round < 60; round++) {
       savedBytes += await grow(node.log, node.snapshots, 50_000);
-      await enforce({ ...node, newest: node.log.lastIndex });
+      await retention.enforce();
       expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(20);
     }
     expect(db.rewrittenBytes).toBeLessThan(25 * savedBytes);
+  });
+
+  test('a slightly lower limit keeps most of the history although the snapshots are much larger than the log', async () => {
+    const { db, ...node } = await atLimit(50_000);
+    await enforce({ ...node, bytes: 0.9 * node.bytes });
+    expect(bytesOf(node.log) + 2 * (await db.bytes())).toBeLessThanOrEqual(0.9 * node.bytes);
+    expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(30);
   });
 
   test('a much lower limit frees the space of the dropped snapshots at once', async () => {

@@ -162,7 +162,7 @@ export class Retention {
    * Chunks are stored under their hashes, so the chunks of a dropped snapshot are spread over all of LevelDB's files,
    * and a compaction rewrites the whole store. That cost must be in proportion either to the space that is needed, or
    * to the snapshots that were saved since the last compaction. Until then, deleted chunks count towards the limit, and
-   * dropping the log makes the room.
+   * dropping the log makes the room. `#dropOldest` compacts sooner if the history would otherwise get much shorter.
    */
   #isWorthCompacting(excess: number): boolean {
     const storeBytes = this.#snapshotBytes;
@@ -195,9 +195,9 @@ export class Retention {
     const [oldest, ...others] = usable;
     if (oldest === undefined) return false;
     if (await this.#cutStretch(oldest)) return true;
-    // Ask less of the log than `excess`, because dropping snapshots also frees space. How much is known only
-    // afterwards.
-    const wanted = Math.max(excess - this.#snapshotBytes, excess / 2);
+    // The log gives only its share of `excess`, because the snapshots that are dropped with it also free space.
+    const logBytes = this.#modules.log.bytes;
+    const wanted = (excess * logBytes) / (logBytes + this.#snapshotBytes);
     const next = others.find(({ index }) => this.#logBytesUpTo(index) >= wanted) ?? others.at(-1);
     if (next === undefined) return false;
     // If the snapshots outweigh the log, dropping the log alone would take most of the history.
