@@ -2,6 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../../api/status.ts';
+import { failureTolerance } from '../../../../lib/text/failure-tolerance.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Mark, type MarkProps } from '../../components/mark.tsx';
@@ -168,7 +169,7 @@ function Ask({ action, members, ...actions }: AskProps) {
 function remainderText(rest: readonly Member[]): string {
   if (rest.length === 1) return 'Only 1 member will remain. If it fails, notifications stop.';
   const down = rest.filter(({ health }) => health === 'down').length;
-  const spare = rest.length - down - (Math.floor(rest.length / 2) + 1);
+  const spare = failureTolerance(rest);
   const remain = `${rest.length} members will remain${down > 0 ? `, with ${down} of them down` : ''}.`;
   const which = down > 0 ? 'more' : 'of them';
   return spare > 0
