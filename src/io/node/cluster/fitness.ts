@@ -23,7 +23,10 @@ export const LAG_MS_MAX = 250;
 export const DESCRIPTORS_MIN = 16;
 /** The factor by which a value must be better to count as clearly better. It exceeds the noise of one measurement. */
 const CLEARLY = 4;
-/** A successor's number of unreachable integrations must be lower than the leader's by at least this factor. */
+/**
+ * A successor's number of unreachable integrations must be lower than the leader's by at least this factor. Integrations
+ * that neither of the two members can reach are not counted.
+ */
 const CLEARLY_MORE_REACHED = 2;
 
 /** The minimum time between two transfers because of fitness, whichever member leads. */
