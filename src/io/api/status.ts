@@ -342,7 +342,7 @@ const historyReachSchema = z.object({
     .literal(true)
     .optional()
     .describe(
-      'Present if the journal lacks days within `--journal-retention`, because its size has no room for them.',
+      'Present if the journal lacks incidents within `--journal-retention`, because its size has no room for them.',
     ),
 });
 

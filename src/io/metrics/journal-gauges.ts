@@ -22,7 +22,7 @@ export function journalGauges(read: () => JournalFigures | null, metrics: Metric
       () => read()?.reach?.to ?? 0,
     ],
     tocsin_journal_shortened: [
-      '1 if the journal of this node lacks days within its age, because its size has no room for them.',
+      '1 if the journal of this node lacks incidents within its age, because its size has no room for them.',
       () => Number(read()?.isShortened ?? false),
     ],
     tocsin_journal_oldest_timestamp_seconds: [

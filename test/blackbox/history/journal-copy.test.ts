@@ -71,7 +71,7 @@ it('a node warns in its log, its status and its metrics when the size shortens i
 
   expect(await rangesIn(`${folder}/n1`)).toEqual(expect.arrayContaining(['41-50', '71-80']));
   expect((await inProcess('status', '--url', node.url(''))).stderr).toMatch(
-    /warning: the journal of n1 is full, and has no incidents and pages before \d{4}-/,
+    /warning: the journal of n1 is full, and has lost incidents before their age/,
   );
   expect(node.log.join('\n')).toMatch(/warn.*journal shortened by its size/i);
 });

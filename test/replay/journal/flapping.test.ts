@@ -53,7 +53,7 @@ it('retention drops the firings of an oversized day before it deletes a day, and
     bytesMax: 2 * bytesOf(files.slice(0, 2)),
   });
 
-  expect(retained.hasDeletedEarly).toBe(false);
+  expect(retained).toMatchObject({ deletedIndex: 0, lostUntilAt: files.at(-1)?.reach.at });
   expect(retained.files.map(({ hasIncidents }) => hasIncidents)).toEqual([true, true, undefined]);
   expect(await firingsIn(directory)).toEqual([
     expect.stringContaining('servers.day0.cpu'),

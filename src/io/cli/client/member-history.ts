@@ -59,9 +59,9 @@ export function logTimeWarnings({
 
 /** Returns a warning for each member whose journal is shortened by its size. */
 export function sizeWarnings(members: readonly Reported[]): readonly string[] {
-  return rowsOf(members).flatMap(({ isShortened, journal, name }) =>
-    isShortened && journal
-      ? `warning: the journal of ${cellText(name)} is full, and has no incidents and pages before ${startText(journal)} (hint: raise the size in --retention)`
+  return rowsOf(members).flatMap(({ isShortened, name }) =>
+    isShortened
+      ? `warning: the journal of ${cellText(name)} is full, and has lost incidents before their age (hint: raise the size in --retention)`
       : [],
   );
 }

@@ -39,7 +39,7 @@ export interface Coverage {
   readonly holes: readonly EntryRange[];
   /** Whether a missing range, also before the oldest recorded entry, is being repaired or has not been tried yet. */
   readonly isRepairPending: boolean;
-  /** Whether the journal lacks days that have not expired, because its size has no room for them. */
+  /** Whether the journal lacks incidents that have not expired, because its size has no room for them. */
   readonly isShortened: boolean;
 }
 
@@ -74,8 +74,8 @@ export class Repair {
   #reportedDamage: ReadonlySet<string> = new Set();
   /** Retention has deleted the entries up to this index. */
   #deletedIndex = 0;
-  /** Whether retention has deleted a file that had not expired. */
-  #hasDeletedEarly = false;
+  /** Retention has dropped incidents that had not expired, up to this log time. */
+  #lostUntilAt = 0;
   /** Entries before this log time had expired at the latest survey. */
   #expiredAt = 0;
 
@@ -146,18 +146,18 @@ export class Repair {
       expiredAt: this.#expiredAt,
       bytesMax: journalBytesOf(this.#options.retentionBytes),
     };
-    const { deletedIndex, files, hasDeletedEarly } = await applyRetention(
+    const { deletedIndex, files, lostUntilAt } = await applyRetention(
       await tidied(found, isLive),
       limits,
     );
     this.#deletedIndex = Math.max(this.#deletedIndex, deletedIndex);
-    this.#hasDeletedEarly ||= hasDeletedEarly;
+    this.#lostUntilAt = Math.max(this.#lostUntilAt, lostUntilAt);
     const deleted = { oldestDay: files[0]?.day, upToIndex: deletedIndex };
-    if (hasDeletedEarly)
+    if (lostUntilAt > 0)
       logger.warn('journal shortened by its size', {
         ...deleted,
         bytesMax: limits.bytesMax,
-        hint: 'incidents and pages were deleted before their age; raise the size in --retention, of which the journal gets a 16th',
+        hint: 'incidents were deleted before their age; raise the size in --retention, of which the journal gets a 16th',
       });
     else if (deletedIndex > 0) logger.info('old journal files deleted', deleted);
 
@@ -193,7 +193,7 @@ export class Repair {
       bytes,
       holes: holes.map(rangeOf),
       isRepairPending: this.#attempts.size < keys.size,
-      isShortened: lacksOldDays && (isFull || this.#hasDeletedEarly),
+      isShortened: (lacksOldDays && isFull) || this.#lostUntilAt > limits.expiredAt,
     };
     return wanted;
   }

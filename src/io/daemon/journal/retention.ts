@@ -1,7 +1,7 @@
 /**
  * Keeps the journal within its age and its size. To save space it gives up, in this order and oldest first: breaches that
  * never fired, routine events, the detail of storm days, the detail of all other days, the incidents of oversized days,
- * and whole files. So ordinary incidents, pages and people's actions are the last to go.
+ * and whole files. So pages, people's actions and the incidents of ordinary days are the last to go.
  */
 
 import { rm } from 'node:fs/promises';
@@ -39,8 +39,8 @@ export interface Retained {
   readonly files: readonly JournalFile[];
   /** The last entry of the newest file that was deleted; 0 if none was. */
   readonly deletedIndex: number;
-  /** Whether a file was deleted for lack of space, although it had not expired. */
-  readonly hasDeletedEarly: boolean;
+  /** The log time up to which incidents were dropped for lack of space, although they had not expired; 0 if none were. */
+  readonly lostUntilAt: number;
 }
 
 export function bytesOf(files: readonly JournalFile[]): number {
@@ -67,7 +67,7 @@ export async function applyRetention(
   { bytesMax, expiredAt }: RetentionLimits,
 ): Promise<Retained> {
   const kept = new Map(files.map((file) => [file.path, file]));
-  let [excess, deletedIndex] = [bytesOf(files) - bytesMax, 0];
+  let [excess, deletedIndex, lostUntilAt] = [bytesOf(files) - bytesMax, 0, 0];
   const closed = (): JournalFile[] => [...kept.values()].filter((file) => file.openBytes === null);
   const remove = async (file: JournalFile): Promise<void> => {
     await rm(file.path, { force: true });
@@ -97,15 +97,19 @@ export async function applyRetention(
   for (const step of steps) await take(step);
   if (excess > 0) {
     const oversized = await filesOfOversizedDays(closed(), dayBytesOfJournal(bytesMax));
-    await take(async (file) =>
-      oversized.has(file)
-        ? replace(file, await closedCopy(file, { detail: 'pages' }, false))
-        : file,
-    );
+    await take(async (file) => {
+      if (!oversized.has(file)) return file;
+      const smaller = await replace(file, await closedCopy(file, { detail: 'pages' }, false));
+      lostUntilAt = Math.max(lostUntilAt, file.reach.at);
+      return smaller;
+    });
   }
-  const hasDeletedEarly = excess > 0 && closed().length > 0;
-  for (const file of closed()) if (excess > 0) await remove(file);
-  return { files: [...kept.values()], deletedIndex, hasDeletedEarly };
+  for (const file of closed()) {
+    if (excess <= 0) break;
+    await remove(file);
+    lostUntilAt = Math.max(lostUntilAt, file.reach.at);
+  }
+  return { files: [...kept.values()], deletedIndex, lostUntilAt };
 }
 
 /** Returns the files that have events of incidents, and whose day is oversized. Flapping alerts cause such days. */
