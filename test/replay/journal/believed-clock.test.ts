@@ -177,6 +177,19 @@ describe('the believed clock', () => {
     },
   );
 
+  it('corrects both starts if the clock is ahead at two starts within a day', () => {
+    const againAt = AT + 3 * HOUR_MS;
+    const clock = clockOf(
+      { at: AT - HOUR_MS, previousAt: AT - 10 * HOUR_MS - MINUTE_MS },
+      setBack,
+      { at: againAt, previousAt: againAt - MINUTE_MS },
+      { at: againAt + 100, offsetMs: 0 },
+      { at: againAt + 5_000, offsetMs: -9 * HOUR_MS },
+    );
+    for (const at of [AT - MINUTE_MS, AT + MINUTE_MS, againAt + MINUTE_MS])
+      expect(Math.abs(clock.wallTimeOf(at) - (at - 9 * HOUR_MS))).toBeLessThan(1_000);
+  });
+
   it('reads a time at which the node was down as the moment of its next start', () => {
     const start = { at: AT + 1, previousAt: AT };
     const first = { at: AT - 5_000, previousAt: 0 };

@@ -26,7 +26,7 @@ import { lostByRestore } from './plan.ts';
 const FIRST_RECORD_MS = 5_000;
 /** A correction also applies to the entries with the wrong clock, if the clock was wrong for at most this time. */
 const WRONG_CLOCK_MS_MAX = DAY_MS;
-/** If a moment has an offset, there is a clock record within this time before or after that moment. */
+/** If a moment has an offset, there is a clock record within this time of it, except in a journal of release 0.5.0. */
 const NEARBY_MS = 2 * DAY_MS;
 /** The name of a closed file of the journal has the file's day, its first index and its last index. */
 const CLOSED_FILE_NAME = /^(\d+-\d\d-\d\d)\.\d+-(\d+)\.journal$/;
@@ -163,7 +163,7 @@ export function correctionsOf(events: readonly ClockEvent[]): readonly Correctio
     const before = corrections.at(-1) ?? { at, offsetMs: 0 };
     const setBackMs = offsetAfter(before, at) - offsetMs;
     if (Math.abs(setBackMs) < RECORDED_OFFSET_MS_MIN) continue;
-    const mayUndoLeap = setBackMs > 0 && !records.some((later) => cancels(later, event, before));
+    const mayUndoLeap = setBackMs > 0 && !isCancelled(event, before, records);
     // If log time has leapt forward by as much as the clock is now set back, that leap was the mistake.
     const leap = starts.findLast(
       (each) => mayUndoLeap && each.at - each.previousAt > setBackMs - RECORDED_OFFSET_MS_MIN,
@@ -176,10 +176,17 @@ export function correctionsOf(events: readonly ClockEvent[]): readonly Correctio
   return corrections;
 }
 
-/** Whether `later` soon sets the clock forward to where it was before `record`. The clock of `record` was then the mistake. */
-function cancels(later: ClockRecord, record: ClockRecord, before: ClockRecord): boolean {
-  const { at, offsetMs } = later;
-  if (at <= record.at || at > record.at + WRONG_CLOCK_MS_MAX) return false;
+/**
+ * Whether the clock is soon set forward to where it was before `record`, and stays there. The clock of `record` was then
+ * the mistake.
+ */
+function isCancelled(
+  record: ClockRecord,
+  before: ClockRecord,
+  all: readonly ClockRecord[],
+): boolean {
+  const { at, offsetMs } =
+    all.findLast((each) => each.at <= record.at + WRONG_CLOCK_MS_MAX) ?? record;
   const isSetForward = offsetMs - offsetAfter(record, at) >= RECORDED_OFFSET_MS_MIN;
   return isSetForward && offsetMs > offsetAfter(before, at) - RECORDED_OFFSET_MS_MIN;
 }
