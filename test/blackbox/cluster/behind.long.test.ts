@@ -74,7 +74,7 @@ it('a history tool shows what another member has just committed, and warns once 
   await Promise.all([leader.kill('SIGKILL'), third.kill('SIGKILL')]);
   await until(async () => !(await fetch(follower.url('/-/leader'))).ok);
   expect(await replay()).toMatchObject({
-    code: 3,
+    code: 0,
     stdout: expect.stringContaining('maintenance'),
     stderr: expect.stringMatching(/^warning: the newest events may be missing.*has no leader/),
   });

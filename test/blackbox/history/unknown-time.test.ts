@@ -17,8 +17,11 @@ import {
 } from '../program.ts';
 import { ask, onCallConfig } from './questions.ts';
 
-/** Expects that each answer about the time since `from` has an unknown part. `cause` is in the sentence about it. */
-async function expectUnknownSince(node: Daemon, from: string, cause: string): Promise<void> {
+/**
+ * Expects that each answer about the time since `from` has an unknown part. `cause` is in the sentence about it. `exit` is
+ * the exit code of the commands, except for `review` and `config log`.
+ */
+async function expectUnknownSince(node: Daemon, from: string, cause: string, exit: number) {
   for (const [route, expected] of [
     ['/history/timeline?', cause],
     ['/history/timeline?newest=true', cause],
@@ -48,8 +51,9 @@ async function expectUnknownSince(node: Daemon, from: string, cause: string): Pr
   ].map((command) => `${command} --from ${from}`);
   await Promise.all(
     [...commands, 'config log'].map(async (command) => {
-      const text = expect.stringContaining(command.startsWith('review') ? 'unknown: ' : cause);
-      const code = command === 'config log' ? 0 : 3;
+      const isReview = command.startsWith('review');
+      const text = expect.stringContaining(isReview ? 'unknown: ' : cause);
+      const code = isReview ? 3 : command === 'config log' ? 0 : exit;
       expect.soft(await ask(node, command), command).toEqual({ code, text });
     }),
   );
@@ -78,7 +82,7 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
     const node = await start({ config, dataDir: `${folder}/new` });
     await until(() => isReady(node));
 
-    await expectUnknownSince(node, from, 'restored or recovered');
+    await expectUnknownSince(node, from, 'restored or recovered', 3);
 
     expect((await ask(node, `/history/shifts?from=${from}`)).text).toContain('"unknown":[{');
     const lostAt = new Date(Date.now() - HOUR_MS).toISOString();
@@ -111,9 +115,15 @@ it('a member without a leader does not know the time after its last entry', asyn
   await n1.kill('SIGKILL');
   await until(async () => !(await isReady(n2)));
 
-  await expectUnknownSince(n2, from, 'has no leader, or has not caught up');
-  for (const route of [`/history/shifts?from=${from}`, '/on-call?at=now'])
-    expect({ route, ...(await ask(n2, route)) }).toMatchObject({ code: 503 });
+  await expectUnknownSince(n2, from, 'has no leader, or has not caught up', 0);
+  expect((await ask(n2, `/history/shifts?from=${from}`)).code).toBe(503);
+  const latest = await fetch(n2.url('/api/v2/alerts?at=now'));
+  expect([latest.status, await latest.text()]).toEqual([200, expect.stringContaining('Later')]);
+  expect(Date.parse(latest.headers.get('Tocsin-Unknown-From') ?? '')).toBeGreaterThanOrEqual(
+    Date.parse(knownAt),
+  );
+  const earlier = await fetch(n2.url(`/api/v2/alerts?at=${knownAt}`));
+  expect([earlier.status, earlier.headers.get('Tocsin-Unknown-From')]).toEqual([200, null]);
   const known = await ask(n2, `/history/incidents?from=${from}&to=${knownAt}`);
   expect(known.text).toContain('"unknown":[]');
 }, 180_000);

@@ -46,7 +46,12 @@ export function summaryOf(run: Replay, tookMs: number, unknown = run.unknown): S
 export function exitOf({ damages, unreadable, proof, unknown }: Findings): ExitCode {
   if (damages.length > 0) return EXIT.corrupt;
   if (unreadable.length > 0 || proof.differences.length > 0) return EXIT.refused;
-  return unknown.length > 0 ? EXIT.unknown : EXIT.ok;
+  return exitOfUnknown(unknown);
+}
+
+/** A member that is behind reports the time after its last entry as unknown, but that does not change the exit code. */
+export function exitOfUnknown(unknown: readonly Unknown[]): ExitCode {
+  return unknown.some(({ cause }) => cause !== 'member behind') ? EXIT.unknown : EXIT.ok;
 }
 
 /** Combines the exit codes of several replays by returning the most serious. */

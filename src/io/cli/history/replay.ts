@@ -44,7 +44,7 @@ import { clockOf, POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './r
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { isWhatIf, whatIfOptions, type WhatIfFlags } from '../what-if/what-if-options.ts';
-import { closingLines, exitOf, summaryOf, worstOf } from './replay-summary.ts';
+import { closingLines, exitOf, exitOfUnknown, summaryOf, worstOf } from './replay-summary.ts';
 
 export interface ReplayArgs extends WrittenRange {
   readonly directory: string;
@@ -289,7 +289,7 @@ async function replayRecording(
   await diagnostics.lines(closingLines(run, tookMs(), unknown));
   await diagnostics.lines(await journalNotes(run, recording));
   if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);
-  return worstOf([exitOf(run), unknown.length > 0 ? EXIT.unknown : EXIT.ok]);
+  return worstOf([exitOf(run), exitOfUnknown(unknown)]);
 }
 
 async function* inWallTime(

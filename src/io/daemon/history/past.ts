@@ -29,6 +29,8 @@ interface PastState {
   readonly now: number;
   /** The time of the wall clock at the log time `now`. */
   readonly wallAt: number;
+  /** If this member may lack entries before the point: the time of the wall clock from which it may lack them. */
+  readonly unknownFrom?: number;
 }
 
 export interface QueryContext {
@@ -62,6 +64,8 @@ export class Past {
     const response = await this.#routes.request(target);
     response.headers.set('Tocsin-Index', String(moment.view.index));
     response.headers.set('Tocsin-At', timeText(moment.wallAt));
+    if (moment.unknownFrom !== undefined)
+      response.headers.set('Tocsin-Unknown-From', timeText(moment.unknownFrom));
     return response;
   }
 
@@ -96,13 +100,13 @@ export class Past {
       const part = recording.unrecorded.find(
         (each) => each.fromAt < at && at <= (each.toAt || Infinity),
       );
-      if (part !== undefined) {
-        const status = part.cause === 'member behind' ? 503 : 410;
-        return refused(status, `at=${text}: ${unknownText(recording.clock.inWallTime(part))}`);
-      }
+      if (part?.cause === 'restored')
+        return refused(410, `at=${text}: ${unknownText(recording.clock.inWallTime(part))}`);
       const moment = await momentIn(recording, point.value, asked);
       if (moment === null) return await unknown(recording, text);
-      return this.#remember(key, moment);
+      if (part === undefined) return this.#remember(key, moment);
+      // This state is not cached, because the member may soon know better.
+      return { ...moment, unknownFrom: recording.clock.wallTimeOf(part.fromAt) };
     } finally {
       await applied.close();
     }
