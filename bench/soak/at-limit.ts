@@ -93,7 +93,11 @@ export async function fillToLimit(dataDir: string, snapshotMb: number): Promise<
   const folded = { since: head.index - 1, count: READINGS_BETWEEN };
   await withStore(folder, (store) => store.save(state, head, folded));
   // LevelDB compresses the newest snapshot when it is next opened. Only then does the store have its final size.
-  const snapshotBytes = await withStore(folder, (store) => store.bytes());
+  // Compactions that are left over would run at the node's start, and their copies would make the node drop too much.
+  const snapshotBytes = await withStore(folder, async (store) => {
+    await untilSettled(folder);
+    return store.bytes();
+  });
   await coverInJournal(dataDir, log, manifest, state);
   await log.compressClosed();
   await log.close();
