@@ -197,12 +197,15 @@ describe('at the size limit, with many snapshots,', () => {
     expect(db.rewrittenBytes).toBeLessThan(25 * savedBytes);
   });
 
-  test('a slightly lower limit keeps most of the history although the snapshots are much larger than the log', async () => {
-    const { db, ...node } = await atLimit(50_000);
-    await enforce({ ...node, bytes: 0.9 * node.bytes });
-    expect(bytesOf(node.log) + 2 * (await db.bytes())).toBeLessThanOrEqual(0.9 * node.bytes);
-    expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(30);
-  });
+  test.for([0.9, 0.4])(
+    'a limit of %d times the size keeps about that share of large snapshots',
+    async (share) => {
+      const { db, ...node } = await atLimit(50_000);
+      await enforce({ ...node, bytes: share * node.bytes });
+      expect(bytesOf(node.log) + 2 * (await db.bytes())).toBeLessThanOrEqual(share * node.bytes);
+      expect((await indexesOf(node.snapshots)).length).toBeGreaterThan(0.7 * share * 50);
+    },
+  );
 
   test('a much lower limit frees the space of the dropped snapshots at once', async () => {
     const { db, ...node } = await atLimit();

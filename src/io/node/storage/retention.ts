@@ -195,9 +195,9 @@ export class Retention {
     const [oldest, ...others] = usable;
     if (oldest === undefined) return false;
     if (await this.#cutStretch(oldest)) return true;
-    // The log gives only its share of `excess`, because the snapshots that are dropped with it also free space.
+    // The log gives only its share of `excess`, because the snapshots and their reserve shrink with the log.
     const logBytes = this.#modules.log.bytes;
-    const wanted = (excess * logBytes) / (logBytes + this.#snapshotBytes);
+    const wanted = (excess * logBytes) / (logBytes + this.#snapshotBytes + this.#reserved());
     const next = others.find(({ index }) => this.#logBytesUpTo(index) >= wanted) ?? others.at(-1);
     if (next === undefined) return false;
     // If the snapshots outweigh the log, dropping the log alone would take most of the history.
