@@ -338,7 +338,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'The journal is full on {{ $value }} members of Tocsin, and loses incidents and pages before their age'
+          summary: 'The journal is full on {{ $value }} members of Tocsin, and loses incidents before their age'
           description: >-
             `tocsin status` shows how far back each journal reaches. Raise the size in --retention, or lower
             --journal-retention. See "The journal" in docs/guides/storage.md.

@@ -83,7 +83,8 @@ export const AT: Parameter = {
   in: 'query',
   description:
     'Shows the state at an earlier point of the log: an index, a time such as 2026-01-05T03:00:00Z, or -2h. The answer ' +
-    'has the headers Tocsin-Index and Tocsin-At. If the point is no longer kept, a 410 names the earliest kept point.',
+    'has the headers Tocsin-Index and Tocsin-At, and Tocsin-Unknown-From if this member may lack entries before the point. ' +
+    'If the point is no longer kept, a 410 names the earliest kept point.',
   schema: z.string(),
 };
 
