@@ -5,9 +5,10 @@
 
 import { useMemo } from 'preact/hooks';
 import type { NodeStatusAnswer } from '../../../../../api/status.ts';
-import { SLEW_RATE } from '../../../../../lib/time/clock-records.ts';
 import { useData } from '../../../core/data.ts';
 
+/** While log time is ahead, it runs slower by this fraction, as `lib/time/clock-records.ts` says. */
+const SLEW_RATE = 0.01;
 /** A result is this much too early, because the history knows the offset only roughly, and must not miss the moment. */
 const CLOCK_ERROR_MS = 2_000;
 
