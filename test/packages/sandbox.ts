@@ -88,6 +88,6 @@ export async function expectMainJob(pid: number, ...flags: readonly string[]): P
     notified: flags.includes('carbon') ? ['Down', 'HighCpu'] : ['Down'],
     script: 200,
     history: expect.stringContaining('Down'),
-    build: expect.stringMatching(new RegExp(`version="${VERSION}".*nodeversion="v24\\.`)),
+    build: expect.stringMatching(new RegExp(`version="${VERSION}".*nodeversion="v26\\.`)),
   });
 }
