@@ -2,8 +2,8 @@
  * Prints the table of targets for bench/README.md. It runs the benchmarks `footprint`, `release`, `push` and `storm`, shows
  * their tables on stderr, and takes the figures from their JSON lines. Flags are passed to all four benchmarks.
  *
- * The run fails if a figure is missing or misses its target. A row has a target only if the program has reached that
- * target, so a failure means a regression.
+ * The run fails if a figure is missing or misses its target. Each target is a figure that this build or the last
+ * release has reached, so a failure means a regression.
  */
 
 import { once } from 'node:events';
