@@ -16,6 +16,16 @@ export const RULES = {
   ...RULES_OF_9,
   ...RULES_OF_10,
   ...RULES_OF_11,
+
+  // Holds and bundles
+
+  // Policies and teams
+
+  // Schedules
+
+  // Intakes
+
+  // Channels and answers
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;
