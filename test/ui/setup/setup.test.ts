@@ -102,14 +102,14 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await textOf(step).toContain('No acknowledgement from the phone of ana is on record');
   });
 
-  it('says that a dead Prometheus has left alerts behind, and pages for it with the recipe of the manual', async () => {
-    const { api, ntfy, open } = await start();
+  it('says that a dead Prometheus has left alerts behind, and offers a watch that pages for it', async () => {
+    const { api, defined, ntfy, open } = await start();
     const { button, connectPhone, look, page } = await open('#/setup');
     const ana = await connectPhone('ana');
     await visit(page, page.url().replace(/#.*/, '#/setup/team'));
     await button('Save the rotation').click();
     await button('Turn on paging').click();
-    await page.getByRole('link', { name: 'Let Tocsin watch Prometheus' }).waitFor();
+    await button('Watch Prometheus').waitFor();
     await visit(page, page.url().replace(/#.*/, '#/alerts'));
     const endsAt = new Date(Date.now() + 3_000).toISOString();
     await api('api/v2/alerts', 'POST', [
@@ -121,15 +121,28 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
 
     const dead = await startNtfyMock();
     dead.refusal.status = 503;
+    await visit(page, page.url().replace(/#.*/, '#/setup/done'));
+    await page.getByRole('link', { name: 'Watch Prometheus' }).click();
+    await page.getByLabel('Address of Prometheus').fill(`${dead.url}/query?g0.expr=up`);
+    await button('Watch Prometheus').click();
+    await page.getByText('The last probe failed').waitFor();
+    await look('watched');
+
+    // The manual shows what the setup has made.
     const manual = await readFile(path.join(ROOT, 'docs/guides/first-hour.md'), 'utf8');
-    const recipe = (/## Watch Prometheus itself.*?```yaml(.*?)```/s.exec(manual)?.[1] ?? '')
-      .replace('http://prometheus:9090', dead.url)
-      .replace('for: 2m', 'for: 0s')
-      .replace('http: {', 'http: {interval: 1s, ');
-    for (const [kind, [item]] of Object.entries(
-      parse(recipe) as Record<string, [{ name: string }]>,
-    ))
-      await api(`tocsin/v1/definitions/${kind}/${item.name}`, 'PUT', item);
+    const recipe = (
+      /## Watch Prometheus itself.*?```yaml(.*?)```/s.exec(manual)?.[1] ?? ''
+    ).replace('http://prometheus:9090', dead.url);
+    const { checks, monitors } = parse(recipe);
+    const [[monitor], [check]] = [monitors, checks];
+    expect(await defined('monitors')).toMatchObject([{ definition: monitor }]);
+    expect(await defined('checks')).toMatchObject([{ definition: check }]);
+    // Real time would take two minutes to pass `for`.
+    await api('tocsin/v1/definitions/checks/PrometheusDown', 'DELETE');
+    await api('tocsin/v1/definitions/checks/PrometheusDown', 'PUT', { ...check, for: '0s' });
+    await api('tocsin/v1/definitions/monitors/prometheus', 'PUT', {
+      http: { ...monitor.http, interval: '1s' },
+    });
     await expect.poll(() => ntfy.pagesOf(ana).at(-1)?.title).toContain('PrometheusDown');
   });
 

@@ -25,6 +25,7 @@ import { Note, Sign } from '../../components/signs.tsx';
 import { formLink, InputError, SelectField, TextField, useAction } from './parts.tsx';
 import { Restart } from './restart.tsx';
 import { MAIN_TOOLS, OtherToolSource, ToolSource } from './tool-source.tsx';
+import { WatchPrometheus } from './watch-prometheus.tsx';
 
 interface SourceProps {
   readonly progress: SetupProgress;
@@ -131,12 +132,7 @@ function Prometheus({ progress }: SourceProps) {
           <a href={linkTo(['alerts'])}>Show the alerts</a>
         </Sign>
       )}
-      <p>
-        If Prometheus itself stops, it sends no alerts, and nobody is woken.{' '}
-        <Help page="first-hour" section="watch-prometheus-itself">
-          Let Tocsin watch Prometheus
-        </Help>
-      </p>
+      <WatchPrometheus />
       <details>
         <summary>Try it with a rule that always fires</summary>
         <p>

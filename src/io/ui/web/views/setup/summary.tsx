@@ -20,6 +20,7 @@ import { Sign } from '../../components/signs.tsx';
 import { stepLink } from './parts.tsx';
 import { stepsOf } from './own.ts';
 import { storedTeam } from './team.ts';
+import { UnwatchedSign } from './watch-prometheus.tsx';
 
 export function Summary({ cluster }: { readonly cluster: Cluster }) {
   const { people, policy, progress, subscription } = cluster;
@@ -97,6 +98,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             Alerts arrive, such as <bdi>{progress.pushedAlert}</bdi>.
           </Sign>
         )}
+        {isFirstRun && progress.pushedAlert !== null && <UnwatchedSign />}
       </div>
       <p class="soft">
         Everything that you have made survives a restart. You can change it under On call, or come
