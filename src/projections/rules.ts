@@ -22,6 +22,12 @@ export const RULES = {
   // Policies and teams
 
   // Schedules
+  /** A schedule can back up another schedule. An older member cannot decode such a schedule. */
+  backupSchedules: {
+    since: 12,
+    setting: 'backs_up of a schedule',
+    usedBy: ({ config }) => config.schedules?.some(({ backsUp }) => backsUp !== undefined) === true,
+  },
 
   // Intakes
 

@@ -107,6 +107,7 @@ const TABLE = {
     applyOrder: 5,
     references: {
       'announce.receiver': ['receivers'],
+      backs_up: ['schedules'],
       'rotations.people': ['people'],
       'rotations.mute_time_intervals': ['time_intervals'],
       'rotations.active_time_intervals': ['time_intervals'],

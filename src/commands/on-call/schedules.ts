@@ -97,10 +97,24 @@ export const onCallScheduleSchema = record(
     gapWarningMs: span,
     /** Who is told when a shift starts: the people who come on call, a receiver, or both. */
     announce: record({ people: flag, receiver: optional(name) }),
+    /** The schedule that this schedule backs up. This schedule passes over the people who are on call there. */
+    backsUp: name,
   },
 );
 
 export type OnCallSchedule = TypeOf<typeof onCallScheduleSchema>;
+
+/**
+ * Returns the first schedule that backs up a schedule which has `backs_up` itself, or undefined if there is none. Such
+ * a chain is refused, and so is a schedule that backs up itself.
+ */
+export function firstChainedBackup(
+  schedules: readonly OnCallSchedule[],
+): OnCallSchedule | undefined {
+  const backups = schedules.filter(({ backsUp }) => backsUp !== undefined);
+  const backupNames = new Set(backups.map((each) => each.name));
+  return backups.find(({ backsUp = '' }) => backupNames.has(backsUp));
+}
 
 /** Returns everybody who has a turn in one of the rotations, without duplicates. */
 export function peopleInRotations(rotations: readonly Rotation[]): readonly string[] {

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '../ports/forms.ts';
 import { stringList, time } from './common-schemas.ts';
 import { AT_ANY_TIME, inPath, json, type Operations } from './operation.ts';
-import { shiftSchema } from './schedules.ts';
+import { backupOfferSchema, shiftSchema } from './schedules.ts';
 
 export { FORM_KINDS, type FormField, type FormKind };
 
@@ -59,6 +59,7 @@ const ownBackupsSchema = z
         .describe('The other schedule, or null if another step names the person directly.'),
       policy: z.string(),
       from: time.describe('When the person is their own backup for the first time.'),
+      offer: backupOfferSchema.optional().describe('Present if the key `backs_up` is missing.'),
     }),
   )
   .optional()
@@ -70,7 +71,7 @@ const absenceWarningsSchema = z
   .array(z.string())
   .optional()
   .describe(
-    'Sentences that say who would be on call while they are away. Absent if there are none.',
+    'Sentences that say who gets a shift while they are away, and who takes that shift. Absent if there are none.',
   );
 
 const onCallPreviewSchema = z.object({

@@ -29,6 +29,14 @@ export const shiftSchema = z.object({
   startsAt: time,
   endsAt: time,
   override: z.string().optional().describe('The id of the override; absent for a rotation.'),
+  away: z
+    .array(z.object({ person: z.string(), cover: z.string() }))
+    .readonly()
+    .optional()
+    .describe('The people who would be on call but are away, each with who is on call instead.'),
+  passedOver: stringList
+    .optional()
+    .describe('The people whom `backs_up` passes over, because they are on call already.'),
   unknown: z
     .literal(true)
     .optional()
@@ -54,6 +62,45 @@ export const servedShiftsSchema = z.object({
 
 export type ServedShiftsAnswer = z.infer<typeof servedShiftsSchema>;
 
+export const dryRunSchema = z
+  .boolean()
+  .nullish()
+  .describe('If true, the answer is the same, but nothing changes.');
+
+export const calendarSchema = z.object({
+  name: z.string(),
+  shifts: z.array(shiftSchema).readonly(),
+});
+
+export const backupOfferSchema = z.object({
+  schedule: z.string().describe('The schedule that should get the key `backs_up`.'),
+  backsUp: z.string().describe('The value of the key.'),
+});
+
+export type BackupOffer = z.infer<typeof backupOfferSchema>;
+
+export const backupOffersSchema = z
+  .array(backupOfferSchema)
+  .readonly()
+  .optional()
+  .describe('Present if somebody is their own backup, and the key `backs_up` is missing.');
+
+export const absenceSchema = z.object({
+  id: z.string(),
+  person: z.string(),
+  cover: z
+    .string()
+    .nullable()
+    .describe('Null if the cover was deleted, or if an earlier release did not store the cover.'),
+  startsAt: time,
+  endsAt: time,
+  author: z.string(),
+  comment: z.string(),
+  createdAt: time,
+});
+
+export type ListedAbsence = z.infer<typeof absenceSchema>;
+
 export const postedOverrideSchema = z.object({
   person: z
     .string()
@@ -72,6 +119,7 @@ export const postedOverrideSchema = z.object({
   endsAt: time,
   author: z.string(),
   comment: z.string().nullish(),
+  dryRun: dryRunSchema.describe('If true, nothing changes, and the ids of the answer are empty.'),
 });
 
 export type PostedOverride = z.infer<typeof postedOverrideSchema>;
@@ -87,8 +135,16 @@ export const addedOverrideSchema = overrideIdSchema.extend({
   warnings: stringList
     .optional()
     .describe(
-      'Present if the override leaves fewer people on call, puts a person on call in two steps of one policy, or changes a schedule that no policy in use names.',
+      'Present if the override leaves fewer people on call, names a person who is away, puts a person on call in two steps of one policy, or changes a schedule that no policy in use names.',
     ),
+  backups: z
+    .array(calendarSchema)
+    .readonly()
+    .optional()
+    .describe(
+      'The resulting shifts of the schedules that back this schedule up, if there are any.',
+    ),
+  backupOffers: backupOffersSchema,
 });
 
 export type AddedOverride = z.infer<typeof addedOverrideSchema>;
@@ -108,7 +164,12 @@ const overrideSchema = z.object({
   user: z.string().optional().describe('The authenticated user who has created the override.'),
   comment: z.string(),
   absence: z
-    .object({ person: z.string(), startsAt: time, endsAt: time })
+    .object({
+      id: z.string().optional().describe('Absent if an earlier release has stored the absence.'),
+      person: z.string(),
+      startsAt: time,
+      endsAt: time,
+    })
     .optional()
     .describe(
       'Present if the override covers an absence: who is away, and the times of the whole absence.',
@@ -125,6 +186,7 @@ export type ListedOverride = z.infer<typeof overrideSchema>;
 
 const scheduleSchema = onCallNowSchema.extend({
   location: z.string().describe('The IANA time zone of the schedule.'),
+  backsUp: z.string().optional().describe('The schedule that this schedule backs up.'),
   override: z.string().nullable().describe('The id of the override that is in force.'),
   next: z
     .object({ person: z.string(), people, startsAt: time, endsAt: optionalTime })
@@ -144,6 +206,11 @@ export const onCallSchema = z.object({
   now: time,
   people: stringList.describe('All people whom an override can name.'),
   schedules: z.array(scheduleSchema).readonly(),
+  absences: z
+    .array(absenceSchema)
+    .readonly()
+    .optional()
+    .describe('The absences that have not ended, earliest first. Absent if there are none.'),
   pagedFirst: stringList
     .optional()
     .describe('The schedules that the first step of a policy notifies. Absent if there are none.'),

@@ -37,7 +37,7 @@ function stepKeys({ notify, waitMs, ...unwritten }: EscalationPolicy['steps'][nu
 }
 
 export function scheduleKeys(schedule: OnCallSchedule) {
-  const { announce, gapWarningMs, name, rotations, zone, ...unwritten } = schedule;
+  const { announce, backsUp, gapWarningMs, name, rotations, zone, ...unwritten } = schedule;
   unwritten satisfies NoFields;
   return {
     name,
@@ -45,6 +45,7 @@ export function scheduleKeys(schedule: OnCallSchedule) {
     location: zone,
     gaps: gapWarningMs === undefined ? undefined : { warn_before: durationText(gapWarningMs) },
     announce: announce && { people: announce.people, receiver: announce.receiver ?? undefined },
+    backs_up: backsUp,
   };
 }
 

@@ -44,6 +44,8 @@ export function usesOf({
     ...rotation.people.flat().map((person) => `people/${person}`),
     ...intervalsOf(rotation),
   ]);
+  const backedUp = model.schedules?.backsUp;
+  if (backedUp !== undefined) ofSchedule.push(`schedules/${backedUp}`);
   const ofPolicy = (model.escalations?.steps ?? []).flatMap(({ notify }) =>
     notify.map((name) => `${NOTIFIED}/${name}`),
   );

@@ -20,6 +20,7 @@ import {
   type DefinitionChange,
   type DefinitionKind,
 } from '../../commands/config/definitions.ts';
+import { firstChainedBackup } from '../../commands/on-call/schedules.ts';
 import { SPREAD_HINT, whySpread } from '../conditions/check-placement.ts';
 import type { Steps } from '../store/steps.ts';
 import { entries, get } from '../store/table.ts';
@@ -56,7 +57,7 @@ export interface DefinitionRefusal {
     /** The definition's version is not the expected one, or the configuration was reloaded in the meantime. */
     | 'changed'
     | 'not-found'
-    /** The definition refers to something that does not exist, or its fallbacks form a cycle. */
+    /** The definition refers to something that does not exist, its fallbacks form a cycle, or `backs_up` forms a chain. */
     | 'unknown'
     /** The inputs of the check would be spread over several shards. */
     | 'invalid'
@@ -125,6 +126,8 @@ export function* refusalOfDefine(
     return { code: 'unknown', message: `${titleOf('people', absent.successor)} does not exist` };
   const cycle = fallbackCycle(after, changes);
   if (cycle !== null) return { code: 'unknown', message: cycle };
+  const chain = changes.some(({ kind }) => kind === 'schedules') ? backupChain(after) : null;
+  if (chain !== null) return { code: 'unknown', message: chain };
   const people = changes.some(({ kind }) => kind === 'people') ? after.receivers : [];
   const intakes = changes.some(({ kind }) => kind === 'intakes') ? after.intakes : [];
   const clash =
@@ -192,6 +195,16 @@ function fallbackCycle({ receivers }: Config, changes: readonly DefinitionChange
     return `fallback: the fallbacks form a cycle: ${cycle.join(' to ')}; remove one of them`;
   }
   return null;
+}
+
+/** Returns an error message if a schedule that is backed up has the key `backs_up` itself, or null. */
+function backupChain({ schedules = [] }: Config): string | null {
+  const backup = firstChainedBackup(schedules);
+  if (backup === undefined) return null;
+  return (
+    `backs_up: ${titleOf('schedules', backup.name)} backs up ${JSON.stringify(backup.backsUp)}, ` +
+    'and a schedule that is backed up cannot have this key itself: remove the key from one of the two'
+  );
 }
 
 function refusalIfTooMany(
@@ -284,6 +297,7 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Steps<strin
   if (use === null)
     return (
       clashIn(merged) ??
+      backupChain(merged) ??
       clashOfKeys('intakes', merged.intakes) ??
       clashOfNames(file, remaining) ??
       clashOfIdentities(merged.receivers)

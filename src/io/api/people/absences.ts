@@ -3,29 +3,23 @@
 import { z } from 'zod';
 import { stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
-import { shiftSchema } from '../schedules.ts';
-
-const dryRun = z
-  .boolean()
-  .nullish()
-  .describe('If true, the answer is the same, but nothing changes.');
+import { backupOffersSchema, calendarSchema, dryRunSchema as dryRun } from '../schedules.ts';
 
 export const postedAwaySchema = z.object({
   startsAt: time.nullish().describe('Default: now. An earlier time counts as now.'),
   endsAt: time.describe('At most 400 days after the start.'),
   cover: z.string().describe('The person who takes the shifts.'),
   author: z.string(),
-  comment: z.string().nullish().describe('The comment of the overrides. Default: `NAME is away`.'),
+  comment: z.string().nullish().describe('Default: `NAME is away`.'),
   dryRun,
 });
 
 export type PostedAway = z.infer<typeof postedAwaySchema>;
 
-const calendarSchema = z.object({ name: z.string(), shifts: z.array(shiftSchema).readonly() });
-
 export type ResultingCalendar = z.infer<typeof calendarSchema>;
 
 export const awaySchema = z.object({
+  id: z.string().nullish().describe('The id of the absence. Null in a dry run.'),
   overrides: z
     .array(
       z.object({
@@ -37,14 +31,22 @@ export const awaySchema = z.object({
       }),
     )
     .readonly()
-    .describe('Empty if the person has no shift in that time.'),
+    .describe(
+      'The shifts that the cover takes, if the person has any. Cancelling one of these overrides gives back its shift.',
+    ),
+  partlyCovered: z
+    .array(z.object({ schedule: z.string(), startsAt: time, endsAt: time }))
+    .readonly()
+    .optional()
+    .describe('What the person keeps of the shifts in which the absence begins or ends.'),
   schedules: z
     .array(calendarSchema)
     .readonly()
     .describe('The resulting shifts during the absence, for the first 20 changed schedules.'),
   warnings: stringList.describe(
-    'Where the cover is their own backup, and which policies name the person directly.',
+    'When the cover is away too, who is their own backup, and which policies name the person directly.',
   ),
+  backupOffers: backupOffersSchema,
 });
 
 export type AwayAnswer = z.infer<typeof awaySchema>;
@@ -70,8 +72,9 @@ export const leaveSchema = z.object({
     .readonly()
     .describe('The resulting shifts of the next 12 weeks, for the first 20 changed schedules.'),
   warnings: stringList.describe(
-    'Where the successor is their own backup, and each grant or password that still lets the leaver in.',
+    'When the successor is away or their own backup, and each grant or password that still lets the leaver in.',
   ),
+  backupOffers: backupOffersSchema,
 });
 
 export type LeaveAnswer = z.infer<typeof leaveSchema>;

@@ -161,9 +161,7 @@ async function askStored(
 }
 
 function inOrder(items: readonly FileItem[]): readonly FileItem[] {
-  const receivers = new Map(
-    items.filter(({ kind }) => kind === 'receivers').map((item) => [item.name, item]),
-  );
+  const byKey = new Map(items.map((item) => [definitionKey(item.kind, item.name), item]));
   // A time interval without a team refers to nothing. It goes first, as in the output of earlier releases.
   const ordered = new Set<FileItem>(
     items.filter(({ definition, kind }) => kind === 'time_intervals' && !('team' in definition)),
@@ -171,7 +169,7 @@ function inOrder(items: readonly FileItem[]): readonly FileItem[] {
   for (const item of KINDS_IN_ORDER.flatMap((each) => items.filter(({ kind }) => kind === each))) {
     const chain = new Set<FileItem>();
     let next: FileItem | undefined = item;
-    for (; next !== undefined && !chain.has(next); next = receivers.get(fallbackOf(next))) {
+    for (; next !== undefined && !chain.has(next); next = byKey.get(prerequisiteOf(next))) {
       chain.add(next);
     }
     for (const each of [...chain].reverse()) ordered.add(each);
@@ -179,10 +177,11 @@ function inOrder(items: readonly FileItem[]): readonly FileItem[] {
   return [...ordered];
 }
 
-/** Returns the name of the item's fallback receiver, or '' if it has none. */
-function fallbackOf({ definition: { fallback } }: FileItem): string {
-  const isScalar = ['string', 'number', 'boolean'].includes(typeof fallback);
-  return isScalar ? String(fallback) : '';
+/** Returns the key of the definition that must be sent before the item: its fallback, or the schedule that it backs up. */
+function prerequisiteOf({ definition, kind }: FileItem): string {
+  const name = definition[kind === 'schedules' ? 'backs_up' : 'fallback'];
+  const isScalar = ['string', 'number', 'boolean'].includes(typeof name);
+  return isScalar ? definitionKey(kind === 'schedules' ? kind : 'receivers', String(name)) : '';
 }
 
 /**

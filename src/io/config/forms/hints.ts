@@ -218,6 +218,10 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
           mute_time_intervals: { ...INTERVAL, title: 'Not during' },
         },
       },
+      backs_up: {
+        title: 'Is the backup of',
+        help: 'If a person is on call in that schedule too, this schedule takes the next person in turn.',
+      },
       announce: {
         title: 'Announce each change of shifts',
         help: 'An acknowledged alert does not page the next shift. This quiet message names such alerts.',

@@ -169,6 +169,7 @@ export function scheduleFields(localZone?: string) {
     location: maybe(zoneField(localZone)),
     gaps: maybe(fields({ warn_before: periodUpTo(LOOK_AHEAD_DAYS_MAX) })),
     announce: maybe(fields({ people: maybe(flag), receiver: maybe(anyName) })),
+    backs_up: maybe(anyName),
     rotations: rotationList,
   });
 }

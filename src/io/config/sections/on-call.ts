@@ -6,6 +6,7 @@ import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
 import type { Config } from '../../../commands/config/config.ts';
 import { ESCALATIONS_MAX, type EscalationPolicy } from '../../../commands/on-call/escalations.ts';
 import {
+  firstChainedBackup,
   SCHEDULES_MAX,
   type OnCallSchedule,
   type Turn,
@@ -49,7 +50,8 @@ export function readSchedules(
   localZone: string | undefined,
 ): readonly OnCallSchedule[] {
   const schema = scheduleFields(localZone);
-  return itemsOf(reader, 'schedules', SCHEDULES_MAX).flatMap(([value, path]) => {
+  const paths = new Map<string, Path>();
+  const schedules = itemsOf(reader, 'schedules', SCHEDULES_MAX).flatMap(([value, path]) => {
     const given = reader.read(schema, value, path);
     if (given === undefined) return [];
     const rotations = given.rotations.map((rotation, position) => {
@@ -73,6 +75,10 @@ export function readSchedules(
     const { people: toPeople = false, receiver = null } = given.announce ?? {};
     if (receiver !== null)
       names.require(['receivers'], receiver, [...path, 'announce', 'receiver']);
+    const { backs_up: backsUp } = given;
+    paths.set(given.name, [...path, 'backs_up']);
+    if (backsUp !== undefined && backsUp !== given.name)
+      names.require(['schedules'], backsUp, [...path, 'backs_up']);
     return [
       {
         name: given.name,
@@ -80,9 +86,22 @@ export function readSchedules(
         rotations,
         ...(given.gaps && { gapWarningMs: given.gaps.warn_before }),
         ...((toPeople || receiver !== null) && { announce: { people: toPeople, receiver } }),
+        ...(backsUp !== undefined && { backsUp }),
       },
     ];
   });
+  const chained = firstChainedBackup(schedules);
+  if (chained !== undefined) {
+    const [message, hint] =
+      chained.backsUp === chained.name
+        ? ['a schedule cannot back up itself', 'name the schedule that is paged first']
+        : [
+            `"${chained.backsUp}" has backs_up too, and a schedule that is backed up cannot have this key`,
+            'remove the key from one of the two schedules',
+          ];
+    reader.problem(paths.get(chained.name) ?? [], message, hint);
+  }
+  return schedules;
 }
 
 /** Validates the names of a turn. A list of one person becomes that person's name, because both mean the same. */

@@ -34,7 +34,7 @@ const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, Rule>>>> =
     Rule
   >,
   subscriptions: { otherwise: 'yieldingSubscriptions' },
-  schedules: { announce: 'shiftAnnouncements' },
+  schedules: { announce: 'shiftAnnouncements', backs_up: 'backupSchedules' },
   people: { bundle: 'bundles', login: 'logins', urgency: 'urgency' },
 };
 

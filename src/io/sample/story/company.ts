@@ -114,7 +114,8 @@ export function scheduleDrafts({ name, people, zone }: Team, at: number): readon
   return ['primary', 'secondary'].map((role, ahead) => {
     const turns = [...people.slice(ahead), ...people.slice(0, ahead)];
     const value = { location: zone, rotations: [{ people: turns, start, shift: '1w' }] };
-    return { kind: 'schedules', name: `${name}-${role}`, value };
+    const backup = role === 'secondary' && { backs_up: `${name}-primary` };
+    return { kind: 'schedules', name: `${name}-${role}`, value: { ...value, ...backup } };
   });
 }
 

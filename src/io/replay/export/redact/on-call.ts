@@ -11,6 +11,7 @@ const SCHEDULE: Redactors<OnCallSchedule> = {
   name: schedule,
   zone: keep,
   announce: { receiver },
+  backsUp: schedule,
   rotations: {
     people: (turns, context) =>
       turns.map((turn) => renamedTurn(turn, (name) => person(name, context))),
