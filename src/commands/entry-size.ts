@@ -107,6 +107,7 @@ function estimatedBytes(command: Command): number {
     case 'flush':
       return (
         18 * (command.firing.length + command.resolved.length) +
+        18 * ((command.toCatchAll?.length ?? 0) + (command.fromCatchAll?.length ?? 0)) +
         command.muted.reduce((sum, { by }) => sum + 20 + maxBytes(by), 0) +
         command.verdicts.reduce(
           (sum, { fallbackFor, integration }) =>

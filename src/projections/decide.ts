@@ -37,6 +37,7 @@ import { addHoldVerdicts } from './on-call/hold-verdicts.ts';
 import { hasMissedResolution } from './on-call/missed-resolutions.ts';
 import { groupOfTimer, offTickAt } from './on-call/off-ticks.ts';
 import { OnCallNow } from './on-call/schedules/on-call-now.ts';
+import { CatchAlls } from './on-call/work/catch-alls.ts';
 import { isAlertStale } from './prometheus/stale.ts';
 import { hasRule } from './rules.ts';
 import type { UncertainDelivery, Group, State, LastNotified } from './state.ts';
@@ -108,7 +109,8 @@ export function* decideGroups(
   const suppressions = yield* Suppressions.at({ state, now, localTimeIn: options.localTimeIn });
   const isEnough = options.startBudget?.();
   const onCall = new OnCallNow(state, now, options.localTimeIn);
-  const context = { suppressions, digests: new DigestCounts(state), onCall };
+  const catchAlls = new CatchAlls({ state, onCall });
+  const context = { suppressions, digests: new DigestCounts(state), onCall, catchAlls };
   const flushes: Flush[] = [];
   for (const key of keys) {
     const group = get(state.groups, groupOfTimer(key));
@@ -129,6 +131,7 @@ interface SharedContext {
   readonly suppressions: Suppressions;
   readonly digests: DigestCounts;
   readonly onCall: OnCallNow;
+  readonly catchAlls: CatchAlls;
 }
 
 /**
@@ -139,14 +142,18 @@ function* flushOf(
   state: State,
   now: number,
   timer: string,
-  group: Group,
-  { digests, onCall, suppressions }: SharedContext,
+  stored: Group,
+  { catchAlls, digests, onCall, suppressions }: SharedContext,
   { onOmitted, integrationTypes }: Pick<DecideOptions, 'onOmitted' | 'integrationTypes'>,
 ): Steps<Flush> {
   const { config } = configOf(state).command;
   const key = groupOfTimer(timer);
   const isTick = key === timer;
-  const node = routeOfGroup(state, group);
+  const node = routeOfGroup(state, stored);
+  const { isInUse: hasCatchAlls } = routingOf(config).yielding;
+  const fromCatchAll = hasCatchAlls ? yield* catchAlls.leaving(stored, node) : [];
+  // The catch-all must not page for the alerts that leave its group with this decision.
+  const group = fromCatchAll.length === 0 ? stored : withoutAlerts(stored, fromCatchAll);
   const { alerts, count, hasReplaced, muted, mutedResolved, mutedFiring } = yield* alertsNow(
     state,
     group,
@@ -223,6 +230,9 @@ function* flushOf(
         (each) => each.notify || each.reason === HELD || each.reason === STILL_SENDING,
       );
     if (overdue.length > 0) about = { ...about, overdue };
+    const toCatchAll = hasCatchAlls ? yield* catchAlls.joining(group, node, triggering) : [];
+    if (toCatchAll.length > 0) about = { ...about, toCatchAll };
+    if (fromCatchAll.length > 0) about = { ...about, fromCatchAll };
     if (plan.change !== undefined) about = { ...about, escalation: plan.change };
     if (!isTick) about = { ...about, tick: offTickAt(group), isOffTick: true };
   }
@@ -236,6 +246,11 @@ function* flushOf(
   const omitted = count - muted.length - flush.firing.length - flush.resolved.length;
   if (omitted > 0) onOmitted?.(omitted);
   return flush;
+}
+
+function withoutAlerts(group: Group, alerts: readonly string[]): Group {
+  const left = new Set(alerts);
+  return { ...group, alerts: group.alerts.filter((each) => !left.has(each)) };
 }
 
 /**

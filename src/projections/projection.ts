@@ -44,6 +44,7 @@ import { closePage, openPage } from './on-call/pages.ts';
 import { requestNextStep, requestStepsOfReturns } from './on-call/requested-steps.ts';
 import { addNote } from './on-call/work/note-commands.ts';
 import { trimNotes } from './on-call/work/notes.ts';
+import { tickCatchAlls } from './on-call/work/catch-alls.ts';
 import { reassign, reviewReassignments } from './on-call/work/reassignments.ts';
 import { foldChannelCode } from './definitions/channel-codes.ts';
 import { createCalendarLink, revokeCalendarLink } from './on-call/schedules/calendar-links.ts';
@@ -52,7 +53,7 @@ import { reviewEscalations } from './on-call/escalation-ends.ts';
 import { cancelOverride, postponeOverrides, setOverride } from './on-call/schedules/overrides.ts';
 import { announceAcks } from './notifications/ack-notices.ts';
 import { reviewSchedule } from './on-call/schedules/reviews.ts';
-import { resendRefusedPages } from './on-call/refused-pages.ts';
+import { resendRefusedPages, wakeObstructed } from './on-call/refused-pages.ts';
 import { wakeAffected } from './on-call/pauses.ts';
 import { IdSet } from './store/id-set.ts';
 import type { NameIndex } from './store/name-index.ts';
@@ -206,7 +207,10 @@ export class Projection {
 /** Does the work on alerts, groups and escalations that reducers have queued for the end of the entry. */
 function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
-  if (tx.alertsToMove.size > 0) yield* moveAlerts(tx, tx.alertsToMove);
+  if (tx.alertsToMove.size > 0) {
+    yield* moveAlerts(tx, tx.alertsToMove);
+    yield* tickCatchAlls(tx);
+  }
   if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
   if (tx.config !== tx.base.config) yield* reviewReassignments(tx);
   if (tx.facts.notesSize !== tx.base.facts.notesSize) yield* trimNotes(tx);
@@ -216,6 +220,7 @@ function* reviewGroups(tx: Transaction): Steps<void> {
   if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
   if (tx.hasSetSilence && tx.mayHaveRows('allowances')) yield* reviewWaitingPages(tx);
   if (tx.hasEndedObstacle) yield* resendRefusedPages(tx);
+  if (tx.mayHaveRows('obstacles')) yield* wakeObstructed(tx);
   if (tx.changedSchedules.size + tx.changedPolicies.size > 0 || tx.hasEndedInhibition)
     yield* wakeAffected(tx);
 }

@@ -20,6 +20,13 @@ export const RULES = {
   // Holds and bundles
 
   // Policies and teams
+  /**
+   * A policy takes an alert from a catch-all, or keeps a reassigned alert, only while it can wake somebody. A decision lists
+   * the alerts that join or leave their catch-alls.
+   */
+  wakingTeams: { since: 12, fields: ['toCatchAll', 'fromCatchAll'] },
+  /** A step that can reach none of its people does not wait, even if its receivers were notified. */
+  unreachableSteps: { since: 12 },
 
   // Schedules
   /** A schedule can back up another schedule. An older member cannot decode such a schedule. */

@@ -55,6 +55,7 @@ export type Transition =
   | StepRequested
   | Noted
   | ReassignmentChanged
+  | CatchAllChanged
   | PageChanged
   | OverrideChanged
   | CalendarLinkChanged
@@ -391,6 +392,13 @@ type ReassignmentChanged = Omit<StepRequested, 'kind'> & { readonly policy: stri
     | { readonly kind: 'reassigned' }
     | { readonly kind: 'reassignmentEnded'; readonly cause: ReassignmentEndCause }
   );
+
+/** An alert has gone to a catch-all beside its team, or has left the catch-all. `policy` is empty if the catch-all has none. */
+type CatchAllChanged = Pick<StepRequested, 'fingerprint' | 'labels'> & {
+  readonly kind: 'catchAllChanged';
+  readonly policy: string;
+  readonly isJoining: boolean;
+};
 
 /** What is wrong with the policy to which an alert was reassigned. */
 export type ReassignmentEndCause = 'deleted' | 'lowered' | 'unstaffed';

@@ -105,6 +105,9 @@ export function canRead(index: number, command: Command): boolean {
   if (command.kind === 'observe' && (command.times ?? command.replaces) !== undefined) {
     return reducersMax >= 9;
   }
+  if (command.kind === 'flush' && (command.toCatchAll ?? command.fromCatchAll) !== undefined) {
+    return reducersMax >= 12;
+  }
   if (command.kind === 'ack' && command.take !== undefined) return reducersMax >= 10;
   if (command.kind === 'closePage' && command.closedBy !== undefined) return reducersMax >= 10;
   if (command.kind === 'forgetSeries' && command.byHand !== undefined) return reducersMax >= 10;

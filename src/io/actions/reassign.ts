@@ -3,7 +3,7 @@
 import { labelsText } from '../../commands/labels.ts';
 import { directoryOf } from '../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../projections/on-call/schedules/on-call-now.ts';
-import { stepAfter } from '../../projections/on-call/step-targets.ts';
+import { canWake, notifiedBy, stepAfter } from '../../projections/on-call/step-targets.ts';
 import { wouldLowerUrgency } from '../../projections/on-call/work/reassignments.ts';
 import { PAGE_ROUTE } from '../../projections/match/page-routes.ts';
 import { ruleRefusal } from '../../projections/rules.ts';
@@ -33,11 +33,12 @@ export function* reassign(
   const alerts = yield* firingAmong(state, now, [...new Set(target.alerts)], before);
   if (alerts.length === 0) return refusal('not-found', 'none of these alerts is firing');
   const staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
-  const { targets } = stepAfter(staff, policy, { round: 1, step: 0 }, false);
-  if (targets.length === 0) {
-    const why = `the policy ${to} reaches nobody now. Choose another policy, or put somebody on call`;
+  if (!canWake(staff, policy)) {
+    const why = `the policy ${to} reaches nobody now: nobody is on call in it who has a working channel. Choose another policy, put somebody on call, or repair the channel and send a test`;
     return refusal('conflict', `not reassigned: ${why}`);
   }
+  const selected = new Set(alerts);
+  let hasUnmutedAlert = false;
   const suppressions = yield* Suppressions.at(target);
   for (const fingerprint of alerts) {
     yield;
@@ -47,19 +48,26 @@ export function* reassign(
     if (wouldLowerUrgency(state, alert, policy))
       return because(`pages somebody, and ${to} has low urgency. Choose a policy of high urgency`);
     yield* suppressions.lookInto(alert.labels);
-    const [cause] = suppressions.inRoute(fingerprint, alert.labels, PAGE_ROUTE);
-    if (cause?.kind === 'silence')
+    const causes = suppressions.inRoute(fingerprint, alert.labels, PAGE_ROUTE);
+    if (causes.some(({ kind }) => kind === 'silence'))
       return because(`is silenced, so ${to} would not hear of it. End the silence first`);
-    if (cause !== undefined)
+    // An inhibited alert goes along with its inhibitor, so that it pages the same policy when the inhibition ends.
+    if (causes.length > 0 && !causes.some(({ subject }) => selected.has(subject)))
       return because(
-        `is inhibited, so ${to} would not hear of it. Reassign the alert that inhibits it`,
+        `is inhibited, so ${to} would not hear of it. Reassign the alert that inhibits it, alone or together with this alert`,
       );
+    hasUnmutedAlert ||= causes.length === 0;
+  }
+  if (!hasUnmutedAlert) {
+    const why = `these alerts inhibit each other, so ${to} would not hear of them. Correct the inhibition rules first`;
+    return refusal('conflict', `not reassigned: ${why}`);
   }
   const fields = { before, to, author: principal.author.toWellFormed(), actor: principal.actor };
   const commands = [
     ...commentCommands(principal, { ...target, alerts }, comment),
     ...commandsFor(alerts, (each) => ({ kind: 'reassign', alerts: each, ...fields })),
   ];
-  const notifies = targets.map(([{ name }]) => name);
+  const { step } = stepAfter(staff, policy, { round: 1, step: 0 }, false);
+  const notifies = notifiedBy(staff, policy, step);
   return { ok: true, commands, answer: { reassigned: alerts, to, notifies } };
 }

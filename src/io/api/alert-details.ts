@@ -95,7 +95,9 @@ export const alertDetailsSchema = z.object({
   unstaffed: z
     .string()
     .nullable()
-    .describe('The policy that cannot escalate the alert, because nobody is on call in any step.'),
+    .describe(
+      'The policy that cannot escalate the alert, because nobody is on call in any step. Null if a catch-all escalates the alert.',
+    ),
   receiversWithoutChannel: stringList
     .optional()
     .describe('The receivers of the alert that have no channel. Absent if there are none.'),
@@ -132,6 +134,12 @@ export const alertDetailsSchema = z.object({
     .readonly()
     .optional()
     .describe('The newest 20 notes of this firing, the oldest first. Absent if there are none.'),
+  isWithCatchAll: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if the subscriptions with `otherwise` have the alert too, because its team could wake nobody.',
+    ),
   reassigned: z
     .object({ to: z.string(), author: z.string(), at: time })
     .optional()

@@ -93,6 +93,12 @@ const takenRouteSchema = routeSchema.extend({
     .describe(
       'The subscriptions with `otherwise` that match the alert too, and yield it to this subscription. Absent if there are none.',
     ),
+  isBesideTeam: z
+    .literal(true)
+    .optional()
+    .describe(
+      'Present if this subscription has `otherwise`, and takes the alert only because the subscriptions to which it yields can wake nobody now.',
+    ),
   mutedBy: z
     .array(z.object({ kind: z.enum(['inhibition', 'interval', 'silence']), subject: z.string() }))
     .readonly()

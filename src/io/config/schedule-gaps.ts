@@ -22,7 +22,6 @@ import {
   peopleOfShift,
   shiftNumber,
 } from '../../projections/on-call/schedules/schedules.ts';
-import { groupBy } from '../../projections/store/collections.ts';
 import type { LocalTime, LocalTimeIn } from '../../projections/suppressors/muting.ts';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
 import { localTimeIn } from '../lib/time/zone.ts';
@@ -69,28 +68,6 @@ export async function warnOfGaps(
     warnings.push({ ...place, message, hint: hintFor(config, schedule, [now, gap], timeIn) });
   }
   return warnings;
-}
-
-/**
- * Returns the first time at which none of the schedules has anybody on call, in words, or null if there is none. The
- * search joins only schedules of one time zone. With several zones it finds such a time only if that time is the first
- * gap in one of the zones.
- */
-export async function firstGapText(
-  config: Config,
-  schedules: readonly OnCallSchedule[],
-  now: number,
-): Promise<string | null> {
-  const search = new GapSearch(config, localTimeIn);
-  const isEmptyAt = (at: number): boolean =>
-    schedules.every((each) => peopleOfRotations(config, each, at, localTimeIn).length === 0);
-  for (const [zone, alike] of groupBy(schedules, (each) => each.zone)) {
-    const joined = { name: '', zone, rotations: alike.flatMap(({ rotations }) => rotations) };
-    const gap = await search.first(joined, now - (now % SECOND_MS));
-    if (gap === null) return null;
-    if (isEmptyAt(gap)) return timeText(gap, offsetAt(gap, zone, localTimeIn));
-  }
-  return null;
 }
 
 function hintFor(

@@ -190,8 +190,9 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
   const mark = ackEndOwedTo ?? expiredAck ?? hasPausedEscalation ?? hasReturned ?? returnsSinceAck;
-  const { continuesUntil, reassigned } = before;
-  if ((link ?? dip ?? mark ?? continuesUntil ?? reassigned) === undefined) return row;
+  const { continuesUntil, isWithCatchAll, reassigned } = before;
+  if ((link ?? dip ?? mark ?? continuesUntil ?? reassigned ?? isWithCatchAll) === undefined)
+    return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
     ...row,
@@ -207,6 +208,7 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(others !== undefined && { others }),
     ...(replaces !== undefined && { replaces }),
     ...(reassigned !== undefined && { reassigned }),
+    ...(isWithCatchAll !== undefined && { isWithCatchAll }),
     ...(continuesUntil !== undefined && { continuesUntil }),
   };
 }

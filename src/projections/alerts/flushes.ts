@@ -41,6 +41,7 @@ import { usesOnCall } from '../on-call/group-parts.ts';
 import { offTickAt } from '../on-call/off-ticks.ts';
 import { ESCALATION_ENDED, OFF_CALL } from '../on-call/owed-steps.ts';
 import { isUnstaffed } from '../on-call/pauses.ts';
+import { markCatchAllAlerts } from '../on-call/work/catch-alls.ts';
 import { endUnstaffedReassignments } from '../on-call/work/reassignments.ts';
 import { hasRule } from '../rules.ts';
 import { configOf, integrationsOf, routeOfGroup, routingOf } from '../match/routing.ts';
@@ -113,6 +114,8 @@ export function* flush(tx: Transaction, command: Flush): Steps<void> {
   if (group.departed !== undefined) yield* reviewDeparted(tx, key);
   if (group.isReassignment === true && isUnstaffed(command.verdicts))
     yield* endUnstaffedReassignments(tx, command);
+  if ((command.toCatchAll ?? command.fromCatchAll) !== undefined)
+    yield* markCatchAllAlerts(tx, command);
 }
 
 /**

@@ -167,6 +167,7 @@ export function routesOf(
   routing: Routing,
   labels: Labels,
   origin?: Alert['origin'],
+  isWithCatchAll = false,
 ): readonly RouteNode[] {
   const found: RouteNode[] = [];
   const isExternal = origin === null || (origin !== undefined && ownerOf(origin) === '');
@@ -179,7 +180,7 @@ export function routesOf(
   const ofFile = intake === undefined ? 'checks' : 'intakes';
   collect(routing, routing.root, labels, isExternal || own !== undefined ? 'none' : ofFile, found);
   if (before > 0 && found.at(-1) === routing.root) found.pop();
-  if (!isEndedByOwnRoute(found.at(-1))) collectSubscribed(routing, labels, found);
+  if (!isEndedByOwnRoute(found.at(-1))) collectSubscribed(routing, labels, found, isWithCatchAll);
   return found;
 }
 
@@ -212,12 +213,13 @@ export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNod
 
 /** Returns the routes of an alert as if it were not reassigned. */
 export function ownRoutesOf(routing: Routing, alert: Alert): readonly RouteNode[] {
-  const { formerOrigins, labels, origin, others, page } = alert;
+  const { formerOrigins, isWithCatchAll, labels, origin, others, page } = alert;
   const ofPage = page === undefined ? undefined : routing.pages.to(page.to);
   if (ofPage !== undefined) return [ofPage];
-  if (others === undefined && formerOrigins === undefined) return routesOf(routing, labels, origin);
+  if (others === undefined && formerOrigins === undefined)
+    return routesOf(routing, labels, origin, isWithCatchAll);
   const origins = [origin, ...(others ?? []).map((each) => each.origin), ...(formerOrigins ?? [])];
-  return [...new Set(origins.flatMap((each) => routesOf(routing, labels, each)))];
+  return [...new Set(origins.flatMap((each) => routesOf(routing, labels, each, isWithCatchAll)))];
 }
 
 /** Like {@link routesOfAlert}, for an alert that may have no row, such as a pending alert. */

@@ -47,11 +47,15 @@ export function* subscriptionsOf(
   return { nodes, candidates };
 }
 
-/** Adds the route of each subscription that takes an alert with these labels to `found`. */
+/**
+ * Adds the route of each subscription that takes an alert with these labels to `found`. If `isWithCatchAll` is true, no
+ * subscription yields the alert.
+ */
 export function collectSubscribed(
   { subscriptions, yielding }: Subscribed,
   labels: Labels,
   found: RouteNode[],
+  isWithCatchAll: boolean,
 ): void {
   const first = found.length;
   let takenUpTo = -1;
@@ -60,7 +64,7 @@ export function collectSubscribed(
     found.push(node);
     if (yielding.isInUse) takenUpTo = Math.max(takenUpTo, yielding.takesUpTo(node));
   }
-  if (takenUpTo < 0 || found.length === first + 1) return;
+  if (isWithCatchAll || takenUpTo < 0 || found.length === first + 1) return;
   for (const node of found.splice(first))
     if (yielding.yieldsFrom(node) > takenUpTo) found.push(node);
 }
@@ -83,6 +87,7 @@ export function yieldsOf(
     .toSorted((a, b) => yielding.takesUpTo(b) - yielding.takesUpTo(a))[0];
   if (to === undefined) return [];
   return [...subscriptions.candidates(labels)]
-    .filter((from) => yielding.yieldsTo(from, to) && matchesAll(from.route.matchers, labels))
+    .filter((from) => yielding.yieldsTo(from, to) && !routes.includes(from))
+    .filter((from) => matchesAll(from.route.matchers, labels))
     .map((from) => ({ from, to }));
 }

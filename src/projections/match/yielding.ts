@@ -1,11 +1,12 @@
 /**
  * Decides to which subscriptions a subscription with `otherwise` yields an alert that both match.
  *
- * It yields only to a subscription that is sure to page somebody at least as urgently: a subscription without
+ * It yields only to a subscription that pages people at least as urgently: a subscription without
  * `otherwise` and without time intervals, whose policy names a person or a schedule. So a team that copies alerts to its
- * chat, or that takes them only by day, takes nothing away from the fallback.
+ * chat, or that takes them only by day, takes nothing away from the catch-all.
  *
- * The configuration alone decides, and not who is on call. Otherwise alerts would change their groups with the clock.
+ * This file reads only the configuration. If the policy turns out to wake nobody, the leader gives the alert to the
+ * catch-all too: see `on-call/work/catch-alls.ts`.
  */
 
 import type { Config, Receiver } from '../../commands/config/config.ts';

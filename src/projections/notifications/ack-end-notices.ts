@@ -92,6 +92,11 @@ function* takeEnded(
     // Leave the alert to the group that escalates it, because that group may page the author.
     const isEscalatedHere = hasPolicy && escalatesIn(alert, group);
     if (!isEscalatedHere && escalatingRoutesOf(tx, alert).length > 0) continue;
+    // An alert with a catch-all escalates in two groups. Leave it to the group that has paged the author.
+    const hasTold = (each: Group | undefined): boolean =>
+      Object.keys(each?.told ?? {}).some((integration) => receiverOfKey(integration) === author);
+    const isLeft = alert.isWithCatchAll === true && !hasTold(group);
+    if (isLeft && alert.groups.some((each) => hasTold(tx.get('groups', each)))) continue;
     tx.put('alerts', key, alert);
     const ended = byAuthor.get(author) ?? { firing: [], resolved: [] };
     byAuthor.set(author, ended);

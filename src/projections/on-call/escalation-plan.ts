@@ -28,8 +28,10 @@ import { postponedEscalation } from './escalations.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from './pauses.ts';
 import {
+  canWake,
   hasAnybody,
   integrationsInUse,
+  skipsWait,
   stepAfter,
   targetsOf,
   type StepTarget,
@@ -42,8 +44,8 @@ export interface EscalationPlan {
   /** The reason for each integration that the escalation notifies in this decision, by integration key. */
   readonly reasons: ReadonlyMap<string, Reason>;
   /**
-   * The name of the policy, if an escalation cannot start because none of its steps has anybody to notify. Otherwise
-   * null.
+   * The name of the policy, if an escalation cannot start because none of its steps has anybody to notify, or if the
+   * policy of a reassignment can wake nobody. Otherwise null.
    */
   readonly unstaffed: string | null;
 }
@@ -88,8 +90,9 @@ export function* planEscalation(each: EscalationInput): Steps<EscalationPlan> {
   const continues = goesOn && (policy.urgency === 'low' || !hasRunQuietly(state, group));
   const planner = new Planner(each, policy, continues ? before : undefined);
   // An escalation that has begun waits for somebody to come on call. Reassigned alerts have their routes to go back to.
-  const needsStaff = !continues || group.isReassignment === true;
-  if (needsStaff && !hasAnybody(each, policy)) return { ...stopped, unstaffed: policy.name };
+  const isStaffed =
+    group.isReassignment === true ? canWake(each, policy) : continues || hasAnybody(each, policy);
+  if (!isStaffed) return { ...stopped, unstaffed: policy.name };
   if (continues && before?.isStepRequested === true && before.reached.length === 0)
     yield* planner.restoreReached(open);
   if (continues && before?.pause?.hasTicked === true) yield* planner.announceReturn(open);
@@ -226,6 +229,8 @@ class Planner {
     if (this.#input.isTick || isPrompt) this.#handOver();
     if (this.#policy.urgency === 'low') this.#notifySubstitutes();
     if (!isStepDue && this.#isReturnUnheard()) this.#takeStep();
+    // The next decision takes the next step, because one decision takes only one step.
+    if (this.#skipsWait()) this.#nextAt = this.#input.now;
     const reviewAt = isPrompt ? this.#nextChangeOfShifts() : Infinity;
     const reached = [...this.#reached.values()].slice(-REACHED_MAX);
     return {
@@ -236,6 +241,14 @@ class Planner {
       reached,
       ...(reviewAt < this.#nextAt && { reviewAt }),
     };
+  }
+
+  /** Whether the current step can reach none of its people, so that the next step must not wait. */
+  #skipsWait(): boolean {
+    return skipsWait(this.#input, this.#policy, this.#step, (integration) => {
+      const reach = this.#reached.get(integration);
+      return reach?.status === 'refused' && reach.dueAt === 0;
+    });
   }
 
   /**

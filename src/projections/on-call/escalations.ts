@@ -15,7 +15,8 @@ import type { Escalation, LastStep } from '../tables/groups.ts';
 import type { Transaction } from '../transaction.ts';
 import type { EscalationEndCause } from '../transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
-import { directoryOf, escalatesIn } from './directory.ts';
+import { directoryOf, escalatesIn, hasPerson, receiverOfKey } from './directory.ts';
+import { wake } from './pauses.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
 const ALERTS_PER_YIELD = 1_024;
@@ -86,7 +87,8 @@ export function withoutEscalation(
 
 /**
  * Records that an integration has permanently rejected a notification of the escalation. If all integrations of the
- * current step have now rejected theirs, the next step is due at once. The last step still waits before the next round.
+ * current step's people have now rejected theirs, the next step is due at once. In a step without people, the integrations of
+ * its receivers count. The last step still waits before the next round.
  */
 export function recordRejection(
   tx: Transaction,
@@ -108,13 +110,19 @@ export function recordRejection(
   );
   const steps =
     directoryOf(configOf(tx).command.config).policies.get(running.name)?.steps.length ?? 0;
+  const ofPeople = hasRule(tx, 'unreachableSteps')
+    ? ofStep.filter((each) => hasPerson(tx, receiverOfKey(each.integration)))
+    : [];
   const isLost =
-    running.step < steps &&
     ofStep.length > 0 &&
-    ofStep.every(({ dueAt, status }) => status === 'refused' && dueAt === 0);
+    (ofPeople.length > 0 ? ofPeople : ofStep).every(
+      ({ dueAt, status }) => status === 'refused' && dueAt === 0,
+    );
   const now = running.pause?.since ?? tx.at;
-  const nextAt = isLost ? Math.min(running.nextAt, now) : running.nextAt;
+  const nextAt = isLost && running.step < steps ? Math.min(running.nextAt, now) : running.nextAt;
   tx.put('groups', key, { ...group, escalation: { ...running, reached, nextAt, index: tx.index } });
+  // The policy may wake nobody any more. The leader then gives the alerts to a catch-all, or ends their reassignment.
+  if (nextAt > now && running.pause === undefined && hasRule(tx, 'wakingTeams')) wake(tx, key);
 }
 
 /**

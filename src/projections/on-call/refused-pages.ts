@@ -1,6 +1,6 @@
 /**
  * Sends a refused page again when the obstacle of its integration has ended. Otherwise the person would wait for the
- * next round, which can be hours away.
+ * next round, which can be hours away. When an obstacle begins, makes the leader review the escalations that it affects.
  */
 
 import { channelTraits } from '../../commands/config/channel-traits.ts';
@@ -16,6 +16,25 @@ import { sortInSteps, type Steps } from '../store/steps.ts';
 import { get } from '../store/table.ts';
 import type { Transaction } from '../transaction.ts';
 import { recipientOf } from './directory.ts';
+import { wake } from './pauses.ts';
+
+/**
+ * Wakes each running escalation that has reached an obstructed integration, if this entry has added an obstacle. Its step may
+ * have to stop waiting, or its policy may wake nobody any more.
+ */
+export function* wakeObstructed(tx: Transaction): Steps<void> {
+  const hasNewObstacle = tx.transitions.some((each) => each.kind === 'obstacle' && !each.isGone);
+  if (!hasNewObstacle || !hasRule(tx, 'wakingTeams')) return;
+  const isObstructed = ({ integration }: Reach): boolean =>
+    hasObstacle(tx, integration, (key) => tx.get('obstacles', key));
+  const groups = yield* tx.selected(
+    'groups',
+    ({ escalation }) =>
+      escalation?.pause === undefined && escalation?.reached.some(isObstructed) === true,
+  );
+  // Sort the keys, because members iterate over a table in different orders.
+  for (const key of yield* sortInSteps([...groups.keys()], compareStrings)) yield wake(tx, key);
+}
 
 /** Called at the end of an entry that may have ended an obstacle. A paused escalation pages anyway when it resumes. */
 export function* resendRefusedPages(tx: Transaction): Steps<void> {

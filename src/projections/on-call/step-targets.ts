@@ -1,6 +1,11 @@
 /** Determines which step of an escalation policy comes next, and whom a step notifies at the moment. */
 
-import { integrationKey, type Integration, type Receiver } from '../../commands/config/config.ts';
+import {
+  integrationKey,
+  type Config,
+  type Integration,
+  type Receiver,
+} from '../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { configOf, routingOf } from '../match/routing.ts';
 import { takesNotices } from '../notifications/notices.ts';
@@ -8,7 +13,7 @@ import { obstaclesOf } from '../notifications/obstacles.ts';
 import { hasRule } from '../rules.ts';
 import type { AlertingState } from '../state.ts';
 import { get } from '../store/table.ts';
-import { directoryOf } from './directory.ts';
+import { directoryOf, isPersonIn } from './directory.ts';
 import type { OnCallNow } from './schedules/on-call-now.ts';
 import { serves } from './urgency.ts';
 
@@ -26,7 +31,7 @@ export type StepTarget = readonly [
   schedule: string | null,
 ];
 
-interface Staff {
+export interface Staff {
   readonly state: AlertingState;
   readonly onCall: OnCallNow;
 }
@@ -62,6 +67,85 @@ export function stepAfter(
 /** Whether any step of the policy has somebody to notify now. */
 export function hasAnybody(staff: Staff, policy: EscalationPolicy): boolean {
   return policy.steps.some((_, i) => targetsOf(staff, policy, i + 1).length > 0);
+}
+
+/**
+ * Whether the policy can wake somebody now. If the policy names people or schedules, one of these people must be on call, and
+ * have a working channel that the policy uses. Otherwise one of its receivers must have a working channel. A channel does
+ * not work if it is failing, or has lately rejected a message.
+ *
+ * A policy takes an alert from a catch-all, or by a reassignment, only while this is true.
+ */
+export function canWake(staff: Staff, policy: EscalationPolicy): boolean {
+  if (!hasRule(staff.state, 'wakingTeams')) return hasAnybody(staff, policy);
+  const { config } = configOf(staff.state).command;
+  const needsPerson = policy.steps.some((step) => namesPeople(config, step));
+  return policy.steps.some((_, i) =>
+    targetsOf(staff, policy, i + 1).some(
+      ([{ integrations, name }]) =>
+        (!needsPerson || isPersonIn(config, name)) &&
+        integrations.some(
+          (each) => !isFailing(staff, name, each) && !hasRejected(staff, name, each),
+        ),
+    ),
+  );
+}
+
+/**
+ * Whether the next step follows `step` without a wait: the step names people or schedules but can reach none of these people,
+ * and a later step can reach somebody. `isRefused` tells which integrations have rejected the page of the step.
+ */
+export function skipsWait(
+  staff: Staff,
+  policy: EscalationPolicy,
+  step: number,
+  isRefused: (integration: string) => boolean = () => false,
+): boolean {
+  const { config } = configOf(staff.state).command;
+  const definition = policy.steps[step - 1];
+  if (definition === undefined || step === policy.steps.length) return false;
+  if (!hasRule(staff.state, 'unreachableSteps') || !namesPeople(config, definition)) return false;
+  const reachesPerson = reachableIn(staff, policy, step).some(
+    ({ integrations, name }) =>
+      isPersonIn(config, name) &&
+      integrations.some((each) => !isRefused(integrationKey(name, each))),
+  );
+  return (
+    !reachesPerson &&
+    policy.steps.some((_, i) => i >= step && reachableIn(staff, policy, i + 1).length > 0)
+  );
+}
+
+/**
+ * Returns the names of the people and receivers whom `step` notifies now, together with the steps that follow it without a
+ * wait. A name whose channels all have an obstacle is left out, unless no other name remains.
+ */
+export function notifiedBy(
+  staff: Staff,
+  policy: EscalationPolicy,
+  step: number,
+): readonly string[] {
+  const names = new Set<string>();
+  let current = step;
+  do for (const { name } of reachableIn(staff, policy, current)) names.add(name);
+  while (skipsWait(staff, policy, current++));
+  return names.size > 0 ? [...names] : targetsOf(staff, policy, step).map(([{ name }]) => name);
+}
+
+/** Like {@link targetsOf}, but leaves out the integrations that have an obstacle. */
+function reachableIn(
+  staff: Staff,
+  policy: EscalationPolicy,
+  step: number,
+): readonly StepTarget[0][] {
+  return targetsOf(staff, policy, step).flatMap(([{ integrations: all, name }]) => {
+    const integrations = all.filter((each) => obstaclesOf(staff.state, each).length === 0);
+    return integrations.length === 0 ? [] : { name, integrations };
+  });
+}
+
+function namesPeople(config: Config, { notify }: EscalationPolicy['steps'][number]): boolean {
+  return notify.some((name) => directoryOf(config).schedules.has(name) || isPersonIn(config, name));
 }
 
 /**
@@ -120,4 +204,15 @@ function isFailing({ onCall, state }: Staff, receiver: string, integration: Inte
   if (failure === undefined || failure.count === 0) return false;
   const { now } = onCall;
   return now - failure.since >= SUBSTITUTE_AFTER_MS && now - failure.lastAt <= FAILURE_FRESH_MS;
+}
+
+/** Whether an integration has permanently rejected its last attempt, at most {@link FAILURE_FRESH_MS} ago. */
+function hasRejected(
+  { onCall, state }: Staff,
+  receiver: string,
+  integration: Integration,
+): boolean {
+  const failure = get(state.failures, integrationKey(receiver, integration));
+  if (failure === undefined || failure.count === 0 || failure.isDown) return false;
+  return onCall.now - failure.lastAt <= FAILURE_FRESH_MS;
 }

@@ -54,6 +54,27 @@ it('shows notes and the reassignment in the details, and leaves the annotations 
   expect((await desk.get('/api/v2/alerts')).json()[0].annotations).toEqual({});
 });
 
+it('reassigns an inhibited alert only together with its inhibitor', async () => {
+  const base = onCall();
+  const severity = (value: string) => [{ name: 'severity', op: '=' as const, value }];
+  const rule = { sourceMatchers: severity('critical'), targetMatchers: severity('warning') };
+  const desk = await openDesk(
+    {},
+    {
+      ...base,
+      escalations: [...base.escalations!, { name: 'pay', steps: to('ben') }],
+      inhibitRules: [{ ...rule, equal: ['alertname'] }],
+    },
+  );
+  const alerts = ['warning', 'critical'].map((each) => ({
+    labels: { alertname: 'A', severity: each },
+  }));
+  await desk.post('/api/v2/alerts', alerts);
+  const reassign = (filter: string) => desk.post(REASSIGN, { filter, author: 'ana', to: 'pay' });
+  expect((await reassign('severity=warning')).status).toBe(409);
+  expect((await reassign('alertname=A')).json().reassigned).toHaveLength(2);
+});
+
 it.for([
   [NOTES, { text: ' ' }, 400, 'text is empty'],
   [NOTES, { text: 'x'.repeat(1_025) }, 400, '1024'],

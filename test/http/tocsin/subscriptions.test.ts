@@ -259,7 +259,7 @@ describe('a subscription of the file', () => {
 describe('otherwise', () => {
   const TEAMS = `
 route: {receiver: nobody}
-receivers: [{name: nobody}]
+receivers: [{name: nobody}, {name: room, webhook_configs: [{url: 'http://127.0.0.1:1/room'}]}]
 people:
   - {name: fay, webhook_configs: [{url: 'http://127.0.0.1:1/fay'}]}
   - {name: gus, webhook_configs: [{url: 'http://127.0.0.1:1/gus'}]}
@@ -267,9 +267,11 @@ time_intervals: [{name: days, time_intervals: [{times: [{start_time: '08:00', en
 schedules:
   - {name: day, rotations: [{people: [gus], start: 2020-01-06T00:00, shift: 1w, active_time_intervals: [days]}]}
   - {name: night, rotations: [{people: [gus], start: 2020-01-06T00:00, shift: 1w, mute_time_intervals: [days]}]}
+  - {name: former, rotations: [{people: [gus], start: 2020-01-06T00:00, end: 2020-02-03T00:00, shift: 1w}]}
 escalations:
   - {name: urgent, steps: [{notify: [fay]}]}
-  - {name: by-day, steps: [{notify: [day]}]}
+  - {name: ended, steps: [{notify: [former, room]}]}
+  - {name: backed-up, steps: [{notify: [former, room], wait: 5m}, {notify: [gus]}]}
   - {name: always, steps: [{notify: [day], wait: 5m}, {notify: [night]}]}
 `;
   const OWN = 'definitions/subscriptions/payments';
@@ -346,25 +348,37 @@ escalations:
     expect(await preview({ escalation: 'always' })).toMatchObject({ newlyPaging: ['Paging'] });
   });
 
-  test('the warning names a time with nobody on call', async () => {
-    const { put } = await openWithCatchAll();
-    expect((await put(OWN, { ...PAYMENTS, escalation: 'by-day' })).json()).toMatchObject({
-      warnings: [YIELDS, expect.stringContaining('nobody is on call in the policy "by-day" at ')],
-    });
+  test('until the upgrade is finalized, both subscriptions warn of times with nobody on call', async () => {
+    const { put } = await open(11, TEAMS);
+    const ofVersion = expect.stringContaining('these alerts then page nobody');
+    const catchAll = await put(PATH, { ...CRITICAL, otherwise: true });
+    expect(catchAll.json()).toMatchObject({ warnings: [ofVersion] });
+    expect((await put(OWN, PAYMENTS)).json()).toMatchObject({ warnings: [YIELDS, ofVersion] });
   });
 
-  test.each([
-    ['always', []],
-    ['by-day', [expect.stringMatching(/"payments" will take .* nobody is on call .*"by-day"/)]],
-  ])(
-    'a new catch-all that yields to the policy %s warns of any gap',
-    async (escalation, warned) => {
-      const { put } = await open(REDUCERS_MAX, TEAMS);
-      await put(OWN, { ...PAYMENTS, escalation });
-      const answer = await put(PATH, { ...CRITICAL, otherwise: true });
-      expect((answer.json() as { warnings?: string[] }).warnings ?? []).toEqual(warned);
-    },
-  );
+  test('the views show the catch-all beside a team that can wake nobody', async () => {
+    const { get, post, put } = await openWithCatchAll();
+    await put(OWN, { ...PAYMENTS, escalation: 'ended' });
+    const match = await get('routing/match?label=severity=critical&label=team=payments');
+    expect(match.json()).toMatchObject([
+      {},
+      { subscription: 'payments' },
+      { subscription: 'production', isBesideTeam: true },
+    ]);
+    expect(match.text).not.toContain('yieldedBy');
+    expect((await get('alerts/details')).text).not.toContain('reachesNobody');
+    const subscription = { ...CRITICAL, name: 'production', otherwise: true };
+    const preview = await post('subscription-preview', { subscription, onlyFiring: true });
+    expect(preview.json()).toMatchObject({ matching: 1 });
+  });
+
+  test('an alert cannot be reassigned to a policy that has only its chat room left', async () => {
+    const { post } = await openWithCatchAll();
+    const reassign = (to: string) =>
+      post('alerts/reassign', { filter: 'alertname="Down"', to, author: 'fay' });
+    expect(outcome(await reassign('ended'))).toEqual(refusal(409, 'reaches nobody now'));
+    expect((await reassign('backed-up')).json()).toMatchObject({ notifies: ['room', 'gus'] });
+  });
 
   test('the routing and the previews show the yield', async () => {
     const { get, post, put } = await openWithCatchAll();

@@ -126,9 +126,9 @@ describe('a step of low urgency, for a person who has a channel with urgency: hi
     expect(site.push(A).at('30:00').ledger('ana')).toEqual(['0:00 ana-sms escalation step: A']);
   });
 
-  it('uses that channel at the next tick if the obstacle appears after the step', () => {
+  it('uses that channel at once if the obstacle appears after the step', () => {
     const site = new Site(fileWith(QUIET, SMS)).answers(ANA, 401).push(A).at('0:30');
-    expect(revoked(site).at('30:00').ledger('ana')).toEqual(['1:00 ana-sms escalation step: A']);
+    expect(revoked(site).at('30:00').ledger('ana')).toEqual(['0:30 ana-sms escalation step: A']);
   });
 
   it('uses that channel when the quiet channel has been failing for five minutes', () => {

@@ -288,7 +288,7 @@ export class DefinitionChanges implements Definitions {
     if (read.texts.length === 0) {
       const [draft] = read.changes.length === 1 ? draftsIn(read.changes) : [];
       const takenOver = await runInTurns(clock, countTakenOverAlerts(state, draft, node.time().at));
-      const yields = await yieldWarnings(state, read.changes, takenOver, clock.now());
+      const yields = yieldWarnings(state, read.changes, takenOver);
       return { ...read, warnings: [...read.warnings, ...yields] };
     }
     const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);

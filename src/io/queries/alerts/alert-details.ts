@@ -12,6 +12,7 @@ import { matchesAll } from '../../../projections/match/matching.ts';
 import {
   configOf,
   integrationsOf,
+  ownRoutesOf,
   routeOfGroup,
   routingOf,
 } from '../../../projections/match/routing.ts';
@@ -25,7 +26,8 @@ import {
 } from '../../../projections/on-call/directory.ts';
 import { unstaffedPolicyOf } from '../../../projections/on-call/pauses.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { hasAnybody, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { hasAnybody, notifiedBy, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
 import { notesOf } from '../../../projections/on-call/work/notes.ts';
 import { isAlertStale } from '../../../projections/prometheus/stale.ts';
 import { valueOf } from '../../../projections/series/values.ts';
@@ -159,6 +161,7 @@ function failingIntegration(
 class Staffing {
   readonly #staff: { readonly state: State; readonly onCall: OnCallNow };
   readonly #isStaffed = new Map<string, boolean>();
+  #catchAlls: CatchAlls | undefined;
 
   constructor({ localTimeIn, now, state }: StateAtTime) {
     this.#staff = { state, onCall: new OnCallNow(state, now, localTimeIn) };
@@ -169,14 +172,29 @@ class Staffing {
     if (group.escalation === undefined || group.escalation.pause !== undefined)
       return unstaffedPolicyOf(group);
     const { name } = group.escalation;
-    const isStaffed = this.#isStaffed.get(name) ?? this.#hasAnybody(name);
-    this.#isStaffed.set(name, isStaffed);
-    return isStaffed ? null : name;
+    return this.#hasAnybody(name) ? null : name;
+  }
+
+  /** Whether a catch-all with somebody on call escalates the alert, or will do so after the next flush of the alert's team. */
+  hasStaffedCatchAll(alert: Alert): boolean {
+    if (alert.reassigned !== undefined) return false;
+    const routing = routingOf(configOf(this.#staff.state).command.config);
+    if (!routing.yielding.isInUse) return false;
+    this.#catchAlls ??= new CatchAlls(this.#staff);
+    return this.#catchAlls.addTo(alert.labels, ownRoutesOf(routing, alert)).some((node) => {
+      const { escalation } = node.route;
+      if (escalation === undefined || !routing.yielding.isOtherwise(node)) return false;
+      return this.#hasAnybody(escalation);
+    });
   }
 
   #hasAnybody(name: string): boolean {
+    const known = this.#isStaffed.get(name);
+    if (known !== undefined) return known;
     const policy = policyOf(configOf(this.#staff.state).command.config, name);
-    return policy === undefined || hasAnybody(this.#staff, policy);
+    const isStaffed = policy === undefined || hasAnybody(this.#staff, policy);
+    this.#isStaffed.set(name, isStaffed);
+    return isStaffed;
   }
 }
 
@@ -246,6 +264,7 @@ class DetailsFinder {
         unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
       if (isOpen && details.escalation !== null) escalations.push(details.escalation);
     }
+    if (unstaffed !== null && this.#staffing.hasStaffedCatchAll(alert)) unstaffed = null;
     const breach = breachOfAlert(state, alert);
     const unreached = yield* this.#reach.of(fingerprint, alert);
     const [soonest] = escalations.sort((a, b) => compareStrings(a.nextAt, b.nextAt));
@@ -274,6 +293,7 @@ class DetailsFinder {
       ...(policies.length > 0 && { policies }),
       ...(teams.length > 0 && { teams }),
       unstaffed,
+      ...(alert.isWithCatchAll && { isWithCatchAll: true }),
       ...(receiversWithoutChannel.length > 0 && { receiversWithoutChannel }),
       ...(unreached !== null && { reachesNobody: findingJson(unreached) }),
       acknowledgedBy,
@@ -373,8 +393,10 @@ function escalationDetails(
   const { config } = configOf(state).command;
   const policy = policyOf(config, name);
   const onCall = new OnCallNow(state, Math.max(now, nextAt), localTimeIn);
-  const targets = policy && stepAfter({ onCall, state }, policy, { round, step }, false).targets;
-  const next = targets?.map(([receiver]) => receiver.name) ?? [];
+  const staff = { onCall, state };
+  const next = policy
+    ? notifiedBy(staff, policy, stepAfter(staff, policy, { round, step }, false).step)
+    : [];
   const common = { name, round, step, nextAt: timeText(nextAt), next };
   const named = namedBy(escalation);
   return policy?.urgency === 'low'

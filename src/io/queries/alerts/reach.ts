@@ -26,6 +26,7 @@ import { directoryOf, policyOf } from '../../../projections/on-call/directory.ts
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { hasAnybody } from '../../../projections/on-call/step-targets.ts';
 import { serves } from '../../../projections/on-call/urgency.ts';
+import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
 import type { Alert, AlertingState } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -66,6 +67,7 @@ export class ReachFinder {
   readonly #presentDeadEnds = new Map<RouteNode, DeadEnd | null>();
   readonly #policiesReach = new Map<string, boolean>();
   #suppressions: Suppressions | undefined;
+  #catchAlls: CatchAlls | undefined;
 
   /** Without `suppressions`, they are prepared when the first alert turns out to reach nobody. */
   constructor(at: StateAtTime<AlertingState>, suppressions?: Suppressions) {
@@ -83,6 +85,13 @@ export class ReachFinder {
       const end = group === undefined ? null : this.presentDeadEndOf(routeOfGroup(state, group));
       if (end === null) return null;
       ends.push(end);
+    }
+    // The leader gives the alert to a catch-all at the next flush, if the alert's team can wake nobody.
+    const routes = ends.map(({ node }) => node);
+    if (routes.length > 0) {
+      this.#catchAlls ??= new CatchAlls({ state, onCall: this.#onCall });
+      const coming = this.#catchAlls.addTo(alert.labels, routes);
+      if (coming.some((node) => this.presentDeadEndOf(node) === null)) return null;
     }
     // A subscription adds a route to an alert that no route of the tree has taken. That route then tells the intent.
     const chosen = ends.length > 1 ? ends.filter(({ node }) => node.index !== 0) : ends;

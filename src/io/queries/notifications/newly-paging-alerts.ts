@@ -9,6 +9,8 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../projections/match/routing.ts';
+import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
+import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
 import type { Alert } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -31,9 +33,12 @@ export function* newlyPagingNames(
 ): Steps<string[]> {
   const { now, state } = at;
   const before = routingOf(configOf(state).command.config);
+  const staff = { state, onCall: new OnCallNow(state, now, at.localTimeIn) };
+  const [catchAllsBefore, catchAllsAfter] = [new CatchAlls(staff), new CatchAlls(staff, after)];
   const countRoutes = (routing: Routing, alert: Alert): number =>
-    routesOfAlert(routing, alert).filter(({ route }) => route.escalation === draft.route.escalation)
-      .length;
+    (routing === after ? catchAllsAfter : catchAllsBefore)
+      .addTo(alert.labels, routesOfAlert(routing, alert))
+      .filter(({ route }) => route.escalation === draft.route.escalation).length;
   const suppressions = yield* Suppressions.at(at);
   const names = new Set<string>();
   for (const [fingerprint, alert] of entries(state.alerts)) {

@@ -19,6 +19,7 @@ import { yieldsOf } from '../../../projections/match/subscriptions.ts';
 import { deliveriesInSteps } from '../../../projections/notifications/deliveries.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { targetsOf } from '../../../projections/on-call/step-targets.ts';
+import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { Suppressions } from '../../../projections/suppressors/suppressions.ts';
@@ -61,7 +62,9 @@ export function* takenRoutes(at: StateAtTime, labels: Labels): Steps<readonly Ta
   const suppressions = yield* Suppressions.at(at);
   yield* suppressions.lookInto(labels);
   const taken: TakenRoute[] = [];
-  const nodes = routesOf(routing, labels);
+  const staff = { state: at.state, onCall: new OnCallNow(at.state, at.now, at.localTimeIn) };
+  const ofLabels = routesOf(routing, labels);
+  const nodes = new CatchAlls(staff).addTo(labels, ofLabels);
   const yields = yieldsOf(routing, labels, nodes);
   for (const node of nodes) {
     yield;
@@ -71,6 +74,7 @@ export function* takenRoutes(at: StateAtTime, labels: Labels): Steps<readonly Ta
     taken.push({
       ...listedRoute(routing, node),
       ...(yieldedBy.length > 0 && { yieldedBy }),
+      ...(!ofLabels.includes(node) && { isBesideTeam: true as const }),
       group: labelsObject(groupOf(node, labels).labels),
       mutedBy: suppressions.inRoute(fingerprint(labels), labels, node.index),
     });

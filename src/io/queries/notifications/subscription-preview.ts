@@ -17,7 +17,8 @@ import { yieldsOf } from '../../../projections/match/subscriptions.ts';
 import { configOf, routesOf, type RouteNode } from '../../../projections/match/routing.ts';
 import { policyOf } from '../../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { notifiedBy, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { CatchAlls } from '../../../projections/on-call/work/catch-alls.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
@@ -74,8 +75,8 @@ export function* previewSubscription(
     const isMuted = mutingIntervalsOf(config, node, at, localTimeIn).length > 0;
     if (isMuted || policy === undefined) return { isMuted, paged: [] };
     const staff = { state, onCall: onCall.at(at) };
-    const { targets } = stepAfter(staff, policy, { round: 1, step: 0 }, false);
-    return { isMuted, paged: targets.map(([each]) => each.name) };
+    const { step } = stepAfter(staff, policy, { round: 1, step: 0 }, false);
+    return { isMuted, paged: notifiedBy(staff, policy, step) };
   };
   const present = yield* firingNow(state, now, route.matchers);
   const latest = new Map<string, Firing>();
@@ -86,7 +87,8 @@ export function* previewSubscription(
     if (!matchesAll(route.matchers, labels)) continue;
     const alertname = labelValue(labels, 'alertname');
     const owner = isOfIntake(labels) ? labelValue(labels, INTAKE_LABEL) : alertname;
-    const taken = routesOf(routing, labels, origin);
+    const staff = { state, onCall: onCall.at(Math.min(now, at - offsetMs)) };
+    const taken = new CatchAlls(staff, routing).addTo(labels, routesOf(routing, labels, origin));
     if (yieldsOf(routing, labels, taken).some(({ from }) => from === node))
       yielded.add(fingerprint);
     else if (!taken.includes(node)) ownRouted.add(owner);

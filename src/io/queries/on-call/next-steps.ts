@@ -5,7 +5,7 @@ import { dipEndOf, isInDip } from '../../../projections/on-call/dips.ts';
 import { escalatingRoutesOf, policyOf } from '../../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { continuedEscalation, StepRequests } from '../../../projections/on-call/requested-steps.ts';
-import { hasAnybody, stepAfter } from '../../../projections/on-call/step-targets.ts';
+import { hasAnybody, notifiedBy, stepAfter } from '../../../projections/on-call/step-targets.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { Alert } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -121,7 +121,7 @@ export function* nextSteps(
     const last = isPending ? stepAfter(staff, policy, taken, true) : taken;
     const { round, step, targets } = stepAfter(staff, policy, last, true);
     if (targets.length === 0) continue;
-    const notifies = targets.map(([{ name }]) => name);
+    const notifies = notifiedBy(staff, policy, step);
     startsNewRound ||= round > last.round;
     steps.push({ group, escalation: policy.name, round, step, notifies });
     for (const fingerprint of unmuted) alerts.add(fingerprint);

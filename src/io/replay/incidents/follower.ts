@@ -112,6 +112,13 @@ export class IncidentFollower {
       }
       case 'reassigned':
         return this.#onReassigned(event);
+      case 'rerouted': {
+        const { cause, fingerprint, policy } = event;
+        const policies = this.#latest.get(fingerprint)?.incident.policies;
+        if (cause === 'team-unreachable' && policy !== '' && policies?.includes(policy) === false)
+          policies.push(policy);
+        return;
+      }
       // An alert that joins an escalation after its last step is listed only when the escalation pauses or ends.
       case 'step':
       case 'paused':

@@ -8,7 +8,18 @@ import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { IncidentFollower, type IncidentListeners } from './follower.ts';
 
 const SECTIONS = sectionsOf(
-  ['firing', 'resolved', 'ack', 'noted', 'reassigned', 'step', 'paused', 'stopped', 'outcome'],
+  [
+    'firing',
+    'resolved',
+    'ack',
+    'noted',
+    'reassigned',
+    'rerouted',
+    'step',
+    'paused',
+    'stopped',
+    'outcome',
+  ],
   ['events.outcome'],
 );
 

@@ -257,7 +257,9 @@ export class AlertStory {
     this.#lines.add(event, { what: 'given up', text: droppedText(event) });
   }
 
-  onEscalation(event: OnCallEvent): void {
+  onEscalation(event: OnCallEvent, state: AlertingState | null): void {
+    if (event.what === 'rerouted' && event.cause === 'team-unreachable')
+      this.#receivers = this.#receiversIn(state);
     this.#lines.add(event, this.#trail.take(event));
   }
 

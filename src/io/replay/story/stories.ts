@@ -166,7 +166,7 @@ export class StoryCollector {
           'alerts' in event ? event.alerts : [event.fingerprint],
           state,
         ))
-          story.onEscalation(event);
+          story.onEscalation(event, state);
         return;
       case 'notify':
       case 'withhold': {

@@ -1,8 +1,8 @@
-/** Carries the notes and the reassignment of an alert across a dip, and ends both after a longer recovery. */
+/** Carries the notes, the reassignment and the catch-alls of an alert across a dip, and ends them after a longer recovery. */
 
 import type { Alert } from '../../state.ts';
 import type { Transaction } from '../../transaction.ts';
-import { DIP_MS_MAX } from '../dips.ts';
+import { DIP_MS_MAX, dipEndOf } from '../dips.ts';
 import { escalatingRoutesOf } from '../directory.ts';
 import { resumeWithinMsOf } from '../pauses.ts';
 import { notesIn, removeNotes } from './notes.ts';
@@ -20,12 +20,23 @@ export function withWorkSuspended(tx: Transaction, key: string, alert: Alert): A
   return { ...alert, continuesUntil: Math.max(tx.at + waitMs, alert.dip?.suspended?.until ?? 0) };
 }
 
-/** Returns the row of an alert that begins to fire. After a long recovery, the alert loses its notes and its reassignment. */
-export function withWorkContinued(tx: Transaction, key: string, alert: Alert): Alert {
+/** Returns the row of an alert that begins to fire. After a long recovery, the alert loses its notes, its reassignment and its catch-alls. */
+export function withWorkContinued(tx: Transaction, key: string, fired: Alert): Alert {
+  const alert = withCatchAllContinued(tx, key, fired);
   if (alert.continuesUntil === undefined) return alert;
   const { continuesUntil, ...continued } = alert;
   if (tx.at < continuesUntil) return continued;
   removeNotes(tx, key);
   const { reassigned: _ended, ...rest } = continued;
+  return rest;
+}
+
+/** An alert stays with its catch-alls only if it returns from a dip to their escalation, or to its acknowledgement. */
+function withCatchAllContinued(tx: Transaction, key: string, alert: Alert): Alert {
+  if (alert.isWithCatchAll === undefined) return alert;
+  if (tx.at < dipEndOf(tx.get('alerts', key) ?? alert)) return alert;
+  // The alert may still be in a catch-all's group, which has not sent the resolution yet.
+  tx.alertsToMove.add(key);
+  const { isWithCatchAll: _ended, ...rest } = alert;
   return rest;
 }

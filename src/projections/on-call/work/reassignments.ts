@@ -159,7 +159,7 @@ export function* reviewReassignments(tx: Transaction): Steps<void> {
   yield* endReassignments(tx, lowered, 'lowered');
 }
 
-/** Folds a decision that has found nobody on call for the group of a reassignment. An acknowledged alert needs nobody yet. */
+/** Folds a decision that has found that the policy of a reassignment can wake nobody. An acknowledged alert needs nobody yet. */
 export function* endUnstaffedReassignments(tx: Transaction, { firing, group }: Flush): Steps<void> {
   const open: string[] = [];
   for (const fingerprint of firing) {

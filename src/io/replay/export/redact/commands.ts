@@ -47,6 +47,8 @@ const COMMANDS: {
     ...field.FIRING_AND_RESOLVED,
     group,
     overdue: each(integration),
+    toCatchAll: field.FIRING_AND_RESOLVED.firing,
+    fromCatchAll: field.FIRING_AND_RESOLVED.firing,
     muted: field.MUTED,
     verdicts: field.VERDICT,
     escalation: { next: field.RUNNING_ESCALATION },

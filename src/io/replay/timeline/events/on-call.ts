@@ -204,18 +204,27 @@ export const noted = defineEvent(
   },
 );
 
-/** `author` has given an alert to `policy` (`reassigned`), or that has ended and the alert's routes apply again (`rerouted`). */
+/** Why a reassignment has ended, or why an alert has joined or left a catch-all. */
+type RerouteCause = ReassignmentEndCause | 'team-unreachable' | 'team-reachable';
+
+/**
+ * `author` has given an alert to `policy` (`reassigned`), or that has ended and the alert's routes apply again (`rerouted`).
+ * An alert that joins or leaves a catch-all is `rerouted` too. `policy` is then the catch-all's policy, and `author` is empty.
+ */
 export const reassigned = defineEvent(
   ['reassigned', 'rerouted'],
   {
     ...ACK_FIELDS,
     policy: z.string(),
-    /** Only for `rerouted`: what is wrong with the policy. */
-    cause: openEnum<ReassignmentEndCause>().optional(),
+    /** Only for `rerouted`: why the alert has changed its policies. */
+    cause: openEnum<RerouteCause>().optional(),
   },
   {
     ...ABOUT_ACK,
-    label: ({ what }) => (what === 'reassigned' ? what : 'back to its routes'),
+    label: ({ cause, what }) => {
+      if (cause === 'team-unreachable') return 'to the catch-all';
+      return what === 'reassigned' ? what : 'back to its routes';
+    },
     text: (event) => reassignmentText(event) + otherActorSuffix(event),
     shortText: reassignmentText,
     fromTransition: {
@@ -223,6 +232,10 @@ export const reassigned = defineEvent(
       reassignmentEnded: ({ kind: _kind, ...fields }, position) => [
         { ...position, what: 'rerouted', ...fields },
       ],
+      catchAllChanged: ({ isJoining, kind: _kind, ...fields }, position) => {
+        const cause = isJoining ? 'team-unreachable' : 'team-reachable';
+        return [{ ...position, what: 'rerouted', ...fields, author: '', actor: null, cause }];
+      },
     },
     fromCommand: {
       reassign({ actor = null, alerts, author, to }, position) {
@@ -236,14 +249,19 @@ export const reassigned = defineEvent(
 const REASSIGNMENT_ENDS: Readonly<Record<ReassignmentEndCause, string>> = {
   deleted: 'was deleted',
   lowered: 'has only low urgency',
-  unstaffed: 'has nobody on call',
+  unstaffed: 'has nobody on call who can be reached',
 };
 
 export function reassignmentText(
-  event: Authored & { readonly policy: string; readonly cause?: ReassignmentEndCause | undefined },
+  event: Authored & { readonly policy: string; readonly cause?: RerouteCause | undefined },
 ): string {
   const { cause, policy } = event;
   if (cause === undefined) return reassignedSentence(event, policy);
+  const catchAll = policy === '' ? 'the catch-all' : `the catch-all's policy ${policy}`;
+  if (cause === 'team-unreachable')
+    return `it went to ${catchAll} too, because its team could wake nobody`;
+  if (cause === 'team-reachable')
+    return `it left ${catchAll}, because its team could wake somebody again`;
   return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
 }
 

@@ -54,7 +54,9 @@ function Sentence({ subscription }: { readonly subscription: Definition }) {
         </>
       )}
       {timing && `, ${timing}`}
-      {subscription['otherwise'] === true && ', unless another subscription pages for them'}.
+      {subscription['otherwise'] === true &&
+        ', unless another subscription pages for them and can wake somebody'}
+      .
     </p>
   );
 }

@@ -65,6 +65,11 @@ function Taken({ route, routing }: TakenProps) {
               It takes the alert in place of the catch-all <bdi>{route.yieldedBy.join(', ')}</bdi>.
             </p>
           )}
+          {route.isBesideTeam && (
+            <p class="soft small">
+              This catch-all takes the alert too, because the alert's team can wake nobody now.
+            </p>
+          )}
         </Fact>
       )}
       {hasReceiver(route) && (

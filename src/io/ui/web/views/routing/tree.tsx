@@ -133,7 +133,7 @@ function settingsOf(route: ListedRoute, parent: ListedRoute | undefined): readon
   const inherited = parent === undefined ? [] : groupingOf(parent);
   return [
     ...(route.continue ? ['continues to the next route'] : []),
-    ...(route.otherwise ? ['catch-all: only if no other subscription pages'] : []),
+    ...(route.otherwise ? ['catch-all: only if no other subscription can wake somebody'] : []),
     ...groupingOf(route).filter((text) => !inherited.includes(text)),
     ...route.muteTimeIntervals.map((name) => `muted in ${name}`),
     ...(route.activeTimeIntervals.length > 0

@@ -127,6 +127,11 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
               <Time at={details.reassigned.at} />
             </Fact>
           )}
+          {details?.isWithCatchAll && details.reassigned === undefined && (
+            <Fact name="catch-all">
+              The catch-all has this alert too, because the alert's team could wake nobody.
+            </Fact>
+          )}
           {details?.escalation?.notifying !== undefined && (
             <Fact name="low urgency">
               Quiet messages go to <bdi>{details.escalation.notifying.join(', ') || 'nobody'}</bdi>.

@@ -66,7 +66,8 @@ export function CatchAllStep({ cluster }: Props) {
         <p>
           The policy <bdi>{policies[0]?.name}</bdi> is still paged for every alert, also for the
           alerts of <bdi>{cluster.team?.name}</bdi>. As a catch-all, it gets only the alerts that no
-          other team takes. So an alert with a wrong or missing label still pages somebody.
+          other team takes, and the alerts of a team that can wake nobody. So an alert with a wrong
+          or missing label still pages somebody.
         </p>
       )}
       {namesOf('file') !== '' && (
@@ -114,7 +115,8 @@ export function CatchAllSign({ cluster }: Props) {
   }
   return unyielding.length === 0 ? (
     <Sign state="done">
-      The policy {policy} is the catch-all. It is paged only for alerts that no other team takes.
+      The policy {policy} is the catch-all. It is paged for alerts that no other team takes, and for
+      the alerts of a team that can wake nobody.
     </Sign>
   ) : (
     <Sign state="waiting">

@@ -1,0 +1,188 @@
+/** An alert is left to a team only while that team can wake somebody. */
+
+import { describe, expect, it } from 'vitest';
+import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
+import { get } from '../../../src/projections/store/table.ts';
+import { keyOf } from '../life-cycle/desk.ts';
+import { critical, hook, Site } from '../reload/site.ts';
+
+const A = critical('A', { team: 'payments' });
+const B = { ...A, instance: 'b' };
+
+interface Company {
+  /** The steps of the policy of payments. Gita is on call in `day` from 20:00 to 40:00, and from 1:20:00. */
+  readonly steps?: string;
+  readonly keys?: string;
+  readonly more?: string;
+}
+
+/** The interval of the groups is long, so a page that waits for a tick would be missing. */
+function fileOf({ keys = '', more = '', steps }: Company = {}): string {
+  return `
+global: {resolve_timeout: 1d}
+route: {receiver: nobody, group_by: [alertname], group_wait: 30s, group_interval: 1h}
+receivers: [{name: nobody}, {name: room, webhook_configs: [${hook('room')}]}]
+people:
+  - {name: ana, webhook_configs: [${hook('ana')}]}
+  - {name: ben, webhook_configs: [${hook('ben')}]}
+  - {name: gita, webhook_configs: [${hook('gita')}]}
+  - {name: hugo, webhook_configs: [${hook('hugo')}]}
+time_intervals:
+  - name: day
+    time_intervals: [{times: [{start_time: '00:20', end_time: '00:40'}, {start_time: '01:20', end_time: '05:00'}]}]
+schedules:
+  - name: day
+    rotations: [{people: [gita], start: 2026-01-01T00:00, shift: 1w, active_time_intervals: [day]}]
+escalations:
+  - {name: ops, steps: [{notify: [ana], wait: 15m}, {notify: [ben], wait: 8h}]${keys}}
+  - {name: pay, steps: ${steps ?? '[{notify: [day], wait: 8h}]'}${keys}}
+  - {name: db, steps: [{notify: [hugo], wait: 8h}]}
+subscriptions:
+  - {name: rest, matchers: ['severity=critical'], escalation: ops, otherwise: true}
+  - {name: payments, matchers: ['team=payments'], escalation: pay}
+${more}`;
+}
+
+const siteOf = (company?: Company): Site => new Site(fileOf(company));
+const fire = (site: Site, labels = A): Site => site.push(labels, { from: site.clock() });
+const pages = (site: Site): readonly string[] =>
+  site.ledger().flatMap((line) => /^(\S+ \w+) (escalation step|hand-over)/.exec(line)?.[1] ?? []);
+const resolutions = (site: Site): readonly string[] =>
+  site.ledger().flatMap((line) => /^\S+ (\w+) .*-A/.exec(line)?.[1] ?? []);
+const obstruct = (site: Site): Site =>
+  site.append({
+    kind: 'obstacle',
+    integration: 'gita/webhook[0]',
+    obstacle: 'blocked',
+    isGone: false,
+  });
+const acknowledge = (site: Site, durationMs: number): Site => {
+  const about = { author: 'ana', comment: '', durationMs, before: site.log.length + 1 };
+  return site.append({ kind: 'ack', alerts: [keyOf(A)], ...about });
+};
+const GITA = '[{notify: [gita], wait: 8h}]';
+
+describe('the catch-all', () => {
+  it.each<[string, Company]>([
+    ['nobody is on call', {}],
+    ['only a chat room is there', { steps: '[{notify: [day, room], wait: 8h}]' }],
+  ])('is paged and climbs for a team in which %s', (_, company) => {
+    const paged = pages(siteOf(company).push(A).at('19:00'));
+    expect(paged.filter((each) => !each.endsWith('room'))).toEqual(['0:30 ana', '15:30 ben']);
+  });
+
+  it('is not paged while the team, or a second team, can wake somebody', () => {
+    expect(pages(fire(siteOf().at('21:00')).at('39:00'))).toEqual(['21:30 gita']);
+    const more = "  - {name: db, matchers: ['team=payments'], escalation: db}";
+    expect(pages(siteOf({ more }).push(A).at('19:00'))).toEqual(['0:30 hugo']);
+  });
+
+  it('is paged when the shift ends during an incident, unless the alert is acknowledged', () => {
+    const incident = (): Site => fire(siteOf().at('35:00')).at('36:00');
+    expect(pages(incident().at('50:00'))).toEqual(['35:30 gita', '40:00 ana']);
+    expect(pages(incident().acknowledge(A, 'gita').at('2:00:00'))).toEqual(['35:30 gita']);
+  });
+
+  it('is paged when the only channel gets an obstacle, or rejects the page', () => {
+    const site = obstruct(siteOf({ steps: GITA }).push(A).at('2:00'));
+    expect(pages(site.at('3:00'))).toEqual(['0:30 gita', '2:00 ana']);
+    const rejecting = siteOf({ steps: GITA }).answers('gita', 400).push(A);
+    expect(pages(rejecting.at('3:00'))).toEqual(['0:30 ana']);
+  });
+
+  it('tells whoever it is paging of a further alert at once', () => {
+    const site = siteOf().push(critical('A')).at('5:00');
+    expect(fire(site).at('6:00').ledger('ana')).toEqual([
+      '0:30 ana escalation step: A',
+      '5:30 ana new alerts added: A A',
+    ]);
+  });
+
+  it('stops with the team at one acknowledgement, and each paged person gets one resolution', () => {
+    const site = fire(siteOf().at('35:00')).at('41:00').acknowledge(A);
+    site.at('1:30:00').resolve(A).at('4:00:00');
+    expect(pages(site)).toEqual(['35:30 gita', '40:00 ana']);
+    expect(resolutions(site).toSorted()).toEqual(['ana', 'gita']);
+  });
+
+  it('goes on beside a team that is staffed again, also after a reload and a dip', () => {
+    const site = siteOf().push(A).at('1:00').override('day', 'gita').at('2:00');
+    site.reload(fileOf({ more: '# edited', keys: ', resume_within: 20m' }));
+    fire(site.at('5:00').resolve(A).at('6:00')).at('19:00');
+    expect(pages(site)).toEqual(['0:30 ana', '1:00 gita', '16:30 ben']);
+  });
+
+  it('is not paged for a new firing while the team is staffed', () => {
+    const site = siteOf().push(A).at('1:00').acknowledge(A).resolve(A).at('1:25:00');
+    expect(pages(fire(site).at('3:00:00'))).toEqual(['0:30 ana', '1:25:30 gita']);
+  });
+
+  it('is paged again after an acknowledgement only if the team can still wake nobody', () => {
+    const acknowledged = (minutes: number): Site =>
+      acknowledge(siteOf().push(A).at('1:00'), minutes * 60_000).at('24:00');
+    expect(pages(acknowledged(10))).toEqual(['0:30 ana', '11:00 ana']);
+    const site = acknowledged(22);
+    expect(pages(site)).toEqual(['0:30 ana', '23:00 gita']);
+    expect(new Set(resolutions(site.resolve(A).at('3:00:00')))).toEqual(new Set(['ana', 'gita']));
+  });
+
+  it("hears of an alert that only the team's hold has taken", () => {
+    const site = siteOf({ keys: ', ack_hold: 2h' }).push(A).at('1:00').acknowledge(A);
+    expect(fire(site.at('2:00'), B).at('1:01:00').ledger('ana').at(-1)).toMatch(
+      /^1:00:30\S* ana covered by acknowledgement/,
+    );
+  });
+
+  it('is paged at the next flush after the upgrade is finalized', () => {
+    const site = new Site(fileOf(), 11).push(A).at('50:00');
+    expect(pages(site)).toEqual([]);
+    site.append({ kind: 'reducers', version: REDUCERS_MAX });
+    expect(pages(site.at('1:01:00'))).toEqual(['1:00:30 ana']);
+  });
+});
+
+describe('a reassigned alert', () => {
+  const OTHER = critical('A');
+  const reassigned = (company: Company, at = '1:00'): Site => {
+    const site = fire(siteOf(company).at(at), OTHER);
+    site.at(site.clock(site.now + 60_000));
+    const about = { to: 'pay', author: 'ana', before: 2 ** 40 };
+    return site.append({ kind: 'reassign', alerts: [keyOf(OTHER)], ...about });
+  };
+
+  it('goes back when the shift ends, although the policy also names a chat room', () => {
+    const site = reassigned({ steps: '[{notify: [day, room], wait: 8h}]' }, '30:00').at('41:00');
+    expect(pages(site)).toEqual(['30:30 ana', '31:00 gita', '31:00 room', '40:00 ana']);
+  });
+
+  it('goes back when the only channel gets an obstacle', () => {
+    const site = obstruct(reassigned({ steps: GITA }).at('3:00')).at('4:00');
+    expect(pages(site)).toEqual(['1:30 ana', '2:00 gita', '3:00 ana']);
+    expect(get(site.state.alerts, keyOf(OTHER))?.reassigned).toBeUndefined();
+  });
+});
+
+describe('a step with a chat room', () => {
+  const stepsWith = (name: string): Company => ({
+    steps: `[{notify: [${name}, room], wait: 15m}, {notify: [hugo], wait: 8h}]`,
+  });
+
+  it('does not wait if nobody is on call in it', () => {
+    expect(pages(siteOf(stepsWith('day')).push(A).at('5:00'))).toEqual(['0:30 hugo', '0:30 room']);
+  });
+
+  it('does not wait if its person rejects the page', () => {
+    const site = siteOf(stepsWith('gita')).answers('gita', 400).push(A);
+    expect(pages(site.at('5:00'))).toEqual(['0:30 hugo', '0:30 room']);
+  });
+
+  it("stops waiting when its person's only channel gets an obstacle", () => {
+    const site = obstruct(siteOf(stepsWith('gita')).push(A).at('2:00'));
+    expect(pages(site.at('5:00'))).toEqual(['0:30 gita', '0:30 room', '2:00 hugo']);
+  });
+
+  it('waits if it names no person', () => {
+    const steps = '[{notify: [room], wait: 15m}, {notify: [hugo], wait: 8h}]';
+    expect(pages(siteOf({ steps }).push(A).at('16:00'))).toEqual(['0:30 room', '15:30 hugo']);
+  });
+});
