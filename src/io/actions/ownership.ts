@@ -4,7 +4,7 @@
  */
 
 import { actorText } from '../../commands/actor.ts';
-import { isOwnable } from '../../commands/config/kinds.ts';
+import { isOwnable, KINDS, type DefinitionKind } from '../../commands/config/kinds.ts';
 import { hasItem } from '../../projections/definitions/lists.ts';
 import { titleOf } from '../../projections/definitions/references.ts';
 import { teamOf, teamsByGroup, teamsOfPerson } from '../../projections/definitions/teams.ts';
@@ -17,6 +17,15 @@ import { hasScope, type Principal } from '../ports/principal.ts';
 
 /** The most teams of the principal that a refusal names. */
 const TEAMS_NAMED_MAX = 5;
+
+/**
+ * For each kind that the scope `define` can create and that can be paged by hand, the other such kinds that may have the same
+ * name. A schedule never has the name of a person, because the fold refuses that.
+ */
+const NAMESAKES: Partial<Record<DefinitionKind, readonly DefinitionKind[]>> = {
+  escalations: ['people', 'schedules'],
+  schedules: ['escalations'],
+};
 
 /** Returns the sorted names of the teams that a principal is a member of: as a person, by a group, or as a token. */
 export function teamsOfPrincipal(
@@ -33,7 +42,8 @@ export function teamsOfPrincipal(
 
 /**
  * Returns why ownership forbids `changes`, or null if it allows them. A principal who is not an admin must be a member of
- * the team that a definition has in `state`, and of the team that the change gives it.
+ * the team that a definition has in `state`, and of the team that the change gives it. To take a name that can be paged, the
+ * principal must also be allowed to change the definition that has this name.
  */
 export function whyNotOwner(
   state: State,
@@ -41,7 +51,7 @@ export function whyNotOwner(
   changes: readonly WantedChange[],
 ): string | null {
   const config = state.config?.command.config;
-  const isIgnored = config?.teams === undefined || config.shard !== undefined;
+  const isIgnored = config === undefined || config.shard !== undefined;
   if (isIgnored || changes.length === 0 || hasScope(principal.scopes, 'admin')) return null;
   const own = teamsOfPrincipal(state, principal);
   const refuse = (reason: string): string => {
@@ -65,6 +75,18 @@ export function whyNotOwner(
     return refuse(
       `team: only members of ${titleOf('teams', team)} and admins can give ${titleOf(kind, name)} to that team`,
     );
+  }
+  for (const { kind, name, value } of checked) {
+    if (value === null || hasItem(config, kind, name)) continue;
+    for (const holder of NAMESAKES[kind] ?? []) {
+      if (!hasItem(config, holder, name)) continue;
+      const taken = `name: pages by hand to ${JSON.stringify(name)} go to ${titleOf(holder, name)}`;
+      const fix = `can give that name to a ${KINDS[kind].noun}. Choose another name`;
+      if (holder === 'people') return `${taken}, so only admins ${fix}`;
+      const team = teamOf(state, holder, name);
+      if (team !== undefined && !own.includes(team))
+        return refuse(`${taken}, so only members of ${titleOf('teams', team)} and admins ${fix}`);
+    }
   }
   return null;
 }

@@ -279,3 +279,24 @@ describe('a cluster without teams', () => {
     expect([answer.status, answer.json()]).toEqual([409, expect.stringContaining('finalize')]);
   });
 });
+
+it('a name that can be paged is taken only with the right to change its holder', async () => {
+  const { ok, refused } = await openCompany();
+  const policy = { steps: [{ notify: ['sam'] }] };
+  const schedule = { rotations: [{ people: ['hugo'], start: '2020-01-06T09:00', shift: '1w' }] };
+  await ok('admin', 'PUT schedules/pay-primary', { ...schedule, team: 'payments' });
+  await ok('admin', 'PUT escalations/pay', { ...policy, team: 'payments' });
+  await ok('plainToken', 'PUT escalations/mine', policy);
+  const ofTeam = /^403 name: pages by hand .* only members of the team "payments" and admins/;
+  expect(await refused('plainToken', 'PUT escalations/pay-primary', policy)).toMatch(ofTeam);
+  expect(await refused('plainToken', 'PUT schedules/pay', schedule)).toMatch(ofTeam);
+  expect(await refused('sam', 'POST escalations/mine/rename', { name: 'pay-primary' })).toMatch(
+    ofTeam,
+  );
+  expect(await refused('paymentsToken', 'PUT escalations/gita', policy)).toMatch(
+    /^403 .* only admins/,
+  );
+  await ok('paymentsToken', 'PUT escalations/pay-primary', policy);
+  await ok('admin', 'PUT escalations/gita', policy);
+  await ok('plainToken', 'PUT escalations/gita', { steps: [{ notify: ['gita'] }] });
+});
