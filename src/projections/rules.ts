@@ -27,6 +27,8 @@ export const RULES = {
   wakingTeams: { since: 12, fields: ['toCatchAll', 'fromCatchAll'] },
   /** A step that can reach none of its people does not wait, even if its receivers were notified. */
   unreachableSteps: { since: 12 },
+  /** When a person leaves, the acknowledgements and holds under their name in another case end too, such as `Ana` for `ana`. */
+  leaversTypedNames: { since: 12 },
 
   // Schedules
   /** A schedule can back up another schedule. An older member cannot decode such a schedule. */

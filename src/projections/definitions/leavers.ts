@@ -11,13 +11,16 @@ import { OVERRIDE_KEEP_MS, peopleOfOverride } from '../../commands/on-call/overr
 import { configOf } from '../match/routing.ts';
 import { unacknowledge } from '../on-call/ack-commands.ts';
 import { followHoldAuthors } from '../on-call/ack-holds.ts';
-import { directoryOf } from '../on-call/directory.ts';
+import { directoryOf, hasPerson } from '../on-call/directory.ts';
 import { suspendedAck } from '../on-call/dips.ts';
+import { withPart } from '../on-call/group-parts.ts';
 import { revokeCalendarLink } from '../on-call/schedules/calendar-links.ts';
 import { handOverOverrides } from '../on-call/schedules/overrides.ts';
 import { redirectPage } from '../reload/renamed-pages.ts';
+import { hasRule } from '../rules.ts';
 import type { Alert, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
+import { lowerAscii } from '../store/lower-ascii.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import type { CalendarLink } from '../tables/on-call/calendar-links.ts';
 import type { Override } from '../tables/on-call/overrides.ts';
@@ -26,6 +29,20 @@ import type { Transaction } from '../transaction.ts';
 /** Whether an override names the person, and has not ended at the log time `now`. An ended override stays as it was. */
 export function isOverrideOf(person: string, override: Override, now: number): boolean {
   return override.forgetAt - OVERRIDE_KEEP_MS > now && peopleOfOverride(override).includes(person);
+}
+
+/**
+ * Whether `author` is the name of the leaver. Users type their own names, so case and surrounding spaces do not matter, unless
+ * another person has exactly that name.
+ */
+export function isLeaversName(
+  state: Pick<State, 'config' | 'reducers'>,
+  leaver: string,
+  author: string | undefined,
+): boolean {
+  if (author === leaver) return true;
+  if (author === undefined || lowerAscii(author.trim()) !== lowerAscii(leaver)) return false;
+  return hasRule(state, 'leaversTypedNames') && !hasPerson(state, author);
 }
 
 /** Whether an alert is an open page by hand to the person. A policy with the person's name would get that page. */
@@ -58,10 +75,18 @@ export function* handOverFromLeaver(
   if (pages.size > 0) tx.changedPolicies.add(successor);
 
   const holding = yield* tx.selected('groups', ({ ackHolds }) => ackHolds !== undefined);
-  for (const key of yield* sorted(holding)) yield followHoldAuthors(tx, key, new Map());
+  const isLeaver = (author: string | undefined): boolean => isLeaversName(tx, leaver, author);
+  for (const key of yield* sorted(holding)) {
+    yield followHoldAuthors(tx, key, new Map());
+    // A hold under a typed name belongs to no person, so it is still there.
+    const group = tx.get('groups', key);
+    const kept = group?.ackHolds?.filter(({ author }) => !isLeaver(author)) ?? [];
+    if (group?.ackHolds !== undefined && kept.length < group.ackHolds.length)
+      tx.put('groups', key, withPart(group, 'ackHolds', kept));
+  }
   const alerts = yield* sorted(
-    yield* tx.selected('acks', ({ author }) => author === leaver),
-    yield* tx.selected('alerts', ({ dip }) => suspendedAck(dip, tx.at)?.author === leaver),
+    yield* tx.selected('acks', ({ author }) => isLeaver(author)),
+    yield* tx.selected('alerts', ({ dip }) => isLeaver(suspendedAck(dip, tx.at)?.author)),
   );
   if (alerts.length > 0) yield* unacknowledge(tx, { kind: 'unack', alerts, actor });
 

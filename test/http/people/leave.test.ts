@@ -115,6 +115,23 @@ describe('a person who leaves', () => {
     expect(sessionsOf(company)).toEqual(['other']);
   });
 
+  it('causes a warning that names their silences', async () => {
+    const company = await Company.open();
+    for (const [createdBy, value] of [
+      ['Ben', 'Disk'],
+      ['ana', 'Load'],
+    ]) {
+      const matchers = [{ name: 'alertname', value, isRegex: false }];
+      const times = { startsAt: day(0), endsAt: day(90) };
+      await company.desk.post('/api/v2/silences', { matchers, ...times, createdBy, comment: 'x' });
+    }
+    expect((await leave(company)).warnings).toEqual([
+      expect.stringMatching(
+        /^the silences of "ben" stay.*: \S+ for \{alertname="Disk"\} until \S+ \(/,
+      ),
+    ]);
+  });
+
   it('gets the same answer in a dry run, which changes nothing', async () => {
     const company = await Company.open();
     const { index } = company;

@@ -79,6 +79,15 @@ describe('when ana leaves, and cem is her successor', () => {
     ]);
   });
 
+  it('an acknowledgement and a hold under her typed name end too', () => {
+    const site = leave(siteOf().push(A).at('1:00').acknowledge(A, 'Ana').at('2:00'));
+    site.at('3:00').push(critical('A', { host: 'two' }));
+    expect([site.state.acks.size, site.ledger('cem')[0]]).toEqual([
+      0,
+      expect.stringMatching(/^2:00\S* cem escalation step: A$/),
+    ]);
+  });
+
   it('the acknowledgement of a colleague stays', () => {
     const site = leave(siteOf().push(A).at('1:00').acknowledge(A, 'ben').at('2:00'));
     expect([site.at('20:00').ledger('cem'), site.state.acks.size]).toEqual([[], 1]);

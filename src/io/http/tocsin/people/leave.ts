@@ -9,6 +9,7 @@ import { definitionKey } from '../../../../commands/config/definitions.ts';
 import { withRenamedOverridePeople } from '../../../../commands/on-call/overrides.ts';
 import {
   isCalendarLinkOf,
+  isLeaversName,
   isOverrideOf,
   isPageTo,
 } from '../../../../projections/definitions/leavers.ts';
@@ -48,6 +49,7 @@ import { principalOf } from '../identity.ts';
 import { bodyProblem } from '../posted-override.ts';
 import { planSuccession } from '../renaming.ts';
 import { peopleOf } from '../schedules.ts';
+import { silenceWarnings } from './leaver-silences.ts';
 import { sessionsWhere } from './sessions.ts';
 
 const FORM = 'write {"successor": NAME, "dryRun"?: true}';
@@ -158,7 +160,7 @@ function* answerOf(
     yield;
     if (isPageTo(before, leaver, alert)) handedOver.pages++;
     const ack = get(before.acks, fingerprint) ?? suspendedAck(alert.dip, now);
-    if (ack?.author === leaver) ended.acknowledgements++;
+    if (isLeaversName(before, leaver, ack?.author)) ended.acknowledgements++;
   }
   for (const [, link] of entries(before.calendarLinks)) {
     yield;
@@ -174,7 +176,9 @@ function* answerOf(
     groups,
   });
   const calendars = yield* calendarsOf(change, [...schedules].sort(), modules);
-  return { changed, handedOver, ended, ...calendars, warnings: [...calendars.warnings, ...waysIn] };
+  const silences = yield* silenceWarnings(before, leaver, now);
+  const warnings = [...calendars.warnings, ...silences, ...waysIn];
+  return { changed, handedOver, ended, ...calendars, warnings };
 }
 
 /** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor. */
