@@ -150,6 +150,10 @@ function estimatedBytes(command: Command): number {
     case 'override':
       return (
         512 +
+        (command.coveredShifts ?? []).reduce(
+          (sum, { id, person, schedule }) => sum + 32 + maxBytes([id, person, schedule]),
+          0,
+        ) +
         maxBytes([
           command.schedule,
           command.person,

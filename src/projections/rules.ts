@@ -31,6 +31,10 @@ export const RULES = {
   leaversTypedNames: { since: 12 },
 
   // Schedules
+  /** An absence is stored, and applies to whatever shifts the person has in its time. */
+  storedAbsences: { since: 12, fields: ['coveredShifts'] },
+  /** People are told that they have gained or lost the running shift, also if the cause lies outside of the schedule. */
+  indirectShiftNotices: { since: 12 },
   /** A schedule can back up another schedule. An older member cannot decode such a schedule. */
   backupSchedules: {
     since: 12,

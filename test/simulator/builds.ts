@@ -116,6 +116,7 @@ export function canRead(index: number, command: Command): boolean {
   if (command.kind === 'ping' && (command.runId ?? command.outputEnd) !== undefined) {
     return reducersMax >= 9;
   }
+  if (command.kind === 'override' && command.coveredShifts !== undefined) return reducersMax >= 12;
   if ('actor' in command && command.actor !== undefined) return reducersMax >= 3;
   const isAnswer = command.kind === 'outcome';
   if (isAnswer && command.obstacle !== undefined) return reducersMax >= 10;

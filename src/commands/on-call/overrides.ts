@@ -1,11 +1,14 @@
 /**
  * The command `override` puts people, or nobody, on call in a schedule for a period, and `cancelOverride` cancels that. The
  * member that receives the request appends the command.
+ *
+ * The same commands enter and end an absence. An absence is an override whose `schedule` is {@link ABSENCES}, whose
+ * `person` is the cover, and whose `absence` says who is away.
  */
 
 import { actorField } from '../actor.ts';
 import { LIMITS } from '../limits.ts';
-import { list, record, text, time, type TypeOf, type WithOptional } from '../schema.ts';
+import { list, mark, record, text, time, type TypeOf, type WithOptional } from '../schema.ts';
 import { PEOPLE_ON_CALL_MAX } from './schedules.ts';
 
 export const OVERRIDE_COMMENT_MAX = 1_024;
@@ -13,6 +16,16 @@ export const OVERRIDE_COMMENT_MAX = 1_024;
 export const OVERRIDES_PER_SCHEDULE_MAX = 1_000;
 /** How long an override is kept after its end. */
 export const OVERRIDE_KEEP_MS = 30 * 86_400_000;
+
+/** Stands in place of the name of a schedule for absences, which apply in every schedule. No schedule has this name. */
+export const ABSENCES = '';
+/**
+ * The most absences and covered shifts in a cluster, added up, because one row holds them all. Ended absences that are
+ * still kept count too.
+ */
+export const ABSENCE_ITEMS_MAX = 10_000;
+/** The most shifts that a person can have in one absence, or in one override that replaces only that person. */
+export const COVERED_SHIFTS_MAX = 500;
 
 const name = text(LIMITS.name);
 const id = text(64);
@@ -51,6 +64,18 @@ const absenceSchema = record({ person: name, startsAt: time, endsAt: time });
 /** Who is away, and the wall-clock times of the whole absence. Each override that covers the absence stores a copy. */
 export type Absence = TypeOf<typeof absenceSchema>;
 
+const coveredShiftSchema = record(
+  { id, schedule: name, person: name, startsAt: time, endsAt: time },
+  { isReturned: mark },
+);
+
+/**
+ * A shift that the absent person had when the absence was entered. `person` took the shift then. The API shows the shift
+ * as an override with this `id`. Cancelling that override sets `isReturned`, and the absence then does not apply to the
+ * shift. In all other respects, covered shifts do not decide who is on call.
+ */
+export type CoveredShift = TypeOf<typeof coveredShiftSchema>;
+
 export const overrideSchema = record(
   {
     schedule: name,
@@ -65,7 +90,11 @@ export const overrideSchema = record(
     comment: text(OVERRIDE_COMMENT_MAX),
     actor: actorField,
   },
-  { people: list(name, PEOPLE_ON_CALL_MAX), absence: absenceSchema },
+  {
+    people: list(name, PEOPLE_ON_CALL_MAX),
+    absence: absenceSchema,
+    coveredShifts: list(coveredShiftSchema, COVERED_SHIFTS_MAX),
+  },
 );
 
 export type SetOverride = { readonly kind: 'override' } & WithOptional<

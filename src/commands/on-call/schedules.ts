@@ -192,10 +192,10 @@ export const scheduleReviewSchema = record(
       record({ person: name, isGained: flag, period: periodSchema }),
       2 * PEOPLE_ON_CALL_MAX,
     ),
-    /** Who is on call. Present only together with `outlook`, and only for a schedule with `announce`. */
+    /** Who is on call. Present only together with `outlook`, and only if a notice can depend on it. */
     duty: record({
       people: list(name, PEOPLE_ON_CALL_MAX),
-      /** When other people will be on call. Null if that does not happen before the next review. */
+      /** When other people will be on call. Null if the leader has found no such time. */
       changesAt: optional(time),
       /** The people who have come on call since the last review, and the time for which all of them stay on call. */
       started: optional(record({ people: list(name, PEOPLE_ON_CALL_MAX), period: periodSchema })),

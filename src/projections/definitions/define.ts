@@ -111,6 +111,8 @@ export function* define(tx: Transaction, command: Define): Steps<void> {
   for (const name of namesOf('escalations')) tx.changedPolicies.add(name);
   for (const name of namesOf('schedules')) tx.changedSchedules.add(name);
   yield* noteSchedulesWith(tx, namesOf('time_intervals'));
+  for (const { backsUp, name } of tx.changedSchedules.size > 0 ? (config.schedules ?? []) : [])
+    if (backsUp !== undefined && tx.changedSchedules.has(backsUp)) tx.changedSchedules.add(name);
 }
 
 /** Counts each schedule that uses one of the changed time `intervals` as changed, because its shifts may have moved. */

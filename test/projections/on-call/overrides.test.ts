@@ -5,7 +5,7 @@ import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overri
 import { localTimeIn } from '../../../src/io/lib/time/zone.ts';
 import { auditEvents } from '../../../src/projections/cluster/audit.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
-import { peopleOnCall } from '../../../src/projections/on-call/schedules/schedules.ts';
+import { peopleOnCall } from '../../../src/projections/on-call/schedules/on-call-now.ts';
 import { config, route, span } from '../../support/scenario-config.ts';
 import { Desk } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';

@@ -6,7 +6,7 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import type { Rotation, Turn } from '../../../src/commands/on-call/schedules.ts';
 import { localTimeIn, offsetAt } from '../../../src/io/lib/time/zone.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
-import { peopleOnCall } from '../../../src/projections/on-call/schedules/schedules.ts';
+import { peopleOnCall } from '../../../src/projections/on-call/schedules/on-call-now.ts';
 import {
   listShifts,
   partsOf,

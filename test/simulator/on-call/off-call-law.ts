@@ -10,7 +10,7 @@ import { isNotice } from '../../../src/commands/notifications/decisions.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { configOf, routingOf } from '../../../src/projections/match/routing.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
-import { peopleOnCall } from '../../../src/projections/on-call/schedules/schedules.ts';
+import { peopleOnCall } from '../../../src/projections/on-call/schedules/on-call-now.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import type { Notification, State } from '../../../src/projections/state.ts';
 import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';

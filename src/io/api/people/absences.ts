@@ -3,7 +3,13 @@
 import { z } from 'zod';
 import { stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
-import { backupOffersSchema, calendarSchema, dryRunSchema as dryRun } from '../schedules.ts';
+import {
+  absenceSchema,
+  overrideIdSchema,
+  backupOffersSchema,
+  calendarSchema,
+  dryRunSchema as dryRun,
+} from '../schedules.ts';
 
 export const postedAwaySchema = z.object({
   startsAt: time.nullish().describe('Default: now. An earlier time counts as now.'),
@@ -87,10 +93,26 @@ export const ABSENCE_OPERATIONS = {
     path: '/people/{name}/away',
     scope: 'silence',
     summary:
-      'Creates all the overrides, or none, that replace this person and nobody else in every schedule.',
+      'Enters an absence, during which a cover takes the place of this person in every schedule.',
     parameters: [NAME],
     body: json(postedAwaySchema),
     answer: json(awaySchema),
+  },
+  list: {
+    method: 'GET',
+    path: '/people/{name}/away',
+    scope: 'read',
+    summary: 'The running and coming absences of a person, earliest first.',
+    parameters: [NAME],
+    answer: json(z.array(absenceSchema)),
+  },
+  end: {
+    method: 'DELETE',
+    path: '/people/{name}/away/{id}',
+    scope: 'silence',
+    summary: 'Ends an absence. Past shifts stay as they were served.',
+    parameters: [NAME, inPath('id', 'The id of an absence.')],
+    answer: json(overrideIdSchema),
   },
   leave: {
     method: 'POST',

@@ -189,7 +189,8 @@ class Review {
     );
     const waiting = new Set(people);
     let stretches = 0;
-    for (const part of partsOf({ config, schedule, overrides: [], localTimeIn }, from, to)) {
+    const { backsUp: _backsUp, ...alone } = schedule;
+    for (const part of partsOf({ config, schedule: alone, overrides: [], localTimeIn }, from, to)) {
       for (const person of part.people) waiting.delete(person);
       this.#work += cost;
       if (this.#work >= this.#nextTurnAt) {

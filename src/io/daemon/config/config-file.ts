@@ -11,6 +11,7 @@ import type { ApplyConfig, Config, MetricPrefix } from '../../../commands/config
 import { encodeConfig, keepEncoded } from '../../../log/codec.ts';
 import { replacementWarnings } from '../../../projections/definitions/replacement-warnings.ts';
 import { REPLACED_NAMED_MAX } from '../../../projections/definitions/claims.ts';
+import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
@@ -26,7 +27,7 @@ import { quietedAlertWarnings } from '../../queries/on-call/quieted-alerts.ts';
 import { lostPolicyWarnings } from '../../queries/on-call/lost-policies.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { newOwnBackupWarnings } from '../../queries/on-call/own-backups.ts';
-import { onCallWhileAwayWarnings } from '../../queries/on-call/relieved-people.ts';
+import { lostCoverWarnings, shiftWhileAwayWarnings } from '../../queries/on-call/absences.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import { fromParts } from './config-parts.ts';
@@ -281,10 +282,14 @@ export class ConfigFile implements NodeConfiguration {
         ? []
         : await runInTurns(clock, movedShiftWarnings(from, to, now));
     const ownBackups = await runInTurns(clock, newOwnBackupWarnings(from, to, now));
-    const absent = await runInTurns(
-      clock,
-      onCallWhileAwayWarnings(after, to, to.schedules ?? [], now),
-    );
+    const stored = storedIn(after);
+    const absent = [
+      ...(await runInTurns(clock, lostCoverWarnings(to, stored, now))),
+      ...(await runInTurns(
+        clock,
+        shiftWhileAwayWarnings({ before: from, after: to }, stored, to.schedules ?? [], now),
+      )),
+    ];
     const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, after));
     const { source } = after.config.command;

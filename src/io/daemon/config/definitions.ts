@@ -67,7 +67,11 @@ import { NO_PROVIDERS, type Providers } from '../../ports/forms.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Random } from '../../ports/system.ts';
 import type { GlobalSettings } from '../../schema/global.ts';
-import { refusalOfOverrides, scheduleWarnings } from './on-call-definitions.ts';
+import {
+  deletedCoverWarnings,
+  refusalOfOverrides,
+  scheduleWarnings,
+} from './on-call-definitions.ts';
 import { loginWarnings } from './login-warnings.ts';
 import { tokenTeamWarnings } from './token-teams.ts';
 import { definitionRefusal } from './versioned-settings.ts';
@@ -200,6 +204,7 @@ export class DefinitionChanges implements Definitions {
     const { at, offsetMs } = node.time();
     const now = at + offsetMs;
     const warnings = [
+      ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
       ...(await scheduleWarnings(before, changes, now, clock)),
       ...prepared.warnings,
       ...loginWarnings(

@@ -4,12 +4,12 @@
  */
 
 import type { DefinitionChange } from '../../../commands/config/definitions.ts';
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { changedLists, withLists } from '../../../projections/definitions/lists.ts';
 import { titleOf } from '../../../projections/definitions/references.ts';
 import { configOf } from '../../../projections/match/routing.ts';
-import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
-import { pairingOf } from '../../../projections/reload/pairing.ts';
+import { overridesOf, storedIn } from '../../../projections/on-call/schedules/overrides.ts';
+import { newName, pairingOf } from '../../../projections/reload/pairing.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { warningSentenceOf } from '../../config/definitions/read.ts';
@@ -17,9 +17,10 @@ import { warnOfGaps } from '../../config/schedule-gaps.ts';
 import { warnOfRotations } from '../../config/warnings/rotations.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Clock } from '../../ports/system.ts';
+import { lostCoverWarnings, shiftWhileAwayWarnings } from '../../queries/on-call/absences.ts';
 import { movedShiftWarnings } from '../../queries/on-call/moved-shifts.ts';
 import { newOwnBackupWarnings } from '../../queries/on-call/own-backups.ts';
-import { onCallWhileAwayWarnings } from '../../queries/on-call/relieved-people.ts';
+import { withReplacedPeople } from '../../queries/on-call/resulting-shifts.ts';
 
 /**
  * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns
@@ -89,13 +90,33 @@ export async function scheduleWarnings(
   ];
   const moved = await runInTurns(clock, movedShiftWarnings(before, after, now));
   const ownBackups = await runInTurns(clock, newOwnBackupWarnings(before, after, now));
-  const absent = await runInTurns(clock, onCallWhileAwayWarnings(state, after, schedules, now));
+  const absent = await runInTurns(
+    clock,
+    shiftWhileAwayWarnings({ before, after }, storedIn(state), schedules, now),
+  );
   return [
     ...absent,
     ...moved,
     ...ownBackups,
     ...warnings.map((warning) => warningSentenceOf('schedules', warning)),
   ];
+}
+
+/** Returns the warnings of the absences that are left without a cover, if the changes delete a person. */
+export function* deletedCoverWarnings(
+  state: State,
+  changes: readonly DefinitionChange[],
+  now: number,
+): Steps<readonly string[]> {
+  const isDeletion = changes.some(
+    ({ definition, kind }) => kind === 'people' && definition === null,
+  );
+  if (!isDeletion || overridesOf(state, ABSENCES).length === 0) return [];
+  const before = configOf(state).command.config;
+  const after = withLists(before, changedLists(before, changes));
+  const { receivers } = yield* pairingOf(before, after);
+  const stored = withReplacedPeople(storedIn(state), (person) => newName(receivers, person));
+  return yield* lostCoverWarnings(after, stored, now);
 }
 
 function namesOf(

@@ -1,6 +1,6 @@
 /** Warns about current and future on-call overrides whose schedule or person is missing from the configuration. */
 
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { directoryOf, hasPerson } from '../../../projections/on-call/directory.ts';
 import { namesText } from '../../../projections/on-call/schedules/names-text.ts';
 import type { State } from '../../../projections/state.ts';
@@ -17,6 +17,7 @@ export function strandedOverrideWarnings(state: State, now: number): readonly st
   let count = 0;
   // oxlint-disable-next-line walks/in-steps -- one row for each schedule, and one look-up for each person of an override
   for (const [schedule, { list }] of entries(state.overrides)) {
+    if (schedule === ABSENCES) continue;
     const hasSchedule = schedules.has(schedule);
     for (const override of list) {
       const { endsAt, id } = override;

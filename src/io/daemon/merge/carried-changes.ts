@@ -19,7 +19,7 @@ import {
 import { labelsText } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import type { CreateCalendarLink } from '../../../commands/on-call/schedules.ts';
-import type { SetOverride } from '../../../commands/on-call/overrides.ts';
+import { ABSENCES, type SetOverride } from '../../../commands/on-call/overrides.ts';
 import { logTimeOf } from '../../../projections/time/client-time.ts';
 import { auditEvents, oldestAudited } from '../../../projections/cluster/audit.ts';
 import { definedIn } from '../../../projections/definitions/lists.ts';
@@ -84,16 +84,21 @@ export function carriedOverride(
   states: MergeStates,
   actor: Actor,
 ): Carried<SetOverride> {
-  const { at, ...content } = override;
+  const { at, despite: _despite, ...content } = override;
   const { endsAt, id, startsAt } = override;
   const known = overridesOf(states.present, schedule);
   if (endsAt <= states.now || known.some((each) => each.id === id)) return 'known';
+  if (schedule === ABSENCES && !hasRule(states.present, 'storedAbsences')) return 'stale';
   // Of overlapping overrides, the last in the log wins. So do not carry an override that would undo a later override of
   // this cluster.
   const carried = new Set(overridesOf(states.old, schedule).map((each) => each.id));
   const isOvertaken = known.some(
     (each) =>
-      each.at > at && each.startsAt < endsAt && each.endsAt > startsAt && !carried.has(each.id),
+      each.at > at &&
+      each.startsAt < endsAt &&
+      each.endsAt > startsAt &&
+      !carried.has(each.id) &&
+      (schedule !== ABSENCES || each.absence?.person === override.absence?.person),
   );
   if (isOvertaken || mayBeRemoved([id], at, states)) return 'stale';
   return { kind: 'override', schedule, ...content, actor };

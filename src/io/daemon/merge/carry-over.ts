@@ -15,13 +15,13 @@ import type { Command } from '../../../commands/command.ts';
 import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { CALENDAR_LINKS_MAX } from '../../../commands/on-call/schedules.ts';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.ts';
+import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../commands/on-call/overrides.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import { auditEvents } from '../../../projections/cluster/audit.ts';
 import { wasDefined } from '../../../projections/definitions/define.ts';
 import { definitionsIn, refusalOfDefine } from '../../../projections/definitions/refusals.ts';
 import { intakesOf } from '../../../projections/intakes/definitions.ts';
-import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
+import { hasRoomFor, overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import { readableCommands } from '../../../projections/readable-commands.ts';
 import type { State } from '../../../projections/state.ts';
@@ -180,6 +180,8 @@ export async function carryState(
   const ofSchedules = [...entries(old.overrides)].flatMap(([schedule, { list }]) =>
     list.map((override) => [schedule, override] as const),
   );
+  // An override beats only the absences that are stored before it, so keep the order across all schedules.
+  ofSchedules.sort(([, a], [, b]) => a.at - b.at);
   const overrides = await carryRows(ofSchedules, modules, {
     *select(entry) {
       yield;
@@ -365,8 +367,10 @@ function* refusalOfFold(state: State, commands: readonly Command[]): Steps<strin
     if (command.kind === 'calendarLink' && linksAfter > CALENDAR_LINKS_MAX) {
       return `the cluster has ${CALENDAR_LINKS_MAX} calendar links`;
     }
-    const othersMax = OVERRIDES_PER_SCHEDULE_MAX - commands.length;
-    if (command.kind === 'override' && overridesOf(state, command.schedule).length > othersMax) {
+    if (command.kind !== 'override') continue;
+    const added = commands.filter((each) => each.kind === 'override');
+    if (!hasRoomFor(command.schedule, overridesOf(state, command.schedule), added)) {
+      if (command.schedule === ABSENCES) return 'the cluster has too many absences';
       return `the schedule has ${OVERRIDES_PER_SCHEDULE_MAX} overrides`;
     }
   }

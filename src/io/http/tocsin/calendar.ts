@@ -7,6 +7,7 @@
 
 import type { LocalInstant } from '../../../commands/on-call/schedules.ts';
 import { periodText } from '../../../projections/on-call/schedules/period-text.ts';
+import { coveredOverridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import { offsetAt } from '../../../projections/on-call/schedules/schedules.ts';
 import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
 import type { Override } from '../../../projections/tables/on-call/overrides.ts';
@@ -36,7 +37,8 @@ export function* calendarText(
   { now, person }: { readonly now: number; readonly person: string | null },
 ): Generator<string | void> {
   const { name } = roster.schedule;
-  const overrides = new Map(roster.overrides.map((each) => [each.id, each]));
+  const covered = (roster.absences ?? []).flatMap((each) => coveredOverridesOf(each, name));
+  const overrides = new Map([...roster.overrides, ...covered].map((each) => [each.id, each]));
   const title = `On call: ${name}${person === null ? '' : ` (${person})`}`;
   yield lines([
     'BEGIN:VCALENDAR',

@@ -1,7 +1,8 @@
 /** Serves what the forms of the web interface need: their fields, the shifts of a draft, and the guided setup. */
 
 import type { Context } from 'hono';
-import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
+import { rosterOf } from '../../../projections/on-call/schedules/shifts.ts';
 import { hasRule, type Rule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import { FORM_KINDS, schedulePreviewSchema } from '../../api/forms.ts';
@@ -113,8 +114,8 @@ async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): P
   const { state } = node.view();
   const [config, schedule] = [state.config?.command.config, draft.model.schedules];
   if (config === undefined || schedule === undefined) throw new Error('a draft has no schedule');
-  const overrides = typeof name === 'string' ? overridesOf(state, name) : [];
-  const roster = { config, schedule, overrides, localTimeIn };
+  const named = typeof name === 'string' && name !== '' ? { ...schedule, name } : schedule;
+  const roster = rosterOf(config, named, storedIn(state), localTimeIn);
   const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
   if (!shifts.ok) return badRequest(c, shifts);
   return jsonList(c, shifts.value.map(shiftJson));

@@ -1,22 +1,23 @@
 /**
  * Serves the dry run of a change of a schedule or time interval: which running shifts the change would move, whom it
- * would make their own backup, and whom it would put on call while they are away.
+ * would make their own backup, and who would get a shift while they are away.
  */
 
 import type { Context } from 'hono';
 import type { Config } from '../../../commands/config/config.ts';
 import type { Model } from '../../../commands/config/definitions.ts';
 import { configOf } from '../../../projections/match/routing.ts';
+import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
 import {
   firstInstantAtLocalTime,
   latestLocalTime,
 } from '../../../projections/on-call/schedules/schedules.ts';
 import { onCallDraftSchema, type OnCallPreview } from '../../api/forms.ts';
 import { timeText } from '../../lib/time/time-text.ts';
+import { shiftWhileAwayWarnings } from '../../queries/on-call/absences.ts';
 import { deferNewPeople } from '../../queries/on-call/deferred-people.ts';
 import { movedShifts } from '../../queries/on-call/moved-shifts.ts';
 import { newOwnBackups } from '../../queries/on-call/own-backups.ts';
-import { onCallWhileAwayWarnings } from '../../queries/on-call/relieved-people.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
@@ -46,14 +47,17 @@ export async function postOnCallPreview(
   ): Promise<Pick<OnCallPreview, 'absenceWarnings' | 'movedShifts' | 'ownBackups'>> => {
     const edited = withDraft(config, name, model);
     const found = await work.steps(newOwnBackups(config, edited, now));
-    const ownBackups = found.map(({ from, other, person, policy }) => ({
+    const ownBackups = found.map(({ from, offer, other, person, policy }) => ({
       person,
       other,
       policy,
       from: timeText(from),
+      ...(offer && { offer }),
     }));
     const drafts = model.schedules === undefined ? [] : [{ ...model.schedules, name }];
-    const absent = await work.steps(onCallWhileAwayWarnings(state, edited, drafts, now));
+    const absent = await work.steps(
+      shiftWhileAwayWarnings({ before: config, after: edited }, storedIn(state), drafts, now),
+    );
     return {
       ...(absent.length > 0 && { absenceWarnings: [...absent] }),
       movedShifts: [...(await work.steps(movedShifts(config, edited, now)))],

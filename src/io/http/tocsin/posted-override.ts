@@ -20,6 +20,7 @@ type Content = Pick<
 > & {
   /** The only person whom the override replaces. Undefined if it replaces everybody. */
   readonly replaces: string | undefined;
+  readonly isDryRun: boolean;
 };
 
 const FORM =
@@ -61,6 +62,7 @@ export function readPostedOverride(body: unknown, now: number): Parsed<Content> 
     author: author.value,
     comment: comment.value,
     replaces: parsed.data.replaces,
+    isDryRun: parsed.data.dryRun === true,
   });
 }
 

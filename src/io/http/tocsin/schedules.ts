@@ -6,12 +6,11 @@
  */
 
 import type { Context } from 'hono';
-import { overridePeopleFields, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { teamOf } from '../../../projections/definitions/teams.ts';
-import { configOf } from '../../../projections/match/routing.ts';
 import { hasPerson } from '../../../projections/on-call/directory.ts';
-import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
-import type { Roster } from '../../../projections/on-call/schedules/shifts.ts';
+import { coveredOverridesOf, storedIn } from '../../../projections/on-call/schedules/overrides.ts';
+import { rosterOf, type Roster } from '../../../projections/on-call/schedules/shifts.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -24,9 +23,8 @@ import {
   shiftsOfFeed,
   shiftsOfRange,
 } from '../../queries/on-call/calendar-shifts.ts';
-import { unusedScheduleWarnings } from '../../queries/on-call/lost-policies.ts';
-import { ownBackupWarnings } from '../../queries/on-call/own-backups.ts';
-import { relievedPeopleWarnings } from '../../queries/on-call/relieved-people.ts';
+import { absenceJson, comingAbsences } from '../../queries/on-call/absences.ts';
+import { overrideEffects } from '../../queries/on-call/override-effects.ts';
 import {
   onCallNow,
   scheduleDetails,
@@ -52,7 +50,12 @@ import { clientTime, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { calendarText } from './calendar.ts';
 import { forbidden } from './identity.ts';
-import { commitOverrides, planReplacement } from './people/replacing-overrides.ts';
+import {
+  commitOverrides,
+  planReplacement,
+  refusalIfFull,
+  withPlanned,
+} from './people/replacing-overrides.ts';
 import { readInstant, readPostedOverride } from './posted-override.ts';
 import { getServedShifts, withServedShifts } from './shifts/served.ts';
 
@@ -85,12 +88,7 @@ export function rostersOf({ localTimeIn, node }: HttpModules, name?: string): re
   if (config?.schedules === undefined) return [];
   return config.schedules
     .filter((schedule) => schedule.name === (name ?? schedule.name))
-    .map((schedule) => ({
-      config,
-      schedule,
-      overrides: overridesOf(state, schedule.name),
-      localTimeIn,
-    }));
+    .map((schedule) => rosterOf(config, schedule, storedIn(state), localTimeIn));
 }
 
 export function peopleOf({ config }: State): readonly string[] {
@@ -130,9 +128,15 @@ async function getOnCall(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
   const pagedFirst = rosters
     .map(({ schedule }) => schedule.name)
     .filter((each) => notifiedFirst.has(each));
+  const config = state.config?.command.config;
+  const coming = config
+    ? await c.get('work').steps(comingAbsences(config, storedIn(state), now))
+    : [];
   const head = JSON.stringify({
     now: timeText(now),
     people: peopleOf(state),
+    ...(config &&
+      coming.length > 0 && { absences: coming.map((each) => absenceJson(config, each)) }),
     ...(pagedFirst.length > 0 && { pagedFirst }),
   });
   function* text(): Generator<string | void> {
@@ -228,9 +232,6 @@ function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
   return textStream(c, 'text/calendar; charset=utf-8', text);
 }
 
-const PAST_OVERRIDE_WARNING =
-  'this override lies wholly in the past, so it changes no shift and no hours on call: the past stays as it was served (hint: check its start and its end)';
-
 async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const { node } = modules;
   const schedule = c.req.param('name') ?? '';
@@ -263,34 +264,25 @@ async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<
     return problem(c, 400, unknownName('person', unknown, peopleOf(state)));
   if (planned.length === 0)
     return problem(c, 400, `${JSON.stringify(replaces)} is not on call in this time`);
-  const ids = await commitOverrides(c, modules, planned, posted.value);
+  const ids = posted.value.isDryRun
+    ? (refusalIfFull(c, modules, planned) ?? [])
+    : await commitOverrides(c, modules, planned, posted.value);
   if (ids instanceof Response) return ids;
-  const rosterOf = (name: string): Roster | undefined => rostersOf(modules, name)[0];
-  const taken = planned.map((each) => ({ ...each, people }));
-  const relieved: string[] = [];
-  for (const { people: onCall, ...times } of planned) {
-    const override = { ...times, ...overridePeopleFields(onCall) };
-    relieved.push(...(await work.steps(relievedPeopleWarnings(before, override, at + offsetMs))));
-  }
-  const warnings = [
-    ...(endsAt <= at + offsetMs ? [PAST_OVERRIDE_WARNING] : []),
-    ...new Set(relieved),
-    ...(await work.steps(unusedScheduleWarnings(configOf(state).command.config, schedule))),
-    ...(await work.steps(ownBackupWarnings(rosterOf, schedule, taken))),
-  ];
+  const change = { before, wanted, planned, stored: withPlanned(storedIn(state), planned, ids) };
+  const effects = await work.steps(overrideEffects(change, at + offsetMs));
   const overrides = planned.map((each, i) => ({
-    id: ids[i],
+    id: ids[i] ?? '',
     startsAt: timeText(each.startsAt),
     endsAt: timeText(each.endsAt),
   }));
   return c.json({
-    id: ids[0],
+    id: ids[0] ?? '',
     ...(replaces !== undefined && { overrides }),
-    ...(warnings.length > 0 && { warnings }),
+    ...effects,
   });
 }
 
-/** Cancels an override. This works even if its schedule is no longer in the configuration. */
+/** Cancels an override, or gives back a covered shift of an absence. This works even if its schedule is no longer in the configuration. */
 async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const [schedule, id] = [c.req.param('name') ?? '', c.req.param('id') ?? ''];
   const denied = forbidden(c, modules, 'cancelOverride', { schedule });
@@ -305,7 +297,9 @@ async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promis
 }
 
 function hasOverride({ node }: HttpModules, schedule: string, id: string): boolean {
-  return overridesOf(node.view().state, schedule).some((each) => each.id === id);
+  const stored = storedIn(node.view().state);
+  const covered = stored(ABSENCES).flatMap((each) => coveredOverridesOf(each, schedule));
+  return [...stored(schedule), ...covered].some((each) => each.id === id);
 }
 
 export function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: string): Response {

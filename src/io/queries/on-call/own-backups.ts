@@ -6,18 +6,15 @@
 import type { Config } from '../../../commands/config/config.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
 import { namesText } from '../../../projections/on-call/schedules/names-text.ts';
-import {
-  listShifts,
-  RANGE_DAYS_MAX,
-  type Roster,
-} from '../../../projections/on-call/schedules/shifts.ts';
+import { listShifts, RANGE_DAYS_MAX } from '../../../projections/on-call/schedules/shifts.ts';
 import { isSameData } from '../../../projections/conditions/compiled-checks.ts';
 import { newName, pairingOf } from '../../../projections/reload/pairing.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
+import type { BackupOffer } from '../../api/schedules.ts';
 import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
-import { localTimeIn } from '../../lib/time/zone.ts';
 import type { Period } from './replacement.ts';
+import { rostersIn, type RosterOf } from './resulting-shifts.ts';
 
 /** The most warnings about one change. More would hide the other warnings. */
 const WARNINGS_MAX = 8;
@@ -27,8 +24,6 @@ const COMPARED_MAX = 32;
 const EXAMINED_MAX = 64;
 /** How far ahead the turns of a changed rotation are examined. */
 export const LOOK_AHEAD_MS = 366 * DAY_MS;
-
-export type RosterOf = (schedule: string) => Roster | undefined;
 
 export interface OwnBackup {
   readonly person: string;
@@ -40,6 +35,10 @@ export interface OwnBackup {
   readonly from: number;
   /** The time zone of `schedule`. */
   readonly zone: string;
+  /** Present if the key `backs_up` can be added to one of the two schedules. */
+  readonly offer?: BackupOffer;
+  /** Present if one of the two schedules backs up the other, and has nobody else left. */
+  readonly hasNobodyLeft?: true;
 }
 
 /** Returns who is their own backup if `schedule` has these `periods` on call. The periods are in the order of time. */
@@ -58,10 +57,42 @@ export function* ownBackupsIn(
     const always = [{ people: [name], startsAt: from, endsAt: to }];
     const shifts = roster === undefined ? always : yield* listShifts(roster, from, to);
     const other = roster === undefined ? null : name;
-    for (const [person, first] of yield* firstOverlaps(periods, shifts ?? []))
-      found.push({ person, schedule, other, policy, from: first, zone });
+    for (const [person, first] of yield* firstOverlaps(periods, shifts ?? [])) {
+      const remedy = other === null ? {} : remedyOf(own.config, policy, [schedule, other]);
+      found.push({ person, schedule, other, policy, from: first, zone, ...remedy });
+    }
   }
   return found;
+}
+
+/** Says whether the key `backs_up` joins two schedules of a policy, or could join them. The later step is the backup. */
+function remedyOf(
+  config: Config,
+  policy: string,
+  pair: readonly string[],
+): Pick<OwnBackup, 'hasNobodyLeft' | 'offer'> {
+  const { policies, schedules } = directoryOf(config);
+  const keys = pair.flatMap((name) => schedules.get(name)?.backsUp ?? []);
+  if (keys.some((name) => pair.includes(name))) return { hasNobodyLeft: true };
+  const notified = policies.get(policy)?.steps.flatMap(({ notify }) => notify) ?? [];
+  const [backsUp = '', schedule = ''] = pair.toSorted(
+    (a, b) => notified.indexOf(a) - notified.indexOf(b),
+  );
+  const isBackedUp = config.schedules?.some((each) => each.backsUp === schedule) === true;
+  return keys.length > 0 || isBackedUp ? {} : { offer: { schedule, backsUp } };
+}
+
+/** Returns the field `backupOffers` of an answer, with each offer once. */
+export function backupOffersField(found: readonly OwnBackup[]): { backupOffers?: BackupOffer[] } {
+  const offers = new Map(found.flatMap(({ offer }) => (offer ? [[offer.schedule, offer]] : [])));
+  return offers.size === 0 ? {} : { backupOffers: [...offers.values()] };
+}
+
+/** Words what to do about an own backup. `otherwise` is the remedy that does not need the key `backs_up`. */
+function hintText({ hasNobodyLeft, offer }: OwnBackup, otherwise: string): string {
+  if (hasNobodyLeft === true) return `nobody else in the rotation is available; ${otherwise}`;
+  if (offer === undefined) return otherwise;
+  return `add \`backs_up: ${offer.backsUp}\` to the schedule ${quoted(offer.schedule)}, so that it takes the next person; or ${otherwise}`;
 }
 
 /**
@@ -104,7 +135,8 @@ function* firstOverlaps(
 /** Words the warnings. Two schedules that overlap get one warning for each person, and not one for each direction. */
 export function ownBackupTexts(found: readonly OwnBackup[], hint: string): readonly string[] {
   const texts = new Map<string, string>();
-  for (const { from, other, person, policy, schedule, zone } of found) {
+  for (const each of found) {
+    const { from, other, person, policy, schedule, zone } = each;
     const key = JSON.stringify([person, ...[schedule, other ?? ''].sort()]);
     if (texts.has(key) || texts.size === WARNINGS_MAX) continue;
     const where =
@@ -114,34 +146,29 @@ export function ownBackupTexts(found: readonly OwnBackup[], hint: string): reado
     const day = timeTextIn(from, zone).slice(0, 10);
     texts.set(
       key,
-      `${quoted(person)} is their own backup, first on ${day}: they are on call in ${where} (hint: ${hint})`,
+      `${quoted(person)} is their own backup, first on ${day}: they are on call in ${where} (hint: ${hintText(each, hint)})`,
     );
   }
   return [...texts.values()];
 }
 
 /** Returns a warning for each other schedule in which the people of new overrides are their own backup. */
-export function* ownBackupWarnings(
-  rosterOf: RosterOf,
-  schedule: string,
-  overrides: readonly Period[],
-): Steps<readonly string[]> {
-  const found = yield* ownBackupsIn(rosterOf, schedule, overrides);
-  const policyByOther = new Map(found.map(({ other, policy }) => [other, policy]));
-  const warnings = [...policyByOther].flatMap(([other, policy]) => {
+export function ownBackupWarnings(found: readonly OwnBackup[]): readonly string[] {
+  const byOther = new Map(found.map((each) => [each.other, each]));
+  const warnings = [...byOther].flatMap(([other, one]) => {
     if (other === null) return [];
     const people = found.filter((each) => each.other === other).map(({ person }) => quoted(person));
     return (
       `${namesText(people)} ${people.length === 1 ? 'is' : 'are'} also on call in ${quoted(other)} during this override, ` +
-      `so two steps of the policy ${quoted(policy)} page the same person (hint: to keep a backup, add an override in ${quoted(other)} too)`
+      `so two steps of the policy ${quoted(one.policy)} page the same person (hint: ${hintText(one, `to keep a backup, add an override in ${quoted(other)} too`)})`
     );
   });
   return warnings.slice(0, WARNINGS_MAX);
 }
 
 /**
- * Returns who is their own backup in the next year after an edit of schedules, and was not before the edit. Overrides are
- * ignored, because they end while the rotations go on.
+ * Returns who is their own backup in the next year after an edit of schedules, and was not before the edit. Overrides and
+ * absences are ignored, because they end while the rotations go on.
  */
 export function* newOwnBackups(
   before: Config,
@@ -183,10 +210,7 @@ function* ownBackupsOfRotations(
   name: string,
   now: number,
 ): Steps<readonly OwnBackup[]> {
-  const rosterOf: RosterOf = (wanted) => {
-    const schedule = directoryOf(config).schedules.get(wanted);
-    return schedule && { config, schedule, overrides: [], localTimeIn };
-  };
+  const rosterOf = rostersIn(config, () => []);
   const roster = rosterOf(name);
   if (roster === undefined || (yield* backupsOf(config, name)).size === 0) return [];
   const shifts = yield* listShifts(roster, now, now + LOOK_AHEAD_MS);

@@ -1,9 +1,10 @@
 /** Presents schedules as the API and the command line show them. All times are wall-clock times, not log times. */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { overridePeopleFields, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
 import { isPersonIn } from '../../../projections/on-call/directory.ts';
+import { coveredOverridesOf } from '../../../projections/on-call/schedules/overrides.ts';
 import { isOverrideInEffect } from '../../../projections/on-call/schedules/schedules.ts';
 import {
   listShifts,
@@ -14,6 +15,7 @@ import {
   type Roster,
   type Shift,
 } from '../../../projections/on-call/schedules/shifts.ts';
+import { absentPerson } from '../../../projections/on-call/schedules/stand-ins.ts';
 import { isSameList } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import type { Override } from '../../../projections/tables/on-call/overrides.ts';
@@ -78,6 +80,7 @@ export function* onCallNow(roster: Roster, now: number): Steps<OnCallNow> {
 
 export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDetails> {
   const { config, overrides, schedule } = roster;
+  const covered = yield* coveredOverridesInEffect(roster);
   const horizon = now + RANGE_MS_MAX;
   const { override, people, until } = yield* dutyFrom(roster, now, horizon);
   let next: ScheduleDetails['next'] = null;
@@ -93,15 +96,37 @@ export function* scheduleDetails(roster: Roster, now: number): Steps<ScheduleDet
     person: people[0] ?? null,
     until: until === null ? null : iso(until),
     location: schedule.zone,
+    ...(schedule.backsUp !== undefined && { backsUp: schedule.backsUp }),
     override,
     next,
     people: peopleInRotations(schedule.rotations),
     peopleOnCall: people,
-    overrides: overrides.toReversed().map((each) => overrideJson(config, each)),
+    overrides: [...overrides, ...covered]
+      .sort((a, b) => a.at - b.at)
+      .reverse()
+      .map((each) => overrideJson(config, each)),
   };
 }
 
-function overrideJson(config: Config, override: Override): ListedOverride {
+/** Returns the covered shifts of the schedule that no edit has taken from the absent person, each with its present people. */
+function* coveredOverridesInEffect(roster: Roster): Steps<readonly ShownOverride[]> {
+  const found: ShownOverride[] = [];
+  for (const absence of roster.absences ?? []) {
+    for (const each of coveredOverridesOf(absence, roster.schedule.name)) {
+      const shifts = yield* listShifts(roster, each.startsAt, each.endsAt);
+      const shift = shifts?.find(({ away }) =>
+        away?.some(({ person }) => person === absentPerson(each)),
+      );
+      if (shift)
+        found.push({ ...each, ...overridePeopleFields(shift.people), absenceId: absence.id });
+    }
+  }
+  return found;
+}
+
+type ShownOverride = Override & { readonly absenceId?: string };
+
+function overrideJson(config: Config, override: ShownOverride): ListedOverride {
   const people = peopleOfOverride(override);
   const missingPeople = people.filter((person) => !isPersonIn(config, person));
   return {
@@ -116,6 +141,7 @@ function overrideJson(config: Config, override: Override): ListedOverride {
     comment: override.comment,
     ...(override.absence && {
       absence: {
+        ...(override.absenceId !== undefined && { id: override.absenceId }),
         person: override.absence.person,
         startsAt: iso(override.absence.startsAt),
         endsAt: iso(override.absence.endsAt),

@@ -1,13 +1,14 @@
 /**
- * Lists the shifts of a past period as they were served. Each instant is computed from the schedules, overrides and time
- * intervals that were in force at that instant, so no later edit changes the answer.
+ * Lists the shifts of a past period as they were served. Each instant is computed from the schedules, overrides, absences and
+ * time intervals that were in force at that instant, so no later edit changes the answer.
  */
 
 import type { Config } from '../../../commands/config/config.ts';
-import { overridesOf } from '../../../projections/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
 import {
   isSameShift,
   partsOf,
+  rosterOf,
   SEARCHED_PARTS_MAX,
   type Shift,
 } from '../../../projections/on-call/schedules/shifts.ts';
@@ -86,20 +87,35 @@ export async function servedShifts(
       const served = schedules.get(name) ?? { zone: '', parts: 0, shifts: [] };
       schedules.set(name, served);
       served.zone = schedule.zone;
-      const overrides = overridesOf(version, schedule.name);
+      const roster = rosterOf(config, schedule, storedIn(version), localTimeIn);
       for (const period of known) {
-        const roster = { config, schedule, overrides, localTimeIn };
         for (const part of partsOf(roster, period.from, period.to)) {
           if (++served.parts > SEARCHED_PARTS_MAX)
             return bad(`the schedule "${name}" has too many shifts`, 'ask for a shorter range');
-          const people = part.people.map((person) => names.person(person, index));
-          append(served.shifts, { ...part, people });
+          append(
+            served.shifts,
+            withNames(part, (person) => names.person(person, index)),
+          );
         }
       }
     }
   }
   const listed = Array.from(schedules, ([name, { shifts, zone }]) => ({ name, zone, shifts }));
   return good({ schedules: listed, unknown, names });
+}
+
+function withNames(part: Shift, nameOf: (person: string) => string): Shift {
+  const away = part.away?.map(({ cover, person }) => ({
+    person: nameOf(person),
+    cover: nameOf(cover),
+  }));
+  const passedOver = part.passedOver?.map(nameOf);
+  return {
+    ...part,
+    people: part.people.map(nameOf),
+    ...(away && { away }),
+    ...(passedOver && { passedOver }),
+  };
 }
 
 /** Adds a part to the last shift if it continues that shift, and otherwise as a new shift. */

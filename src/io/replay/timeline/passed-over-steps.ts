@@ -9,7 +9,7 @@
 import { z } from 'zod';
 import type { Config } from '../../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { configOf, routingOf } from '../../../projections/match/routing.ts';
 import { directoryOf, policyOf } from '../../../projections/on-call/directory.ts';
@@ -77,14 +77,16 @@ function isBefore(a: StepPosition, b: StepPosition): boolean {
   return (a.round - b.round || a.step - b.step) < 0;
 }
 
-/** Whether the policy has a channel for every person in the rotations and overrides of the schedule. */
+/** Whether the policy has a channel for every person in the rotations and overrides of the schedule, and for every cover. */
 function canNotifyEverybody(
   state: State,
   policy: EscalationPolicy,
   schedule: OnCallSchedule,
 ): boolean {
   const { config } = configOf(state).command;
-  const substitutes = overridesOf(state, schedule.name).flatMap(peopleOfOverride);
+  const substitutes = [schedule.name, ABSENCES]
+    .flatMap((key) => overridesOf(state, key))
+    .flatMap(peopleOfOverride);
   return ![...peopleInRotations(schedule), ...substitutes].some((name) =>
     lacksChannel(config, policy, name),
   );

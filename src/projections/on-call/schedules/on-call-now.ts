@@ -3,14 +3,14 @@
  * result is shared by all groups.
  */
 
+import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { configOf } from '../../match/routing.ts';
 import type { AlertingState } from '../../state.ts';
 import { isSameList } from '../../store/collections.ts';
 import type { LocalTime, LocalTimeIn } from '../../suppressors/muting.ts';
 import { directoryOf } from '../directory.ts';
-import { overridesOf } from './overrides.ts';
-import { peopleOnCall } from './schedules.ts';
-import { partsOf } from './shifts.ts';
+import { storedIn } from './overrides.ts';
+import { partsOf, peopleAt, rosterOf, type Roster } from './shifts.ts';
 
 /**
  * The search for the next change of the people on call looks this far ahead, and examines at most `PARTS_MAX` parts of
@@ -29,6 +29,33 @@ function cached(localTimeIn: LocalTimeIn): LocalTimeIn {
     if (time === undefined) times.set(at, (time = localTimeIn(at, zone)));
     return time;
   };
+}
+
+/** Returns the roster of a schedule, and the wall-clock time at log time `at`. Shifts are defined by the wall clock. */
+export function rosterAtLogTime(
+  state: AlertingState,
+  schedule: OnCallSchedule,
+  at: number,
+  localTimeIn: LocalTimeIn,
+): { readonly roster: Roster; readonly clock: number } {
+  const { config } = configOf(state).command;
+  const clock = localTimeIn(at, schedule.zone).epochMs;
+  const byClock: LocalTimeIn = (instant, zone) => localTimeIn(instant + at - clock, zone);
+  return { roster: rosterOf(config, schedule, storedIn(state), byClock), clock };
+}
+
+/**
+ * Returns the people on call at log time `at`, or an empty list if nobody is. `localTimeIn` may convert log time to wall-clock
+ * time.
+ */
+export function peopleOnCall(
+  state: AlertingState,
+  schedule: OnCallSchedule,
+  at: number,
+  localTimeIn: LocalTimeIn,
+): readonly string[] {
+  const { clock, roster } = rosterAtLogTime(state, schedule, at, localTimeIn);
+  return peopleAt(roster, clock);
 }
 
 export class OnCallNow {
@@ -84,17 +111,13 @@ export class OnCallNow {
     const { config } = configOf(this.#state).command;
     const schedule = directoryOf(config).schedules.get(name);
     if (schedule === undefined) return Infinity;
-    // Shifts are defined by the wall clock, which may differ from log time. Convert between the two.
-    const clock = this.#localTimeIn(this.#now, schedule.zone).epochMs;
-    const aheadMs = this.#now - clock;
-    const localTimeIn: LocalTimeIn = (instant, zone) => this.#localTimeIn(instant + aheadMs, zone);
-    const roster = { config, schedule, overrides: overridesOf(this.#state, name), localTimeIn };
+    const { clock, roster } = rosterAtLogTime(this.#state, schedule, this.#now, this.#localTimeIn);
     let [until, count] = [clock + 1, 0];
     for (const { endsAt, people } of partsOf(roster, clock, clock + LOOK_AHEAD_MS)) {
       if (!isSameList(people, this.people(name))) break;
       until = endsAt;
       if (++count === PARTS_MAX) break;
     }
-    return until + aheadMs;
+    return until + this.#now - clock;
   }
 }

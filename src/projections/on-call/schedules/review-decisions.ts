@@ -17,6 +17,7 @@ import {
   type ScheduleReview,
 } from '../../../commands/on-call/schedules.ts';
 import { configOf, routingOf } from '../../match/routing.ts';
+import { hasRule } from '../../rules.ts';
 import type { State } from '../../state.ts';
 import type { Steps } from '../../store/steps.ts';
 import { existing } from '../../store/table.ts';
@@ -24,9 +25,10 @@ import { someDue } from '../../store/timers.ts';
 import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import type { OverrideChange, ScheduleWatch } from '../../tables/on-call/schedule-watches.ts';
 import { directoryOf } from '../directory.ts';
-import { overridesOf } from './overrides.ts';
+import { rosterAtLogTime } from './on-call-now.ts';
 import { isOverrideInEffect, offsetAt } from './schedules.ts';
-import { partsOf, RANGE_DAYS_MAX, type Roster, type Shift } from './shifts.ts';
+import { partsOf, peopleAt, RANGE_DAYS_MAX, type Roster, type Shift } from './shifts.ts';
+import { wantsNotices } from './watches.ts';
 
 /** A schedule is reviewed at least this often, so that a corrected clock or new time zone rules take effect. */
 const REVIEW_MS_MAX = 6 * 3_600_000;
@@ -81,6 +83,8 @@ class Reviewer {
   parts = 0;
   readonly #row: ScheduleWatch;
   readonly #roster: Roster;
+  /** Whether each review records who is on call, so that the next review can tell whether the running shift has moved. */
+  readonly #comparesDuty: boolean;
   readonly #now: number;
   readonly #clock: number;
   /** The earliest time that the searches have found at which another review is needed. */
@@ -90,10 +94,11 @@ class Reviewer {
     const { config } = configOf(state).command;
     const schedule = directoryOf(config).schedules.get(name);
     if (schedule === undefined) throw new Error(`the watched schedule ${name} does not exist`);
-    const clock = localTimeIn(now, schedule.zone).epochMs;
-    const byClock: LocalTimeIn = (instant, zone) => localTimeIn(instant + now - clock, zone);
+    const { clock, roster } = rosterAtLogTime(state, schedule, now, localTimeIn);
     this.#row = existing(state.scheduleWatches, name);
-    this.#roster = { config, schedule, overrides: overridesOf(state, name), localTimeIn: byClock };
+    this.#roster = roster;
+    this.#comparesDuty =
+      hasRule(state, 'indirectShiftNotices') && config.receivers.some(wantsNotices);
     [this.#now, this.#clock, this.#nextAt] = [now, clock, clock + REVIEW_MS_MAX];
   }
 
@@ -121,13 +126,15 @@ class Reviewer {
     };
   }
 
-  /** Returns who is on call in a schedule with `announce`, and makes a review due when other people come on call. */
+  /** Returns who is on call, if a notice can depend on that, and makes a review due when other people come on call. */
   *#duty(): Steps<ScheduleReview['duty']> {
     const [roster, clock, known] = [this.#roster, this.#clock, this.#row.duty];
-    if (roster.schedule.announce === undefined) return undefined;
+    const { announce } = roster.schedule;
+    if (announce === undefined && !this.#comparesDuty) return undefined;
     const people = this.#peopleNow(roster);
     let changesAt: number | null = null;
-    for (const part of this.#partsOf(roster, clock, this.#nextAt + 1)) {
+    const to = this.#comparesDuty ? clock + END_SEARCH_MS : this.#nextAt + 1;
+    for (const part of this.#partsOf(roster, clock, to)) {
       yield;
       if (
         part.people.length === people.length &&
@@ -140,7 +147,8 @@ class Reviewer {
     }
     // The first review finds a shift that is already running, and does not announce it.
     const incoming = people.filter((each) => known?.people.includes(each) === false);
-    if (incoming.length === 0) return { people, changesAt, started: null };
+    if (incoming.length === 0 || announce === undefined)
+      return { people, changesAt, started: null };
     const ends = [...(yield* this.#nextChanges(roster, incoming)).values()];
     // A review comes a moment after the change that the last review has foreseen. An edit or an override starts a shift now.
     const startsAt = Math.min(known?.changesAt ?? clock, clock);
@@ -148,26 +156,42 @@ class Reviewer {
     return { people, changesAt, started: { people: incoming, period } };
   }
 
-  /** Compares who is on call now with who would be on call without the edit, and returns the people who differ. */
+  /**
+   * Returns the people who have gained or lost the running shift. Until the change of shifts that the last review has
+   * foreseen, the people of that review should be on call. Otherwise the schedule from before an edit says who should be.
+   */
   *#movedShifts(): Steps<NonNullable<ScheduleReview['movedShifts']>> {
-    if (this.#row.beforeEdit === undefined) return [];
-    const { rotations, timeIntervals, zone } = this.#row.beforeEdit;
-    const roster = this.#roster;
-    const former = {
-      ...roster,
-      config: { ...roster.config, timeIntervals },
-      schedule: { ...roster.schedule, rotations, zone },
-    };
-    const [before, after] = [this.#peopleNow(former), this.#peopleNow(roster)];
+    const [{ beforeEdit, duty }, roster] = [this.#row, this.#roster];
+    const isCurrent = this.#comparesDuty && this.#clock < (duty?.changesAt ?? Infinity);
+    const known = isCurrent ? duty : undefined;
+    if ((beforeEdit ?? known) === undefined) return [];
+    const former =
+      beforeEdit === undefined
+        ? roster
+        : {
+            ...roster,
+            config: { ...roster.config, timeIntervals: beforeEdit.timeIntervals },
+            schedule: {
+              ...roster.schedule,
+              rotations: beforeEdit.rotations,
+              zone: beforeEdit.zone,
+            },
+          };
+    const [regular, after] = [this.#peopleNow(former), this.#peopleNow(roster)];
+    const before = known?.people ?? regular;
     const people = [...new Set([...after, ...before])].filter(
-      (person) => before.includes(person) !== after.includes(person) && this.#noticeMs(person) > 0,
+      (person) =>
+        before.includes(person) !== after.includes(person) &&
+        this.#noticeMs(person) > 0 &&
+        known?.told?.includes(person) !== true,
     );
     const changes = yield* this.#nextChanges(roster, people);
     const formerChanges = yield* this.#nextChanges(former, people);
     return people.map((person) => {
       const isGained = after.includes(person);
       // A lost shift lasts until its former end, unless the person comes on call again before that end.
-      const formerEnd = isGained ? undefined : formerChanges.get(person);
+      const lastEnd = regular.includes(person) ? formerChanges.get(person) : known?.changesAt;
+      const formerEnd = isGained ? undefined : lastEnd;
       const endsAt = Math.min(changes.get(person) ?? Infinity, formerEnd ?? Infinity);
       return {
         person,
@@ -178,8 +202,7 @@ class Reviewer {
   }
 
   #peopleNow(roster: Roster): readonly string[] {
-    const [part] = partsOf(roster, this.#clock, this.#clock + 1);
-    return part?.people ?? [];
+    return peopleAt(roster, this.#clock);
   }
 
   /** Returns when each of `people` next comes on call or goes off call. Omits a person with no such change in sight. */
@@ -200,6 +223,8 @@ class Reviewer {
   *#change(change: OverrideChange): Steps<NonNullable<ScheduleReview['change']>> {
     const [from, to] = [Math.max(change.startsAt, this.#clock), change.endsAt];
     const period = this.#period(change.startsAt, to);
+    if (change.away !== undefined)
+      return { period, others: yield* this.#absent(change.away, change) };
     const all = this.#roster.overrides;
     const position = all.findIndex(({ id }) => id === change.id);
     // A newer override beats this override, so this override changes nothing during the newer override.
@@ -220,13 +245,25 @@ class Reviewer {
     return { period, others: [...others].slice(0, REVIEWED_PEOPLE_MAX) };
   }
 
+  /** Returns the absent person of a covered shift, unless they do not get that shift back because an edit has moved it. */
+  *#absent(person: string, { endsAt, isCancelled, startsAt }: OverrideChange): Steps<string[]> {
+    if (!isCancelled) return [person];
+    for (const { people } of this.#partsOf(this.#roster, Math.max(startsAt, this.#clock), endsAt)) {
+      yield;
+      if (people.includes(person)) return [person];
+    }
+    return [];
+  }
+
   /** Returns the shifts that have not begun, and that begin within the `shift_notice` of their person. */
   *#upcoming(): Steps<NonNullable<ScheduleReview['outlook']>['upcoming']> {
-    const { overrides, schedule } = this.#roster;
+    const { absences = [], overrides, schedule } = this.#roster;
     const clock = this.#clock;
     const everybody = [
       ...peopleInRotations(schedule.rotations),
-      ...overrides.filter(({ endsAt }) => endsAt > clock).flatMap(peopleOfOverride),
+      ...[...overrides, ...absences]
+        .filter(({ endsAt }) => endsAt > clock)
+        .flatMap(peopleOfOverride),
     ];
     const noticeMsMax = everybody.reduce((most, each) => Math.max(most, this.#noticeMs(each)), 0);
     if (noticeMsMax === 0) return [];
@@ -320,7 +357,7 @@ class Reviewer {
 }
 
 /** Returns a schedule with the same gaps, in which nobody takes turns. Its search does not visit every shift. */
-function withoutTurns(schedule: OnCallSchedule): OnCallSchedule {
+function withoutTurns({ backsUp: _backsUp, ...schedule }: OnCallSchedule): OnCallSchedule {
   // Chains do not change the gaps. Without chains, the search stops at the first rotation that has somebody.
   const rotations = schedule.rotations.map(({ together: _together, ...rest }) =>
     withNamelessPerson(rest),

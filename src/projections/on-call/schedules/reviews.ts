@@ -12,6 +12,7 @@ import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '../../../commands/on-c
 import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
 import { configOf, routingOf } from '../../match/routing.ts';
 import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
+import { hasRule } from '../../rules.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { ShiftNotice } from '../../tables/notifications.ts';
 import type { AnnouncedShift, ScheduleWatch } from '../../tables/on-call/schedule-watches.ts';
@@ -38,9 +39,14 @@ export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Steps<
   }
   const announcer = new Announcer(tx, review, row);
   if (outlook === null) {
-    if (change !== null) yield* announcer.announceChange(change);
+    const told = change === null ? [] : yield* announcer.announceChange(change);
+    const known = row.duty &&
+      told.length > 0 &&
+      hasRule(tx, 'indirectShiftNotices') && {
+        duty: { ...row.duty, told: [...new Set([...(row.duty.told ?? []), ...told])] },
+      };
     const changes = row.changes.slice(1);
-    return storeWatch(tx, schedule, { ...row, ...announcer.result(), changes }, tx.at);
+    return storeWatch(tx, schedule, { ...row, ...announcer.result(), changes, ...known }, tx.at);
   }
   yield* announcer.announceMovedShifts(review.movedShifts ?? []);
   yield* announcer.announceShifts(outlook.upcoming);
@@ -155,13 +161,19 @@ class Announcer {
     return false;
   }
 
-  /** Tells the people of the oldest changed override, and the people whose shifts that override replaces. */
-  *announceChange({ others, period }: NonNullable<ScheduleReview['change']>): Steps<void> {
+  /**
+   * Tells the people of the oldest changed override, and the people whose shifts that override replaces. Returns these
+   * people if the override has begun, and otherwise nobody.
+   */
+  *announceChange({
+    others,
+    period,
+  }: NonNullable<ScheduleReview['change']>): Steps<readonly string[]> {
     const [change] = this.#row.changes;
-    if (change === undefined) return;
+    if (change === undefined) return [];
     const { endsAt, id, isCancelled, startsAt } = change;
     if (isCancelled) yield* this.#withdraw((_, { override }) => override?.id === id);
-    if (endsAt <= this.#clock) return;
+    if (endsAt <= this.#clock) return [];
     // The notices do not name people who have left the configuration, unless all people of the override have left.
     const remaining = peopleOfOverride(change).filter((person) => hasPerson(this.#tx, person));
     const people = remaining.length > 0 ? remaining : peopleOfOverride(change);
@@ -175,6 +187,7 @@ class Announcer {
       yield this.#send(other, { kind: isCancelled ? 'restored' : 'relieved', ...about }, endsAt);
       this.#markAnnounced(other, isCancelled ? startsAt : endsAt);
     }
+    return startsAt <= this.#clock ? [...people, ...others] : [];
   }
 
   /** Records that a person knows of a shift, unless the shift is so far ahead that its reminder is not due yet. */

@@ -1,5 +1,5 @@
 /**
- * Computes who is on call in a schedule at a given instant.
+ * Computes whom the rotations and overrides of a schedule give at one instant. `shifts.ts` puts the pieces together.
  *
  * A shift begins at the first instant at which the local clock shows its start time or a later time. Only the starts of
  * shifts are computed, so a daylight saving change causes neither a gap nor an overlap. The caller supplies the time
@@ -13,35 +13,11 @@ import {
   type OnCallSchedule,
   type Rotation,
 } from '../../../commands/on-call/schedules.ts';
-import type { AlertingState } from '../../state.ts';
-import { configOf } from '../../match/routing.ts';
 import { intervalHolds, type LocalTimeIn } from '../../suppressors/muting.ts';
 import { isPersonIn } from '../directory.ts';
-import { overridesOf } from './overrides.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
-
-/**
- * Returns the people on call at log time `at`, or an empty list if nobody is. `localTimeIn` may convert log time to wall-clock
- * time.
- */
-export function peopleOnCall(
-  state: AlertingState,
-  schedule: OnCallSchedule,
-  at: number,
-  localTimeIn: LocalTimeIn,
-): readonly string[] {
-  const { config } = configOf(state).command;
-  const now = localTimeIn(at, schedule.zone).epochMs;
-  const override = overridesOf(state, schedule.name).findLast(
-    (each) => each.startsAt <= now && now < each.endsAt && isOverrideInEffect(config, each),
-  );
-  const uncorrected: LocalTimeIn = (instant, zone) => localTimeIn(instant - now + at, zone);
-  return override === undefined
-    ? peopleOfRotations(config, schedule, now, uncorrected)
-    : remainingPeople(config, override);
-}
 
 /**
  * Whether an override applies. It is ignored while none of its people is in the configuration. An override that names

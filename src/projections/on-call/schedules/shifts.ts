@@ -1,17 +1,21 @@
 /**
- * Lists the shifts of a schedule in a range of time.
+ * Decides who is on call in a schedule, and lists its shifts in a range of time. Rotations apply first, then overrides,
+ * then absences, and `backs_up` last.
  *
- * The shifts cover the whole range, and agree with `peopleOnCall` at every instant. The computation skips from one
+ * The shifts cover the whole range. The computation skips from one
  * instant at which the people can change to the next. So its cost depends on the number of shifts and of time interval
  * boundaries, not on the length of the range.
  */
 
 import type { Config, IntervalPart } from '../../../commands/config/config.ts';
+import { ABSENCES } from '../../../commands/on-call/overrides.ts';
 import type { OnCallSchedule, Rotation } from '../../../commands/on-call/schedules.ts';
 import { isSameList } from '../../store/collections.ts';
 import type { Steps } from '../../store/steps.ts';
 import type { LocalTimeIn } from '../../suppressors/muting.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';
+import { directoryOf } from '../directory.ts';
+import type { StoredOverrides } from './overrides.ts';
 import {
   clockChange,
   examineRotations,
@@ -21,7 +25,9 @@ import {
   peopleOfShift,
   remainingPeople,
   shiftNumber,
+  type ExaminedRotations,
 } from './schedules.ts';
+import { absentPerson, Covers, Moment, relievedPeople, type Seat } from './stand-ins.ts';
 
 export const SHIFTS_MAX = 10_000;
 export const RANGE_DAYS_MAX = 400;
@@ -42,6 +48,10 @@ export interface Shift {
   readonly endsAt: number;
   /** The id of the override that created this shift. Absent for a regular shift. */
   readonly override?: string;
+  /** The people who would be on call but are away, each with the person who is on call in their place. */
+  readonly away?: readonly { readonly person: string; readonly cover: string }[];
+  /** The people whom `backs_up` passes over. */
+  readonly passedOver?: readonly string[];
   /** Marks past time for which it is not known who was on call. */
   readonly unknown?: true;
   /** Marks past time in which the schedule did not exist. */
@@ -57,9 +67,30 @@ export interface Roster {
   readonly schedule: OnCallSchedule;
   /** The overrides of the schedule, oldest first. */
   readonly overrides: readonly Override[];
+  /** The stored absences of all people, oldest first. */
+  readonly absences?: readonly Override[];
+  /** The overrides of the schedule that this schedule backs up. */
+  readonly backedUpOverrides?: readonly Override[];
   readonly localTimeIn: LocalTimeIn;
   /** The shifts of a past period as they were served, in order and without holes. In that period they replace the schedule. */
   readonly served?: readonly Shift[];
+}
+
+export function rosterOf(
+  config: Config,
+  schedule: OnCallSchedule,
+  stored: StoredOverrides,
+  localTimeIn: LocalTimeIn,
+): Roster {
+  const [overrides, absences] = [stored(schedule.name), stored(ABSENCES)];
+  const backedUpOverrides = schedule.backsUp === undefined ? [] : stored(schedule.backsUp);
+  return { config, schedule, overrides, absences, backedUpOverrides, localTimeIn };
+}
+
+/** Returns the people on call at a wall-clock time, or an empty list if nobody is. */
+export function peopleAt(roster: Roster, at: number): readonly string[] {
+  const [part] = partsOf(roster, at, at + 1);
+  return part?.people ?? [];
 }
 
 /**
@@ -108,11 +139,20 @@ export function* uncutStart(roster: Roster, shift: Shift, isSame = isSameShift):
 
 /** Yields the parts of the shifts between `from` and `to`, in order. Consecutive parts may belong to the same shift. */
 export function* partsOf(roster: Roster, from: number, to: number): Generator<Shift> {
-  const newestFirst = roster.overrides
-    .filter(
-      (each) => each.startsAt < to && from < each.endsAt && isOverrideInEffect(roster.config, each),
-    )
-    .reverse();
+  const { backedUpOverrides = [], config, schedule } = roster;
+  const searched = (each: Roster): SearchedRoster => ({
+    roster: each,
+    overrides: each.overrides.filter(
+      (one) => one.startsAt < to && from < one.endsAt && isOverrideInEffect(config, one),
+    ),
+  });
+  const primary =
+    schedule.backsUp === undefined
+      ? undefined
+      : directoryOf(config).schedules.get(schedule.backsUp);
+  const own = searched(roster);
+  const backedUp =
+    primary && searched({ ...roster, schedule: primary, overrides: backedUpOverrides });
   const { served = [] } = roster;
   let next = 0;
   for (let at = from; at < to;) {
@@ -121,7 +161,7 @@ export function* partsOf(roster: Roster, from: number, to: number): Generator<Sh
     const part =
       past !== undefined && past.startsAt <= at
         ? { ...past, startsAt: at, endsAt: Math.min(past.endsAt, to) }
-        : partFrom(roster, newestFirst, at, Math.min(past?.startsAt ?? to, to));
+        : partFrom(own, backedUp, new Moment(at, Math.min(past?.startsAt ?? to, to)));
     yield part;
     at = part.endsAt;
   }
@@ -132,38 +172,121 @@ export function isSameShift(a: Shift, b: Shift): boolean {
   return (
     isSameList(a.people, b.people) &&
     a.override === b.override &&
+    JSON.stringify([a.away, a.passedOver]) === JSON.stringify([b.away, b.passedOver]) &&
     a.unknown === b.unknown &&
     a.noSchedule === b.noSchedule
   );
 }
 
-/** Returns the part of a shift that runs from `at` to the next instant at which the people on call can change. */
-function partFrom(roster: Roster, overrides: readonly Override[], at: number, to: number): Shift {
-  let endsAt = to;
-  for (const each of overrides) {
-    if (at < each.startsAt) endsAt = Math.min(endsAt, each.startsAt);
-    else if (at < each.endsAt) {
-      endsAt = Math.min(endsAt, each.endsAt);
-      return {
-        people: remainingPeople(roster.config, each),
-        startsAt: at,
-        endsAt,
-        override: each.id,
-      };
-    }
-  }
-  const { people, until } = rotationPart(roster, at);
-  // Always advance. Before 1972 some zones were not a whole number of minutes from UTC, so the computed boundary may
-  // not be after `at`.
-  return { people, startsAt: at, endsAt: Math.min(endsAt, until > at ? until : at + MINUTE_MS) };
+/** A roster, and its overrides that are in effect in the searched range. */
+interface SearchedRoster {
+  readonly roster: Roster;
+  readonly overrides: readonly Override[];
 }
 
-function rotationPart(
+/** Who is on call in a schedule at one instant, before `backs_up` applies. */
+interface Staff extends SearchedRoster {
+  readonly override: Override | undefined;
+  readonly covers: Covers;
+  readonly seats: readonly Seat[];
+}
+
+/** Returns the part of a shift that runs from the moment to the next instant at which the people on call can change. */
+function partFrom(
+  own: SearchedRoster,
+  backedUp: SearchedRoster | undefined,
+  moment: Moment,
+): Shift {
+  const staff = staffOf(own, moment);
+  const backups = backedUp && nextBackups(staff, staffOf(backedUp, moment), moment);
+  const people = new Set<string>();
+  const away: NonNullable<Shift['away']>[number][] = [];
+  let override = staff.override?.id;
+  for (const { absences, person } of staff.seats) {
+    const cover = backups?.get(person) ?? person;
+    people.add(cover);
+    for (const absence of absences) {
+      away.push({ person: absentPerson(absence), cover });
+      override = staff.covers.coveredShiftOf(absence)?.id ?? override;
+    }
+  }
+  return {
+    people: [...people],
+    startsAt: moment.at,
+    endsAt: moment.until,
+    ...(override !== undefined && { override }),
+    ...(away.length > 0 && { away }),
+    ...(backups && backups.size > 0 && { passedOver: [...backups.keys()] }),
+  };
+}
+
+function staffOf({ overrides, roster }: SearchedRoster, moment: Moment): Staff {
+  const { absences = [], config, schedule } = roster;
+  const override = overrides.findLast((each) => moment.isWithin(each));
+  const people = override ? remainingPeople(config, override) : rotationsAt(roster, moment).people;
+  const covers = new Covers(config, absences, schedule.name, moment);
+  const seats = people.map((person) => covers.seatOf(person, override?.despite));
+  return { roster, overrides, override, covers, seats };
+}
+
+/**
+ * Maps each person who is on call in both schedules to the person who takes their place in the backup schedule. A
+ * person for whom nobody is left is not in the map.
+ */
+function nextBackups(backup: Staff, primary: Staff, moment: Moment): ReadonlyMap<string, string> {
+  const peopleOf = ({ seats }: Staff): readonly string[] => seats.map(({ person }) => person);
+  const doubled = new Set(peopleOf(backup).filter((each) => peopleOf(primary).includes(each)));
+  const found = new Map<string, string>();
+  if (doubled.size === 0) return found;
+  const unavailable = new Set<string>();
+  for (const staff of [backup, primary]) {
+    const running = staff.overrides.filter((each) => moment.isWithin(each));
+    const regular = rotationsAt(staff.roster, moment).people;
+    for (const person of [...peopleOf(staff), ...relievedPeople(regular, running, staff.covers)])
+      unavailable.add(person);
+    // An absence from before reducer version 12 is known only from its overrides.
+    for (const { absence } of staff.roster.overrides)
+      if (absence !== undefined && moment.isWithin(absence)) unavailable.add(absence.person);
+  }
+  const { active, shown } = rotationsAt(backup.roster, moment);
+  for (const person of doubled) {
+    for (const next of peopleInTurn(active, shown, person)) {
+      if (unavailable.has(next) || backup.covers.absenceOf(next) !== undefined) continue;
+      found.set(person, next);
+      unavailable.add(next);
+      break;
+    }
+  }
+  return found;
+}
+
+/**
+ * Yields the people of the rotations that have somebody at the local time `shown`, from the current turn on. The rotation
+ * whose current turn has `person` comes first.
+ */
+function* peopleInTurn(
+  active: readonly Rotation[],
+  shown: number,
+  person: string,
+): Generator<string> {
+  const current = (each: Rotation): readonly string[] =>
+    peopleOfShift(each, shiftNumber(each, shown));
+  const own = active.filter((each) => current(each).includes(person));
+  for (const rotation of new Set([...own, ...active.filter((each) => current(each).length > 0)]))
+    for (const ahead of rotation.people.keys())
+      yield* peopleOfShift(rotation, shiftNumber(rotation, shown) + ahead);
+}
+
+/** Examines the rotations at the moment. `shown` is its local time. Lowers `until` to the next change of the rotations. */
+function rotationsAt(
   { config, localTimeIn, schedule }: Roster,
-  at: number,
-): { readonly people: readonly string[]; readonly until: number } {
+  moment: Moment,
+): ExaminedRotations & { readonly shown: number } {
+  const { at } = moment;
   const shown = latestLocalTime(at, schedule.zone, localTimeIn);
   const { active, count, people } = examineRotations(config, schedule, { at, shown }, localTimeIn);
+  // The search for the next change is expensive, and a question about a single instant does not need it.
+  if (moment.until <= at + 1) return { active, count, people, shown };
   let [local, until] = [Infinity, Infinity];
   for (const rotation of active) local = Math.min(local, nextHandOver(rotation, shown));
   // A rotation after the deciding chain cannot put anybody on call before one of the examined rotations changes.
@@ -179,7 +302,10 @@ function rotationPart(
   }
   if (local < LOCAL_MAX)
     until = Math.min(until, firstInstantAtLocalTime(local, schedule.zone, localTimeIn));
-  return { people, until };
+  // Always advance. Before 1972 some zones were not a whole number of minutes from UTC, so the computed boundary may
+  // not be after `at`.
+  moment.until = Math.min(moment.until, until > at ? until : at + MINUTE_MS);
+  return { active, count, people, shown };
 }
 
 /** A local time in the year 10000. No requested range reaches it, and time zones have no rules far beyond it. */

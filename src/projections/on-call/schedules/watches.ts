@@ -7,11 +7,13 @@
 
 import type { Config, Receiver } from '../../../commands/config/config.ts';
 import {
+  type CoveredShift,
   overridePeopleFields,
   OVERRIDES_PER_SCHEDULE_MAX,
   peopleOfOverride,
   withRenamedOverridePeople,
 } from '../../../commands/on-call/overrides.ts';
+import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { configOf } from '../../match/routing.ts';
 import { withdrawNotice } from '../../notifications/notices.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
@@ -23,6 +25,7 @@ import type { Transaction } from '../../transaction.ts';
 import { hasPerson } from '../directory.ts';
 import { formerSchedules, withRenamedPeople } from './former-schedule.ts';
 import { continueGapAlert, endGapAlert, replaceGapAlert } from './gap-alert.ts';
+import { absentPerson } from './stand-ins.ts';
 
 const NEW_WATCH: ScheduleWatch = {
   version: 0,
@@ -107,7 +110,7 @@ function watchedSchedules({ receivers, schedules = [] }: Config): ReadonlySet<st
   return new Set(watched.map(({ name }) => name));
 }
 
-function wantsNotices({ shiftNoticeMs }: Receiver): boolean {
+export function wantsNotices({ shiftNoticeMs }: Receiver): boolean {
   return shiftNoticeMs !== undefined;
 }
 
@@ -115,7 +118,7 @@ function wantsNotices({ shiftNoticeMs }: Receiver): boolean {
 export function noteOverrideChange(
   tx: Transaction,
   schedule: string,
-  override: Override,
+  override: Override | (Override & CoveredShift),
   event: 'created' | 'cancelled' | 'person left',
 ): void {
   const row = tx.get('scheduleWatches', schedule);
@@ -124,13 +127,23 @@ export function noteOverrideChange(
   const people = overridePeopleFields(peopleOfOverride(override));
   const isCancelled = event !== 'created';
   const cause = event === 'person left' ? ({ hasPersonLeft: true } as const) : {};
+  const away = 'schedule' in override && { away: absentPerson(override) };
   const others = row.changes.filter((each) => each.id !== id);
   // If an override is cancelled before anybody was told of it, there is nothing to tell.
   const isUntold = isCancelled && others.length < row.changes.length;
   const changes = isUntold
     ? others
-    : [...others, { id, ...people, startsAt, endsAt, at, isCancelled, ...cause }];
+    : [...others, { id, ...people, startsAt, endsAt, at, isCancelled, ...cause, ...away }];
   storeWatch(tx, schedule, { ...row, changes: changes.slice(-OVERRIDES_PER_SCHEDULE_MAX) }, tx.at);
+}
+
+/** Records that an absence, or an override of another schedule, may have moved the shifts of these schedules. */
+export function noteIndirectChanges(tx: Transaction, schedules: readonly OnCallSchedule[]): void {
+  for (const { name } of schedules) {
+    tx.changedSchedules.add(name);
+    const row = tx.get('scheduleWatches', name);
+    if (row !== undefined) storeWatch(tx, name, row, tx.at);
+  }
 }
 
 /**
@@ -150,7 +163,10 @@ export function* renameWatches(tx: Transaction, { receivers, schedules }: Pairin
     }
     const own = {
       announced: row.announced.map((each) => ({ ...each, person: rename(each.person) })),
-      changes: row.changes.map((each) => withRenamedOverridePeople(each, rename)),
+      changes: row.changes.map((each) => ({
+        ...withRenamedOverridePeople(each, rename),
+        ...(each.away !== undefined && { away: rename(each.away) }),
+      })),
       ...(row.duty && { duty: { ...row.duty, people: row.duty.people.map(rename) } }),
       ...(row.beforeEdit && { beforeEdit: withRenamedPeople(row.beforeEdit, receivers) }),
     };

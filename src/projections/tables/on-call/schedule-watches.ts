@@ -24,7 +24,7 @@ export interface ScheduleWatch {
   readonly gap?: NearGap;
   /** The schedule as it was before an edit. Present from the edit until the leader has reviewed the edit. */
   readonly beforeEdit?: FormerSchedule;
-  /** Who was on call at the last review. Present only for a schedule with `announce`. */
+  /** Who was on call at the last review. Before reducer version 12, present only for a schedule with `announce`. */
   readonly duty?: Duty;
 }
 
@@ -32,6 +32,8 @@ interface Duty {
   readonly people: readonly string[];
   /** The wall-clock time at which other people will be on call. Null if the last review has seen no such time. */
   readonly changesAt: number | null;
+  /** The people who were told since then of an override that changes the running shift. They need no second notice. */
+  readonly told?: readonly string[];
 }
 
 /** The time zone and the rotations that a schedule had, and the time intervals that the rotations used. */
@@ -54,6 +56,8 @@ export interface OverrideChange extends OverridePeople {
   readonly isCancelled: boolean;
   /** Present if the override counts as cancelled because an edit has removed all its people. */
   readonly hasPersonLeft?: true;
+  /** Present for a covered shift of an absence: the person who is away. */
+  readonly away?: string;
 }
 
 export interface NearGap {

@@ -6,7 +6,6 @@
 import type { Context } from 'hono';
 import type { Config } from '../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { withRenamedOverridePeople } from '../../../../commands/on-call/overrides.ts';
 import {
   isCalendarLinkOf,
   isLeaversName,
@@ -17,7 +16,7 @@ import { titleOf } from '../../../../projections/definitions/references.ts';
 import { configOf, routingOf } from '../../../../projections/match/routing.ts';
 import { directoryOf, hasPerson } from '../../../../projections/on-call/directory.ts';
 import { suspendedAck } from '../../../../projections/on-call/dips.ts';
-import { overridesOf } from '../../../../projections/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../../projections/on-call/schedules/overrides.ts';
 import { listShifts } from '../../../../projections/on-call/schedules/shifts.ts';
 import { ruleRefusal } from '../../../../projections/rules.ts';
 import type { State } from '../../../../projections/state.ts';
@@ -29,14 +28,23 @@ import { DAY_MS } from '../../../lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../ports/definitions.ts';
 import { referrersOf } from '../../../queries/dependents.ts';
 import {
+  comingAbsences,
+  lostCoverWarnings,
+  standInWarnings,
+} from '../../../queries/on-call/absences.ts';
+import {
+  backupOffersField,
   LOOK_AHEAD_MS,
   ownBackupsIn,
   ownBackupTexts,
   type OwnBackup,
-  type RosterOf,
 } from '../../../queries/on-call/own-backups.ts';
-import { awayTooWarnings } from '../../../queries/on-call/relieved-people.ts';
-import { resultingCalendars } from '../../../queries/on-call/resulting-shifts.ts';
+import {
+  backupSchedulesOf,
+  resultingCalendars,
+  rostersIn,
+  withReplacedPeople,
+} from '../../../queries/on-call/resulting-shifts.ts';
 import { unknownName } from '../../../queries/on-call/schedules.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
 import { problem } from '../../body/answers.ts';
@@ -152,9 +160,10 @@ function* answerOf(
   const ended = { acknowledgements: 0, sessions: sessions.size, calendarLinks: 0 };
   for (const [schedule, { list }] of entries(before.overrides)) {
     yield;
-    const count = list.filter((each) => isOverrideOf(leaver, each, now)).length;
-    handedOver.overrides += count;
-    if (count > 0) schedules.add(schedule);
+    for (const { coveredShifts = [] } of list.filter((each) => isOverrideOf(leaver, each, now))) {
+      handedOver.overrides++;
+      for (const each of [{ schedule }, ...coveredShifts]) schedules.add(each.schedule);
+    }
   }
   for (const [fingerprint, alert] of entries(before.alerts)) {
     yield;
@@ -185,16 +194,13 @@ function* answerOf(
 function* calendarsOf(
   { after: config, before, leaver, successor, wanted }: Change,
   schedules: readonly string[],
-  { localTimeIn, node }: HttpModules,
-): Steps<Pick<LeaveAnswer, 'schedules' | 'warnings'>> {
+  { node }: HttpModules,
+): Steps<Pick<LeaveAnswer, 'backupOffers' | 'schedules' | 'warnings'>> {
   const from = clientTime(node);
-  const rosterOf: RosterOf = (name) => {
-    const schedule = directoryOf(config).schedules.get(name);
-    const overrides = overridesOf(before, name).map((each) =>
-      withRenamedOverridePeople(each, (person) => (person === leaver ? successor : person)),
-    );
-    return schedule && { config, schedule, overrides, localTimeIn };
-  };
+  const stored = withReplacedPeople(storedIn(before), (name) =>
+    name === leaver ? successor : name,
+  );
+  const rosterOf = rostersIn(config, stored);
   // A step that named the leaver now names the successor, who may be on call in the schedule of another step.
   const inPolicies = wanted
     .filter(({ kind }) => kind === 'escalations')
@@ -207,19 +213,15 @@ function* calendarsOf(
     const all = yield* ownBackupsIn(rosterOf, name, shifts ?? []);
     found.push(...all.filter(({ person }) => person === successor));
   }
-  const former = configOf(before).command.config;
-  const rostersBefore = (schedules.length === 0 ? [] : (former.schedules ?? [])).map(
-    (schedule) => ({
-      config: former,
-      schedule,
-      overrides: overridesOf(before, schedule.name),
-      localTimeIn,
-    }),
-  );
+  const absences = yield* comingAbsences(config, stored, from);
+  const year = { startsAt: from, endsAt: from + LOOK_AHEAD_MS };
+  const shown = [...new Set([...schedules, ...backupSchedulesOf(config, schedules)])];
   return {
-    schedules: yield* resultingCalendars(rosterOf, schedules, from, from + CALENDAR_MS),
+    ...backupOffersField(found),
+    schedules: yield* resultingCalendars(rosterOf, shown, from, from + CALENDAR_MS),
     warnings: [
-      ...(yield* awayTooWarnings(rostersBefore, successor, from, from + LOOK_AHEAD_MS)),
+      ...(yield* lostCoverWarnings(config, stored, from)),
+      ...(schedules.length === 0 ? [] : standInWarnings(config, absences, successor, year)),
       ...ownBackupTexts(found, 'choose another successor, or change the rotations afterwards'),
     ],
   };

@@ -2,24 +2,28 @@
 
 import type { Context } from 'hono';
 import {
+  ABSENCES,
+  COVERED_SHIFTS_MAX,
   OVERRIDE_KEEP_MS,
   overridePeopleFields,
   OVERRIDES_PER_SCHEDULE_MAX,
   type SetOverride,
 } from '../../../../commands/on-call/overrides.ts';
 import { PEOPLE_ON_CALL_MAX } from '../../../../commands/on-call/schedules.ts';
-import { overridesOf } from '../../../../projections/on-call/schedules/overrides.ts';
+import {
+  despiteField,
+  overridesOf,
+  type StoredOverrides,
+} from '../../../../projections/on-call/schedules/overrides.ts';
 import type { Roster } from '../../../../projections/on-call/schedules/shifts.ts';
 import type { Steps } from '../../../../projections/store/steps.ts';
 import { bad, good, type Parsed } from '../../../lib/parsed.ts';
 import { replacing, type Period } from '../../../queries/on-call/replacement.ts';
+import { editedOverrides } from '../../../queries/on-call/resulting-shifts.ts';
 import { shiftsBetween } from '../../../queries/on-call/schedules.ts';
 import { problem, refusalResponse } from '../../body/answers.ts';
 import type { HttpEnv } from '../../env.ts';
 import type { HttpModules } from '../../modules.ts';
-
-/** The most overrides that one request creates. They count towards the limits of their schedules. */
-const OVERRIDES_MAX = 500;
 
 export interface PlannedOverride extends Period {
   readonly schedule: string;
@@ -40,11 +44,33 @@ export function* planReplacement(
     for (const period of yield* replacing(shifts.value, replaced, wanted.people)) {
       if (period.people.length > PEOPLE_ON_CALL_MAX)
         return bad(`over ${PEOPLE_ON_CALL_MAX} people would be on call`, 'name fewer people');
-      if (planned.push({ schedule, ...period }) > OVERRIDES_MAX)
-        return bad(`this needs over ${OVERRIDES_MAX} overrides`, 'give an earlier end');
+      if (planned.push({ schedule, ...period }) > COVERED_SHIFTS_MAX)
+        return bad(`this needs over ${COVERED_SHIFTS_MAX} overrides`, 'give an earlier end');
     }
   }
   return good(planned);
+}
+
+/** Returns the overrides as they are once the planned overrides exist. In a dry run, each has the id `new`. */
+export function withPlanned(
+  stored: StoredOverrides,
+  planned: readonly PlannedOverride[],
+  ids: readonly string[],
+): StoredOverrides {
+  const added = planned.map(({ people, ...period }, i) => ({
+    ...period,
+    ...overridePeopleFields(people),
+    ...despiteField(stored(ABSENCES), people, period),
+    id: ids[i] ?? 'new',
+    author: '',
+    comment: '',
+    at: 0,
+    forgetAt: 0,
+  }));
+  return editedOverrides(stored, (list, key) => [
+    ...list,
+    ...added.filter(({ schedule }) => schedule === key),
+  ]);
 }
 
 /** Returns the response with 429 if a schedule has no room for its planned overrides, or else null. */

@@ -71,11 +71,13 @@ export async function withServedShifts(
 function withoutHoles(answer: ServedShiftsAnswer, from: number, to: number): readonly Shift[] {
   const unknown = answer.unknown.map((each) => ({ ...each, people: [], unknown: true as const }));
   const served = (answer.schedules[0]?.shifts ?? []).map(
-    ({ endsAt, override, people, startsAt }) => ({
+    ({ away, endsAt, override, passedOver, people, startsAt }) => ({
       people,
       startsAt,
       endsAt,
       ...(override !== undefined && { override }),
+      ...(away && { away }),
+      ...(passedOver && { passedOver }),
     }),
   );
   const known: readonly Shift[] = [...served, ...unknown]

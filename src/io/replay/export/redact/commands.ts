@@ -65,8 +65,8 @@ const COMMANDS: {
   reassign: { alerts: fingerprints, to: field.escalation, author: field.person, actor: ACTOR },
   page: { labels: field.labels, ...field.PAGE, summary: emptyString, actor: ACTOR },
   closePage: { fingerprint: field.fingerprint, actor: ACTOR, closedBy: field.person },
-  override: { ...field.OVERRIDE, actor: ACTOR, schedule: field.schedule },
-  cancelOverride: { id: keep, actor: ACTOR, schedule: field.schedule },
+  override: { ...field.OVERRIDE, actor: ACTOR, schedule: field.overridesKey },
+  cancelOverride: { id: keep, actor: ACTOR, schedule: field.overridesKey },
   calendarLink: { id: keep, ...field.CALENDAR_LINK, actor: ACTOR },
   scheduleReview: {
     schedule: field.schedule,

@@ -8,7 +8,7 @@ import type {
 } from '../../../../commands/notifications/decisions.ts';
 import type { Labels } from '../../../../commands/labels.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
-import type { OverridePeople } from '../../../../commands/on-call/overrides.ts';
+import { ABSENCES, type OverridePeople } from '../../../../commands/on-call/overrides.ts';
 import type { Pollers } from '../../../../commands/input/polls.ts';
 import type { SenderTerms } from '../../../../commands/input/senders.ts';
 import { each, emptyList, emptyString, keep, type Redactor, type Redactors } from './redactors.ts';
@@ -61,11 +61,15 @@ export const OVERRIDE_PEOPLE: Redactors<OverridePeople> = {
   person: (name, context) => (name === '' ? name : person(name, context)),
   people: each(person),
 };
+/** Redacts the name of a schedule. The key of the absences is no name, and gets no pseudonym. */
+export const overridesKey: Redactor<string> = (key, context) =>
+  key === ABSENCES ? key : schedule(key, context);
 export const OVERRIDE = {
   id: keep,
   ...AUTHOR_AND_COMMENT,
   ...OVERRIDE_PEOPLE,
   absence: { person },
+  coveredShifts: { id: keep, schedule, person },
 };
 /** The time zone of a schedule is kept, as in the redacted configuration. */
 export const PERIOD = { zone: keep };

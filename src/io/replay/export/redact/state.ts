@@ -263,13 +263,15 @@ const TABLES: Redactors<Tables, StateContext> = {
   alerts: tableOf(fingerprint, ALERT),
   acks: tableOf(fingerprint, field.ACK),
   notes: tableOf(fingerprint, { notes: { author: field.person, text: field.ACK.comment } }),
-  overrides: tableOf(field.schedule, { list: { ...field.OVERRIDE, user: field.person } }),
+  overrides: tableOf(field.overridesKey, {
+    list: { ...field.OVERRIDE, user: field.person, despite: keep },
+  }),
   calendarLinks: tableOf(keep, field.CALENDAR_LINK),
   scheduleWatches: tableOf(field.schedule, {
     announced: { person: field.person },
-    changes: { id: keep, ...field.OVERRIDE_PEOPLE },
+    changes: { id: keep, ...field.OVERRIDE_PEOPLE, away: field.person },
     notices: keep,
-    duty: { people: each(field.person) },
+    duty: { people: each(field.person), told: each(field.person) },
     gap: { period: field.PERIOD },
     beforeEdit: {
       zone: keep,
@@ -352,7 +354,7 @@ const TIMER_IDS: Readonly<Record<string, StringRedactor | null>> = {
   alert: fingerprint,
   rule: fingerprint,
   ack: fingerprint,
-  overrides: field.schedule,
+  overrides: field.overridesKey,
   answer: keep,
   allowance: integration,
   channelCode: null,

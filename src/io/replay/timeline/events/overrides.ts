@@ -1,7 +1,7 @@
 /** The timeline event for an override of a schedule. */
 
 import { z } from 'zod';
-import { peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
 import { namesText } from '../../../../projections/on-call/schedules/names-text.ts';
 import type { Override } from '../../../../projections/tables/on-call/overrides.ts';
 import { timeText } from '../../../lib/time/time-text.ts';
@@ -9,7 +9,7 @@ import { authorName, bySuffix } from '../../../queries/wording/sentences.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, timeField } from '../event-fields.ts';
 
-/** An override of a schedule was created, or cancelled. */
+/** An override of a schedule was created, or cancelled. An absence counts as an override with an empty `schedule`. */
 export const override = defineEvent(
   ['override', 'cancel'],
   {
@@ -19,6 +19,8 @@ export const override = defineEvent(
     person: z.string(),
     /** Everybody whom the override puts on call. `person` is the first of them, or an empty string. */
     people: z.array(z.string()).readonly(),
+    /** Present only for an absence: who is away. `person` is then the cover. */
+    away: z.string().optional(),
     startsAt: timeField,
     endsAt: timeField,
     author: z.string(),
@@ -27,33 +29,38 @@ export const override = defineEvent(
   },
   {
     stage: 'input',
-    subject: ({ schedule }) => schedule,
-    text({ actor, author, comment, endsAt, id, people, startsAt, what }) {
+    subject: ({ away, schedule }) => away ?? schedule,
+    text({ actor, author, away, comment, endsAt, id, people, startsAt, what }) {
       const by = actorSuffix(actor ?? undefined);
+      if (what === 'cancel' && away !== undefined) return `the absence ${id} is ended${by}`;
       if (what === 'cancel')
         return `override ${id}${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${by}`;
       const why = comment === '' ? '' : `: ${comment}`;
-      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, override ${id} by ${author}${by}${why}`;
+      return `${whoText(people, away)} from ${timeText(startsAt)} until ${timeText(endsAt)}, ${away === undefined ? 'override' : 'absence'} ${id} by ${author}${by}${why}`;
     },
-    label: ({ what }) => (what === 'cancel' ? 'override cancelled' : what),
-    shortText({ actor, author, comment, endsAt, people, startsAt, what }) {
+    label({ away, what }) {
+      if (away !== undefined) return what === 'cancel' ? 'absence ended' : 'absence';
+      return what === 'cancel' ? 'override cancelled' : what;
+    },
+    shortText({ actor, author, away, comment, endsAt, people, startsAt, what }) {
+      if (what === 'cancel' && away !== undefined) return `the absence is ended${bySuffix(actor)}`;
       if (what === 'cancel')
         return `override${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${bySuffix(actor)}`;
       const why = comment === '' ? '' : `: ${comment}`;
-      return `${namesText(people)} from ${timeText(startsAt)} until ${timeText(endsAt)}, by ${authorName({ author, actor })}${why}`;
+      return `${whoText(people, away)} from ${timeText(startsAt)} until ${timeText(endsAt)}, by ${authorName({ author, actor })}${why}`;
     },
     concerns: anySelected,
     fromTransition: {
       overridden: ({ actor, override: row, schedule }, position) => [
-        { ...position, what: 'override', schedule, ...overrideFields(row), actor },
+        { ...position, what: 'override', ...overrideFields(schedule, row), actor },
       ],
       overrideCancelled: ({ actor, override: row, schedule }, position) => [
-        { ...position, what: 'cancel', schedule, ...overrideFields(row), actor },
+        { ...position, what: 'cancel', ...overrideFields(schedule, row), actor },
       ],
     },
     fromCommand: {
       override({ actor = null, schedule, ...row }, position) {
-        return [{ ...position, what: 'override', schedule, ...overrideFields(row), actor }];
+        return [{ ...position, what: 'override', ...overrideFields(schedule, row), actor }];
       },
       cancelOverride({ actor = null, id, schedule }, position) {
         const unknown = { person: '', people: [], startsAt: 0, endsAt: 0, author: '', comment: '' };
@@ -63,7 +70,13 @@ export const override = defineEvent(
   },
 );
 
-function overrideFields(override: Omit<Override, 'at'>) {
-  const { author, comment, endsAt, id, person, startsAt } = override;
-  return { id, person, people: peopleOfOverride(override), startsAt, endsAt, author, comment };
+function whoText(people: readonly string[], away: string | undefined): string {
+  return away === undefined ? namesText(people) : `${namesText(people)} covers for ${away}`;
+}
+
+function overrideFields(schedule: string, override: Omit<Override, 'at'>) {
+  const { absence, author, comment, endsAt, id, person, startsAt } = override;
+  const away = schedule === ABSENCES && absence && { away: absence.person };
+  const people = peopleOfOverride(override);
+  return { schedule, id, person, people, ...away, startsAt, endsAt, author, comment };
 }
