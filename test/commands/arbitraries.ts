@@ -322,6 +322,9 @@ const FIELDS: {
       actor,
       people: list(text),
       absence: fc.record({ person: text, startsAt: time, endsAt: time }),
+      coveredShifts: list(
+        fc.record({ id, schedule: text, person: text, startsAt: time, endsAt: time }),
+      ),
     },
     {
       requiredKeys: [

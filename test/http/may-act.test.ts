@@ -22,6 +22,7 @@ describe('a route whose own scope is too weak', () => {
     'POST /tocsin/v1/schedules/:name/overrides': {},
     'DELETE /tocsin/v1/schedules/:name/overrides/:id': null,
     'POST /tocsin/v1/people/:name/away': {},
+    'DELETE /tocsin/v1/people/:name/away/:id': null,
     'POST /tocsin/v1/calendar-links': { schedule: 'week', author: 'ben' },
     'DELETE /tocsin/v1/calendar-links/:id': null,
     'POST /tocsin/v1/series/forget': { match: 'a.*', author: 'ben' },

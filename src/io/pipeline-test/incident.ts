@@ -33,6 +33,9 @@ import { IntakeNotes } from './incident-intakes.ts';
 import { addInputs, isAlignedIn } from './incident-series.ts';
 import { sentAlertsOf } from './run-test.ts';
 
+const RETURNED_SHIFT =
+  'an absence also covers the shifts that were given back to the absent person';
+
 /** The recorded inputs and deliveries of a range of the log. All times are epoch milliseconds. */
 export interface Incident {
   readonly from: number;
@@ -354,6 +357,7 @@ class IncidentNotes {
       case 'overrideCancelled': {
         const override = this.#overrides.get(transition.override.id);
         if (override !== undefined) override.cancelledAt = at;
+        else this.#remarks.add(RETURNED_SHIFT);
         return;
       }
       case 'gap':
@@ -397,6 +401,8 @@ class IncidentNotes {
   }
 
   #overridden(schedule: string, override: Override): void {
+    if (override.coveredShifts?.some(({ isReturned }) => isReturned) === true)
+      this.#remarks.add(RETURNED_SHIFT);
     this.#overrides.set(override.id, { ...override, schedule, cancelledAt: null });
   }
 

@@ -81,7 +81,7 @@ function overrideInputs(
   startAt: number,
   endAt: number,
 ): readonly Input[] {
-  const { atMs, cancelledMs, createdMs, forMs, people, schedule } = override;
+  const { atMs, away, cancelledMs, createdMs, forMs, people, schedule } = override;
   const startsAt = startAt + atMs;
   const endsAt = forMs === null ? endAt : startsAt + forMs;
   const content = {
@@ -91,6 +91,7 @@ function overrideInputs(
     forgetAt: endsAt + OVERRIDE_KEEP_MS,
     author: 'test',
     comment: '',
+    ...(away !== undefined && { absence: { person: away, startsAt, endsAt } }),
   };
   const created: Input = {
     atMs: createdMs,

@@ -6,7 +6,7 @@
 import type { Config } from '../../commands/config/config.ts';
 import { overridePeopleFields } from '../../commands/on-call/overrides.ts';
 import { intakesIn } from '../../projections/intakes/definitions.ts';
-import { directoryOf } from '../../projections/on-call/directory.ts';
+import { directoryOf, isPersonIn } from '../../projections/on-call/directory.ts';
 import {
   isOverrideInEffect,
   remainingPeople,
@@ -31,7 +31,9 @@ export function withKnownNames(
     people: recorded.people.filter((each) => !('to' in each) || policies.has(each.to ?? '')),
     overrides: recorded.overrides.flatMap((each) => {
       const stored = overridePeopleFields(each.people);
-      if (!schedules.has(each.schedule) || !isOverrideInEffect(config, stored)) return [];
+      const isKnown =
+        each.away === undefined ? schedules.has(each.schedule) : isPersonIn(config, each.away);
+      if (!isKnown || !isOverrideInEffect(config, stored)) return [];
       return { ...each, people: remainingPeople(config, stored) };
     }),
   };

@@ -122,7 +122,10 @@ export type UserAction =
 
 /** An override of a schedule. Where two overlap, the override that was created later applies. */
 export interface TestOverride {
+  /** The name of the schedule, or `ABSENCES` for an absence. The only item of `people` is then the cover. */
   readonly schedule: string;
+  /** Present only in an absence: who is away. */
+  readonly away?: string;
   /** The people whom the override puts on call. The list may be empty. */
   readonly people: readonly string[];
   /** When the override begins. */

@@ -7,7 +7,11 @@
 
 import { dirname, resolve } from 'node:path';
 import { integrationKey, type Config } from '../../commands/config/config.ts';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../commands/on-call/overrides.ts';
+import {
+  ABSENCE_ITEMS_MAX,
+  ABSENCES,
+  OVERRIDES_PER_SCHEDULE_MAX,
+} from '../../commands/on-call/overrides.ts';
 import { outputsOf } from '../../commands/input/heartbeats.ts';
 import { MalformedCommand } from '../../commands/schema.ts';
 import { encodeBatch } from '../../log/codec.ts';
@@ -299,7 +303,8 @@ class TestReader {
     });
   }
 
-  #overrides({ overrides = [] }: WrittenTest): PipelineTest['overrides'] {
+  /** Returns the overrides, and then the absences. So an absence applies to an override that is created at the same time. */
+  #overrides({ absences = [], overrides = [] }: WrittenTest): PipelineTest['overrides'] {
     const known = {
       schedule: (this.#config.schedules ?? []).map(({ name }) => name),
       person: this.#config.receivers.filter(({ isPerson }) => isPerson).map(({ name }) => name),
@@ -310,16 +315,8 @@ class TestReader {
       this.#problem(path, message, hint);
     };
     const counts = new Map<string, number>();
-    return overrides.map((override, i) => {
-      const {
-        at: atMs = 0,
-        cancelled = null,
-        created = 0,
-        for: forMs = null,
-        people = [],
-        person,
-        schedule,
-      } = override;
+    const read = overrides.map((override, i) => {
+      const { people = [], person, schedule } = override;
       requireKnown('schedule', schedule, ['overrides', i, 'schedule']);
       if (person !== undefined) requireKnown('person', person, ['overrides', i, 'person']);
       for (const [k, each] of people.entries())
@@ -335,12 +332,22 @@ class TestReader {
       return {
         schedule,
         people: person === undefined ? [...new Set(people)] : [person],
-        atMs,
-        forMs,
-        createdMs: created,
-        cancelledMs: cancelled,
+        ...overrideTimes(override),
       };
     });
+    if (absences.length > ABSENCE_ITEMS_MAX)
+      this.#problem(['absences'], `has over ${ABSENCE_ITEMS_MAX} items`, 'split the test');
+    const away = absences.map((absence, i) => {
+      for (const key of ['person', 'cover'] as const)
+        requireKnown('person', absence[key], ['absences', i, key]);
+      return {
+        schedule: ABSENCES,
+        away: absence.person,
+        people: [absence.cover],
+        ...overrideTimes(absence),
+      };
+    });
+    return [...read, ...away];
   }
 
   #notifications(
@@ -425,4 +432,16 @@ export function receiverNamesIn({ receivers }: Config): readonly string[] {
     name,
     ...integrations.map((each) => integrationKey(name, each)),
   ]);
+}
+
+function overrideTimes({
+  at = 0,
+  cancelled,
+  created = 0,
+  for: forMs,
+}: Omit<NonNullable<WrittenTest['absences']>[number], 'cover' | 'person'>): Omit<
+  PipelineTest['overrides'][number],
+  'people' | 'schedule'
+> {
+  return { atMs: at, forMs: forMs ?? null, createdMs: created, cancelledMs: cancelled ?? null };
 }

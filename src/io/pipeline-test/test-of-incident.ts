@@ -5,7 +5,7 @@
 
 import { labelPairs, type Labels } from '../../commands/labels.ts';
 import type { Matcher } from '../../commands/matchers.ts';
-import { peopleOfOverride } from '../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../commands/on-call/overrides.ts';
 import { groupBy } from '../../projections/store/collections.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { MINUTE_MS, SECOND_MS } from '../lib/time/durations.ts';
@@ -240,17 +240,19 @@ function overridesOf({ overrides, to }: Incident, startAt: number): readonly Tes
   return overrides
     .filter(({ endsAt, startsAt }) => endsAt > startAt && startsAt <= to)
     .map((override) => {
-      const { at, cancelledAt, endsAt, schedule, startsAt } = override;
+      const { absence, at, cancelledAt, despite, endsAt, schedule, startsAt } = override;
       const atMs = wholeSeconds(startsAt - startAt);
       return {
         schedule,
+        ...(schedule === ABSENCES && absence && { away: absence.person }),
         people: peopleOfOverride(override),
         atMs,
         forMs:
           endsAt > to + SECOND_MS
             ? null
             : Math.max(SECOND_MS, wholeSeconds(endsAt - startAt) - atMs),
-        createdMs: wholeSeconds(at - startAt),
+        // An override beats an absence only if it is created later.
+        createdMs: wholeSeconds(at - startAt) + (despite === undefined ? 0 : SECOND_MS),
         cancelledMs: cancelledAt === null ? null : wholeSeconds(cancelledAt - startAt),
       };
     });

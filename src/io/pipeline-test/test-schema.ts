@@ -253,15 +253,29 @@ const action = fields({
   }
 });
 
-const override = fields({
-  schedule: name(LIMITS.name),
-  person: maybe(name(LIMITS.name)),
-  people: maybe(list(name(LIMITS.name))),
+const OVERRIDE_TIMES = {
   at: maybe(duration),
   for: maybe(duration),
   created: maybe(duration),
   cancelled: maybe(duration),
-}).superRefine(({ cancelled = Infinity, created = 0, for: forMs, people, person }, context) => {
+};
+
+const absence = fields({
+  person: name(LIMITS.name),
+  cover: name(LIMITS.name),
+  ...OVERRIDE_TIMES,
+}).superRefine(({ cover, person, ...times }, context) => {
+  if (cover === person)
+    refuse(context, ['cover'], 'is the person who is away', 'name somebody else');
+  checkOverrideTimes(times, context);
+});
+
+const override = fields({
+  schedule: name(LIMITS.name),
+  person: maybe(name(LIMITS.name)),
+  people: maybe(list(name(LIMITS.name))),
+  ...OVERRIDE_TIMES,
+}).superRefine(({ people, person, ...times }, context) => {
   if (person === undefined && people === undefined)
     refuse(
       context,
@@ -273,6 +287,17 @@ const override = fields({
     refuse(context, ['people'], 'cannot be used with person', 'keep one of them');
   if (people !== undefined && people.length > PEOPLE_ON_CALL_MAX)
     refuse(context, ['people'], `has ${people.length} items; the limit is ${PEOPLE_ON_CALL_MAX}`);
+  checkOverrideTimes(times, context);
+});
+
+function checkOverrideTimes(
+  {
+    cancelled = Infinity,
+    created = 0,
+    for: forMs,
+  }: Partial<Record<keyof typeof OVERRIDE_TIMES, number | undefined>>,
+  context: Parameters<typeof refuse>[0],
+): void {
   if (forMs === 0) {
     refuse(
       context,
@@ -289,7 +314,7 @@ const override = fields({
       'both times count from the start of the test',
     );
   }
-});
+}
 
 const notification = fields({
   to: maybe(name(LIMITS.integrationKey)),
@@ -337,6 +362,7 @@ const test = fields({
   results: maybe(list(result)),
   people: maybe(list(action)),
   overrides: maybe(list(override)),
+  absences: maybe(list(absence)),
   receivers: maybe(record(fields({ down: maybe(outages), latency: maybe(duration) }))),
   expect: expectations,
 });

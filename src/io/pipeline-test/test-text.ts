@@ -40,7 +40,8 @@ export function testText(
     ...some('pings', test.pings.map(pingOf)),
     ...some('intakes', test.intakes.flatMap(eventsOf)),
     ...some('people', people.map(actionOf)),
-    ...some('overrides', test.overrides.map(overrideOf)),
+    ...some('overrides', test.overrides.filter(({ away }) => away === undefined).map(overrideOf)),
+    ...some('absences', test.overrides.filter(({ away }) => away !== undefined).map(overrideOf)),
     ...some('receivers', Object.fromEntries(receivers.map(receiverOf))),
     expect: {
       ...some('pages', expect.pages.map(notificationOf)),
@@ -51,7 +52,7 @@ export function testText(
   const document = new Document({ config, tests: [written] });
   document.commentBefore = remarks.map((remark) => ` ${remark}`).join('\n');
   const [first] = listIn(document.contents, 'tests');
-  for (const key of ['points', 'alerts', 'pings', 'intakes', 'people', 'overrides'])
+  for (const key of ['points', 'alerts', 'pings', 'intakes', 'people', 'overrides', 'absences'])
     onOneLine(listIn(first, key));
   for (const key of ['pages', 'none', 'withheld']) onOneLine(listIn(valueIn(first, 'expect'), key));
   const failing = valueIn(first, 'receivers');
@@ -120,15 +121,16 @@ function actionOf(action: UserAction): object {
 
 function overrideOf({
   atMs,
+  away,
   cancelledMs,
   createdMs,
   forMs,
   people,
   schedule,
 }: TestOverride): object {
+  const who = people.length === 1 ? { person: people[0] } : { people };
   return {
-    schedule,
-    ...(people.length === 1 ? { person: people[0] } : { people }),
+    ...(away === undefined ? { schedule, ...who } : { person: away, cover: people[0] }),
     at: durationText(atMs),
     ...(forMs === null ? {} : { for: durationText(forMs) }),
     ...(createdMs === 0 ? {} : { created: durationText(createdMs) }),

@@ -1,9 +1,11 @@
 /** A person who is away, an override that replaces one person, and a person who joins the rotations. */
 
 import { describe, expect, it } from 'vitest';
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
+import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
 import type { OnCallPreview } from '../../../src/io/api/forms.ts';
 import type { AwayAnswer } from '../../../src/io/api/people/absences.ts';
+import type { OnCallAnswer } from '../../../src/io/api/schedules.ts';
+import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
 import { override } from '../../support/schedules.ts';
 import { NOON } from '../harness.ts';
 import { Company, day, shiftsText, weekly } from './company.ts';
@@ -58,46 +60,167 @@ describe('an absence', () => {
     ]);
   });
 
-  it('warns if the cover is away too, but not of an absence at another time', async () => {
+  it('warns if the cover is away too, with or without a shift, but not if they are back by then', async () => {
     const company = await Company.open();
-    await company.ok('POST', 'people/cem/away', { ...HOLIDAY, startsAt: day(8), endsAt: day(10) });
+    await company.ok('POST', 'people/dan/away', {
+      ...HOLIDAY,
+      cover: 'fay',
+      startsAt: day(8),
+      endsAt: day(10),
+    });
     const warningsUntil = async (days: number) =>
-      (await away(company, { cover: 'cem', endsAt: day(days), dryRun: true })).warnings;
-    expect(await warningsUntil(7)).toEqual([]);
+      (await away(company, { endsAt: day(days), dryRun: true })).warnings;
+    expect(await warningsUntil(8)).toEqual([]);
     expect(await warningsUntil(12)).toEqual([
-      expect.stringMatching(/^"cem" may be away too: .*"secondary".* 2024-03-13T12:00/),
+      expect.stringMatching(/^"dan" is away from 2024-03-13T12:00 until 2024-03-15T12:00/),
     ]);
   });
 
-  it('causes a warning when an edit puts the person on call while they are away', async () => {
+  it("passes a shift on to the cover's cover, whichever absence was entered first", async () => {
     const company = await Company.open();
-    await away(company, { endsAt: day(12), comment: 'skiing' });
-    // After this edit, the override of the absence no longer lies on a turn of ana.
-    expect(
-      (await company.put('schedules/primary', weekly('ben', 'cem', 'ana'))).join(),
-    ).not.toContain('is away');
-    const definition = weekly('cem', 'ana', 'ben');
+    const ofDan = (from: number) => ({
+      ...HOLIDAY,
+      cover: 'fay',
+      startsAt: day(from),
+      endsAt: day(from + 1),
+    });
+    await company.ok('POST', 'people/dan/away', ofDan(4));
+    await away(company);
+    const { overrides } = await company.ok<AwayAnswer>('POST', 'people/dan/away', ofDan(6));
+    expect(await company.shifts('primary', 8)).toBe('0 ana, 3 dan, 4 fay, 5 dan, 6 fay, 7 ben');
+    expect(overrides).toMatchObject([{ schedule: 'primary', people: ['fay'], startsAt: day(6) }]);
+  });
+
+  it('is refused if the covers would form a circle at one time', async () => {
+    const company = await Company.open();
+    await away(company);
+    await company.ok('POST', 'people/dan/away', { ...HOLIDAY, cover: 'fay' });
+    const statusFrom = async (days: number) =>
+      (
+        await company.send('POST', 'people/fay/away', {
+          ...HOLIDAY,
+          cover: 'ana',
+          startsAt: day(days),
+          endsAt: day(20),
+        })
+      )[0];
+    expect([await statusFrom(16), await statusFrom(17)]).toEqual([409, 200]);
+  });
+
+  it('holds after an edit gives the person a shift, and the edit says so', async () => {
+    const company = await Company.open();
+    const { id, overrides } = await away(company, { startsAt: day(8), endsAt: day(12) });
+    expect([id, overrides]).toEqual([expect.any(String), []]);
+    const definition = weekly('ben', 'ana', 'cem');
     const warning = expect.stringMatching(
-      /^"ana" is away from 2024-03-08T12:00 until 2024-03-17T12:00, but is on call in "secondary" from 2024-03-12T12:00 until 2024-03-17T12:00 .*enter the absence again/,
+      /^"ana" is away from 2024-03-13T12:00 until 2024-03-17T12:00 .*"dan" takes their shift in "primary"/,
     );
-    const draft = { kind: 'schedules', name: 'secondary', definition };
+    const draft = { kind: 'schedules', name: 'primary', definition };
     expect(await company.ok('POST', 'on-call-preview', draft)).toMatchObject({
       absenceWarnings: [warning],
     });
-    expect(await company.put('schedules/secondary', definition)).toContainEqual(warning);
-    await away(company, { endsAt: day(12) });
+    expect(await company.put('schedules/primary', definition)).toContainEqual(warning);
+    expect(await company.shifts('primary')).toBe('0 ben, 7 ana, 8 dan, 12 ana, 14 cem');
     expect(await company.ok('POST', 'on-call-preview', draft)).not.toHaveProperty(
       'absenceWarnings',
     );
   });
 
-  it('follows a rename of the person', async () => {
+  it('keeps neither the colleagues nor the cover in a shift that an edit changes', async () => {
+    const company = await Company.open();
+    await company.put('schedules/shared', weekly(['ana', 'ben']));
+    await away(company);
+    await company.put('schedules/shared', weekly(['ana', 'cem']));
+    await company.put('schedules/primary', weekly('cem'));
+    expect(await company.shifts('shared')).toBe('0 ana+cem, 3 cem+dan, 17 ana+cem');
+    expect(await company.shifts('primary')).toBe('0 cem');
+    const { schedules } = await company.ok<OnCallAnswer>('GET', 'on-call?schedule=primary');
+    expect(schedules[0]?.overrides).toEqual([]);
+  });
+
+  it('holds after an override is cancelled, but yields to a later override that names the person', async () => {
+    const company = await Company.open();
+    const { id } = await company.override('primary', ['cem'], 3, 4);
+    await away(company);
+    await company.ok('DELETE', `schedules/primary/overrides/${id}`);
+    const warnings = [expect.stringMatching(/^"ana" is away .* until 2024-03-22T12:00/)];
+    const { index } = company;
+    expect(await company.override('primary', ['ana'], 5, 6, { dryRun: true })).toEqual({
+      id: '',
+      warnings,
+    });
+    expect(company.index).toBe(index);
+    expect(await company.override('primary', ['ana'], 5, 6)).toMatchObject({ warnings });
+    expect(await company.shifts('primary', 7)).toBe('0 ana, 3 dan, 4 dan, 5 ana, 6 dan');
+  });
+
+  it('gives back one shift if its override is cancelled, and all shifts if it is ended', async () => {
+    const company = await Company.open();
+    const { id, overrides } = await away(company);
+    const path = `schedules/primary/overrides/${overrides[0]?.id}`;
+    const { schedules } = await company.ok<OnCallAnswer>('GET', 'on-call?schedule=primary');
+    expect(schedules[0]?.overrides).toMatchObject([
+      { id: overrides[0]?.id, person: 'dan', absence: { id, person: 'ana' } },
+    ]);
+    await company.ok('DELETE', path);
+    expect((await company.send('DELETE', path))[0]).toBe(404);
+    expect(await company.shifts('primary')).toBe('0 ana, 7 ben, 14 cem');
+    expect(await company.shifts('secondary')).toContain('14 dan');
+    expect(await company.ok('GET', 'people/ana/away')).toMatchObject([{ id, cover: 'dan' }]);
+    expect((await company.send('DELETE', `people/ben/away/${id}`))[0]).toBe(404);
+    await company.ok('DELETE', `people/ana/away/${id}`);
+    expect(await company.shifts('secondary')).toBe('0 ben, 7 cem, 14 ana');
+    expect(await company.ok('GET', 'people/ana/away')).toEqual([]);
+  });
+
+  it('points out what the person keeps of a shift', async () => {
+    expect((await away(await Company.open())).partlyCovered).toEqual([
+      { schedule: 'primary', startsAt: day(0), endsAt: day(3) },
+      { schedule: 'secondary', startsAt: day(17), endsAt: day(21) },
+    ]);
+  });
+
+  it('follows a rename of the person, the cover and the schedule, and passes to the successor of the cover', async () => {
+    const company = await Company.open();
+    const { overrides } = await away(company);
+    for (const [path, name] of [
+      ['people/ana', 'anna'],
+      ['people/dan', 'daniel'],
+      ['schedules/primary', 'first'],
+    ])
+      expect(
+        JSON.stringify(await company.ok('POST', `definitions/${path}/rename`, { name })),
+      ).not.toContain('no cover');
+    expect(await company.shifts('first', 7)).toBe('0 anna, 3 daniel');
+    await company.ok('POST', 'people/daniel/leave', { successor: 'fay' });
+    expect(await company.shifts('first', 7)).toBe('0 anna, 3 fay');
+    await company.ok('DELETE', `schedules/first/overrides/${overrides[0]?.id}`);
+    expect(await company.shifts('first', 7)).toBe('0 anna');
+  });
+
+  it('leaves the person on call, with a warning, if the cover is deleted', async () => {
     const company = await Company.open();
     await away(company);
-    await company.ok('POST', 'definitions/people/ana/rename', { name: 'anna' });
-    expect(await company.put('schedules/third', weekly('anna'))).toContainEqual(
-      expect.stringMatching(/^"anna" is away .* "third" from 2024-03-08T12:00/),
+    expect(await company.ok('DELETE', 'definitions/people/dan')).toMatchObject({
+      warnings: [expect.stringMatching(/^"ana" is away .*no cover is left/)],
+    });
+    expect(await company.shifts('primary', 7)).toBe('0 ana');
+  });
+
+  it('consists of overrides until the upgrade is finalized, and can be listed and ended afterwards', async () => {
+    const company = await Company.open(11);
+    const { id } = await away(company);
+    expect(overridesOf(company.desk.node.view().state, ABSENCES)).toEqual([]);
+    company.desk.node.fold([{ kind: 'reducers', version: 12 }]);
+    expect(await company.shifts('primary')).toBe('0 ana, 3 dan, 7 ben, 14 cem');
+    expect(await company.put('schedules/third', weekly('ana'))).toContainEqual(
+      expect.stringMatching(/^"ana" is away .* but is on call in "third" .*enter it again/),
     );
+    expect(await company.ok('GET', 'people/ana/away')).toMatchObject([
+      { id, cover: 'dan', endsAt: day(17) },
+    ]);
+    await company.ok('DELETE', `people/ana/away/${id}`);
+    expect(await company.shifts('secondary')).toBe('0 ben, 7 cem, 14 ana');
   });
 
   it('leaves the past as it was', async () => {
@@ -106,8 +229,8 @@ describe('an absence', () => {
     expect((await away(company, { startsAt: day(0) })).overrides[0]?.startsAt).toBe(day(2));
   });
 
-  it('creates no override if one schedule has no room', async () => {
-    const company = await Company.open();
+  it('creates no override if one schedule has no room, until the upgrade is finalized', async () => {
+    const company = await Company.open(11);
     company.desk.node.fold(
       Array.from({ length: OVERRIDES_PER_SCHEDULE_MAX }, (_, i) => ({
         ...override(`o${i}`, 'cem', NOON, NOON + 60_000),
@@ -169,7 +292,15 @@ describe('an edit of a schedule', () => {
     await company.put('schedules/primary', weekly('ana', 'ben', 'cem', 'dan'));
     const draft = { kind: 'schedules', name: 'secondary', definition: JOINED };
     const { ownBackups } = await company.ok<OnCallPreview>('POST', 'on-call-preview', draft);
-    expect(ownBackups).toEqual([{ person: 'dan', other: 'primary', policy: 'ops', from: day(21) }]);
+    expect(ownBackups).toEqual([
+      {
+        person: 'dan',
+        other: 'primary',
+        policy: 'ops',
+        from: day(21),
+        offer: { schedule: 'secondary', backsUp: 'primary' },
+      },
+    ]);
     expect(await company.put('schedules/secondary', JOINED)).toEqual([
       expect.stringMatching(/^"dan" is their own backup, first on 2024-03-26/),
     ]);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { Company, weekly } from './company.ts';
+import { Company, day, weekly } from './company.ts';
 
 const SECONDARY = { ...weekly('ben', 'cem', 'ana'), backs_up: 'primary' };
 
@@ -55,5 +55,54 @@ describe('the key backs_up', () => {
     const [status, body] = await company.send('PUT', 'definitions/schedules/secondary', SECONDARY);
     expect([status, JSON.stringify(body)]).toEqual([409, expect.stringContaining('finalize')]);
     expect(JSON.stringify(await company.ok('GET', 'forms/schedules'))).not.toContain('backs_up');
+  });
+});
+
+describe('a schedule with backs_up', () => {
+  it('takes the next person if an override puts its person on call in the primary schedule', async () => {
+    const company = await withBackup();
+    const answer = await company.override('primary', ['ben'], 1, 2);
+    expect(answer).toEqual({
+      id: answer.id,
+      backups: [
+        {
+          name: 'secondary',
+          shifts: [expect.objectContaining({ people: ['cem'], passedOver: ['ben'] })],
+        },
+      ],
+    });
+    expect(await company.shifts('secondary', 7)).toBe('0 ben, 1 cem, 2 ben');
+  });
+
+  it('takes nobody who is away or relieved, and keeps the person with a warning if nobody is left', async () => {
+    const company = await withBackup();
+    await company.override('primary', ['ben'], 1, 4);
+    const absence = { startsAt: day(2), endsAt: day(3), cover: 'dan', author: 'cem' };
+    expect(await company.ok('POST', 'people/cem/away', absence)).toMatchObject({
+      warnings: [
+        expect.stringMatching(/^"ben" is their own backup, .*nobody else in the rotation/),
+      ],
+    });
+    expect(await company.shifts('secondary', 7)).toBe('0 ben, 1 cem, 2 ben, 3 cem, 4 ben');
+  });
+
+  it('passes over a cover, a successor, and the person of its own override', async () => {
+    const company = await withBackup();
+    await company.ok('POST', 'people/ben/away', { endsAt: day(1), cover: 'ana', author: 'ben' });
+    expect(await company.override('secondary', ['ana'], 2, 3)).toMatchObject({
+      warnings: [expect.stringMatching(/^"ana" is on call in "primary" .*takes the next person/)],
+    });
+    expect(await company.shifts('secondary', 7)).toBe('0 cem, 1 ben, 2 cem, 3 ben');
+    expect(await company.ok('POST', 'people/cem/leave', { successor: 'ben' })).toMatchObject({
+      warnings: expect.not.arrayContaining([expect.stringContaining('first on 2024-03-12')]),
+    });
+    expect(await company.shifts('secondary', 14)).toMatch(/ 7 ana$/);
+  });
+
+  it('is offered where somebody is their own backup', async () => {
+    expect(await (await Company.open()).override('primary', ['ben'], 1, 2)).toMatchObject({
+      warnings: [expect.stringContaining('add `backs_up: primary` to the schedule "secondary"')],
+      backupOffers: [{ schedule: 'secondary', backsUp: 'primary' }],
+    });
   });
 });

@@ -151,7 +151,9 @@ describe('a person who leaves', () => {
     const holiday = { startsAt: day(21), endsAt: day(28), cover: 'ben', author: 'ana' };
     await company.ok('POST', 'people/ana/away', holiday);
     expect((await leave(company, { successor: 'ana' })).warnings).toContainEqual(
-      expect.stringMatching(/^"ana" may be away too: .*"primary".* 2024-03-26T12:00/),
+      expect.stringMatching(
+        /^"ana" is away from 2024-03-26T12:00 until 2024-04-02T12:00 .*no cover is left/,
+      ),
     );
   });
 

@@ -204,6 +204,15 @@ const ROWS: Readonly<Record<string, Row>> = {
       return { params: ['hugo'], body: { startsAt, endsAt, cover: 'sam', ...AUTHOR } };
     },
   ],
+  'DELETE /tocsin/v1/people/:name/away/:id': [
+    'allTeams',
+    async (ok) => {
+      const { endsAt, startsAt } = SILENCE;
+      const body = { startsAt, endsAt, cover: 'sam', ...AUTHOR };
+      const made = await ok('POST /tocsin/v1/people/hugo/away', body);
+      return { params: ['hugo', made['id'] ?? ''] };
+    },
+  ],
   'POST /tocsin/v1/calendar-links': [
     'allTeams',
     on('schedules', (schedule) => ({ schedule, ...AUTHOR })),

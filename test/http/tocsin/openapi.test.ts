@@ -12,6 +12,7 @@ import {
 } from '../../../src/io/api/alertmanager.ts';
 import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
+import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
 import { OPERATIONS } from '../../../src/io/api/operations.ts';
 import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
@@ -91,7 +92,13 @@ async function busyDesk(): Promise<Desk> {
   const notification = `${desk.node.view().index}.0`;
   desk.node.fold([{ kind: 'attempt', notification, try: 1, node: 'n1' }]);
   await desk.post('/tocsin/v1/acks', { alerts: [LOUD], author: 'ann' });
-  desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000), calendarLink('l1')]);
+  const absence = { person: 'ben', startsAt: NOON + 600_000, endsAt: NOON + 900_000 };
+  const away = {
+    ...override('a1', 'cy', absence.startsAt, absence.endsAt),
+    schedule: ABSENCES,
+    absence,
+  };
+  desk.node.fold([override('o1', 'cy', NOON, NOON + 600_000), away, calendarLink('l1')]);
   const terms = { cluster: '', periodMs: 15_000, refreshMs: 1, settleMs: 1, shards: ['b'] };
   desk.node.fold([{ kind: 'sender', sender: 'b', signal: 'alive', terms }]);
   desk.node.fold([{ kind: 'page', labels: PAGE, to: 'ben', summary: 'help', author: 'ann' }]);
@@ -178,6 +185,8 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     path: '/people/cy/away',
     body: { cover: 'ben', endsAt: new Date(NOON + 600_000).toISOString(), author: 'ann' },
   },
+  'GET /people/{name}/away': { path: '/people/ben/away' },
+  'DELETE /people/{name}/away/{id}': { path: '/people/ben/away/a1' },
   'POST /people/{name}/leave': { path: '/people/own/leave', body: { successor: 'ben' } },
   'DELETE /sessions/{user}': { path: '/sessions/ann' },
   'POST /calendar-links': {

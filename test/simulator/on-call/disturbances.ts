@@ -5,8 +5,13 @@
 
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { OVERRIDE_KEEP_MS, overridePeopleFields } from '../../../src/commands/on-call/overrides.ts';
+import {
+  ABSENCES,
+  OVERRIDE_KEEP_MS,
+  overridePeopleFields,
+} from '../../../src/commands/on-call/overrides.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
+import { hasRule } from '../../../src/projections/rules.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
@@ -71,6 +76,7 @@ export class Disturbances {
   /**
    * Returns a command that creates or cancels an override of the first schedule. Half of the overrides begin at once.
    * If the schedule has a chain of rotations, an override names any number of people, or nobody.
+   * Some commands enter an absence instead.
    */
   #overrideOrCancellation(state: State, now: number): Command | undefined {
     const { receivers = [], schedules = [] } = state.config?.command.config ?? {};
@@ -85,6 +91,20 @@ export class Disturbances {
     const endsAt = startsAt + this.#span(OVERRIDE_MS_MAX);
     const id = `override-${++this.#overrides}`;
     const terms = { author: person, comment: '', forgetAt: endsAt + OVERRIDE_KEEP_MS };
+    const absent = this.#pick(everybody.filter((each) => each !== person));
+    if (absent !== undefined && hasRule(state, 'storedAbsences') && this.#random.next() < 0.3) {
+      const away = { absence: { person: absent, startsAt, endsAt }, coveredShifts: [] };
+      return {
+        kind: 'override',
+        schedule: ABSENCES,
+        id,
+        person,
+        startsAt,
+        endsAt,
+        ...terms,
+        ...away,
+      };
+    }
     const hasChain = schedules[0]?.rotations.some(({ together }) => together === true) === true;
     const people = hasChain ? everybody.filter(() => this.#random.next() < 0.4) : [person];
     return {

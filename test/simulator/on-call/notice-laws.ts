@@ -64,7 +64,7 @@ export class NoticeLaws {
   #newsOf({ firing, onCall: { schedule, shift } = {} }: Notification): readonly string[] {
     if (shift === undefined) return firing.map((each) => `${each} ${this.#acknowledged.get(each)}`);
     if (shift.kind === 'gained' || shift.kind === 'lost')
-      return [`${shift.kind} ${schedule} ${this.#edits}`];
+      return [`${shift.kind} ${schedule} ${this.#edits} ${this.#overrides}`];
     return [`${shift.kind} ${shift.override?.id ?? `${shift.period.start.at} ${this.#overrides}`}`];
   }
 }

@@ -9,6 +9,7 @@ import { DAY_MS } from '../../lib/time/durations.ts';
 import { localTimeIn, offsetAt } from '../../lib/time/zone.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import { parseInstant } from '../shared/label-arguments.ts';
+import { durationOf } from './change-flags.ts';
 
 /**
  * A parsed time. Given the zone of a schedule, it returns epoch milliseconds. A bare time of day means its next
@@ -40,6 +41,24 @@ export function parseTime(text: string): WrittenTime {
     const at = firstInstantAtLocalTime(today, name, localTimeIn);
     return at > after ? at : firstInstantAtLocalTime(today + DAY_MS, name, localTimeIn);
   };
+}
+
+/** Parses the end of an absence. A date without a time of day means the end of that day. */
+export function parseEndOfAbsence(text: string): WrittenTime {
+  const time = parseTime(text);
+  if (!/^\d{4}-\d\d-\d\d$/.test(text)) return time;
+  return (zone) => firstInstantAtLocalTime(Date.parse(text) + DAY_MS, zone, localTimeIn);
+}
+
+/**
+ * Parses the duration of an absence, and returns its end. Whole days and weeks follow the local clock, like shifts, so
+ * the absence ends at the time of day at which it began, also across a daylight saving change.
+ */
+export function parseLengthOfAbsence(text: string): WrittenTime {
+  const ms = durationOf(text);
+  if (!/^(?:\d+[wd])+$/.test(text)) return (_, start) => start + ms;
+  return (zone, start) =>
+    firstInstantAtLocalTime(start + offsetAt(start, zone) + ms, zone, localTimeIn);
 }
 
 function fixed(at: number): WrittenTime {

@@ -40,10 +40,24 @@ import {
   type LinkFlags,
   type LinksFlags,
 } from './calendar-links.ts';
-import { away, leave, type AwayFlags, type LeaveFlags } from './people/absences.ts';
+import {
+  away,
+  DRY_RUN,
+  endAbsence,
+  leave,
+  listAbsences,
+  type AbsencesFlags,
+  type AwayFlags,
+  type LeaveFlags,
+} from './people/absences.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { whoWasOnCall } from './oncall-past.ts';
-import { parseTime, type WrittenTime } from './oncall-times.ts';
+import {
+  parseEndOfAbsence,
+  parseLengthOfAbsence,
+  parseTime,
+  type WrittenTime,
+} from './oncall-times.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
 
@@ -63,6 +77,7 @@ interface OverrideFlags extends NodeFlags {
   readonly replace?: string;
   readonly author: string;
   readonly comment?: string;
+  readonly dryRun?: true;
 }
 
 type Lines = NodeResponse<readonly string[]>;
@@ -94,6 +109,7 @@ export function oncallCommand(io: CommandIo): Command {
     .addOption(durationOption('how long the override lasts; use it instead of --end'))
     .option('-a, --author <name>', 'author of the override', userName())
     .option('-c, --comment <text>', 'comment that gives the reason')
+    .option('--dry-run', 'print the warnings, and change nothing')
     .action((name: string, people: readonly string[], flags: OverrideFlags, self: Command) => {
       if (people.length === 0 && flags.nobody !== true)
         self.error('error: give the name of a person, or --nobody');
@@ -108,16 +124,32 @@ export function oncallCommand(io: CommandIo): Command {
     .argument('<person>', 'name of the person who is away')
     .requiredOption('--cover <person>', 'person who takes the shifts')
     .option('--start <time>', 'start time (default: now)', parseTime)
-    .option('--end <time>', 'end time', parseTime)
-    .addOption(durationOption('how long the person is away; use it instead of --end'))
-    .option('-a, --author <name>', 'author of the overrides', userName())
-    .option('-c, --comment <text>', 'comment of the overrides (default: "PERSON is away")')
+    .option('--end <time>', 'end time, or the date of the last day', parseEndOfAbsence)
+    .addOption(
+      durationOption('how long the person is away; use it instead of --end').argParser(
+        parseLengthOfAbsence,
+      ),
+    )
+    .option('-a, --author <name>', 'author of the absence', userName())
+    .option('-c, --comment <text>', 'comment of the absence (default: "PERSON is away")')
     .option('--dry-run', 'show the result, and change nothing')
     .action((person: string, flags: AwayFlags, self: Command) => {
       if ((flags.end ?? flags.duration) === undefined)
         self.error('error: give --end TIME or --duration DURATION');
       return print(away(person, flags, io));
     });
+  sub('absences', 'show the running and coming absences')
+    .argument('[person]', 'show only the absences of this person')
+    .addOption(outputOption())
+    .action((person: string | undefined, flags: AbsencesFlags) =>
+      print(listAbsences(person, flags)),
+    );
+  sub('back', 'end a running absence, or cancel a coming absence, and print its id')
+    .argument('<person>', 'name of the person who is away')
+    .argument('[id]', 'id of the absence; needed only if the person has several')
+    .action((person: string, id: string | undefined, flags: NodeFlags) =>
+      print(endAbsence(person, id, flags)),
+    );
   sub('leave', 'delete a person, give their duties to a successor, and show the resulting shifts')
     .argument('<person>', 'name of the person who leaves')
     .requiredOption('--successor <person>', 'person who takes their turns, overrides and pages')
@@ -154,7 +186,7 @@ export function oncallCommand(io: CommandIo): Command {
     return sub(name, description)
       .option(
         '--config <file>',
-        'read the schedules from this configuration file instead of asking a node; overrides are then not shown',
+        'read the schedules from this configuration file instead of asking a node; overrides and absences are then not shown',
       )
       .addOption(outputOption());
   }
@@ -175,7 +207,8 @@ function durationOption(description: string): Option {
 const HELP = `
 Write a time as 2027-01-05T09:00:00+01:00, now, +2h or -1d. A time without a zone, such as
 2027-01-05T09:00 or 2027-01-05, is in the time zone of the schedule. A time of day, such as 09:00,
-means its next occurrence. The command away uses the zone of the person's first schedule.
+means its next occurrence. The command away uses the zone of the person's first schedule,
+and its --end includes the whole day if you give only a date.
 
 ${CLIENT_EXIT_CODES}
 
@@ -185,7 +218,8 @@ Examples:
   tocsin oncall shifts primary --from 2027-03-22 --to 2027-04-05 --config tocsin.yml
   tocsin oncall override primary ben --start 18:00 --end 09:00 --comment "ana is ill"
   tocsin oncall override primary ana ben --duration 2d
-  tocsin oncall away ana --cover ben --start 2027-08-02 --end 2027-08-16 --dry-run
+  tocsin oncall away ana --cover ben --start 2027-08-02 --end 2027-08-13 --dry-run
+  tocsin oncall back ana
   tocsin oncall leave ana --successor cem
   tocsin oncall link primary ana --comment "her phone"`;
 
@@ -341,13 +375,14 @@ async function override(
     author,
     comment,
     replaces: flags.replace,
+    dryRun: flags.dryRun,
   };
   const path = pathOf(name, 'overrides');
   const added = await askNode({ method: 'POST', path, body }, addedOverrideSchema, flags);
   if (!added.ok) return added;
   const { warnings = [], overrides = [added.value] } = added.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
-  return { ok: true, value: overrides.map(({ id }) => id) };
+  return { ok: true, value: flags.dryRun ? [DRY_RUN] : overrides.map(({ id }) => id) };
 }
 
 /** The part of the answer of `/on-call` that {@link clockOf} needs. A node of an earlier release lacks some other fields. */

@@ -20,7 +20,7 @@ import { reviewSchema } from '../../api/review/review.ts';
 import { messageSchema } from '../../api/notifications.ts';
 import { calendarLinkSchema } from '../../api/calendar-links.ts';
 import { signedInUserSchema } from '../../api/people/sessions.ts';
-import { onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
+import { absenceSchema, onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
 import { memberSchema } from '../../api/status.ts';
 import { storiesSchema } from '../../api/stories.ts';
 import { againstSchema, replaySchema } from '../history/replay-documents.ts';
@@ -43,6 +43,7 @@ const ROWS = {
   silences: silenceSchema,
   schedules: onCallNowSchema,
   shifts: shiftSchema,
+  absences: absenceSchema,
   links: calendarLinkSchema,
   sessions: signedInUserSchema,
   definitions: listedDefinitionSchema,

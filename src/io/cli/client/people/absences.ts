@@ -1,5 +1,6 @@
-/** `tocsin oncall away` covers a person for a while, and `tocsin oncall leave` replaces a person for good. */
+/** `tocsin oncall away`, `absences` and `back` enter, list and end absences. `leave` replaces a person for good. */
 
+import { z } from 'zod';
 import { TOCSIN_API } from '../../../api/operation.ts';
 import {
   awaySchema,
@@ -7,23 +8,35 @@ import {
   type PostedAway,
   type ResultingCalendar,
 } from '../../../api/people/absences.ts';
-import { onCallSchema, type OnCallAnswer } from '../../../api/schedules.ts';
+import {
+  absenceSchema,
+  onCallSchema,
+  overrideIdSchema,
+  type ListedAbsence,
+  type OnCallAnswer,
+} from '../../../api/schedules.ts';
+import { EXIT } from '../../../daemon/process/exit.ts';
 import { counted } from '../../../lib/text/counted.ts';
+import { unknownName } from '../../../queries/on-call/schedules.ts';
 import { timeText, timeTextIn } from '../../../lib/time/time-text.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';
-import { listLines, type Column } from '../../shared/render-table.ts';
+import { listLines, type Column, type Format } from '../../shared/render-table.ts';
 import type { WrittenTime } from '../oncall-times.ts';
 
 export interface AwayFlags extends NodeFlags {
   readonly cover: string;
   readonly start?: WrittenTime;
   readonly end?: WrittenTime;
-  readonly duration?: number;
+  readonly duration?: WrittenTime;
   readonly author: string;
   readonly comment?: string;
   readonly dryRun?: true;
+}
+
+export interface AbsencesFlags extends NodeFlags {
+  readonly output: Format;
 }
 
 export interface LeaveFlags extends NodeFlags {
@@ -33,29 +46,83 @@ export interface LeaveFlags extends NodeFlags {
 
 type Lines = NodeResponse<readonly string[]>;
 
-const DRY_RUN = 'This was a dry run, so nothing has changed.';
+export const DRY_RUN = 'This was a dry run, so nothing has changed.';
 
 export async function away(person: string, flags: AwayFlags, io: Terminals): Promise<Lines> {
   const onCall = await askOnCall(flags);
   if (!onCall.ok) return onCall;
-  const { schedules } = onCall.value;
-  const own = schedules.find(({ people }) => people.includes(person)) ?? schedules[0];
-  const [now, zone] = [Date.parse(onCall.value.now), own?.location ?? 'UTC'];
-  const { author, comment, cover, dryRun = false, duration = 0 } = flags;
+  const [now, zone] = [Date.parse(onCall.value.now), zoneOfPerson(onCall.value, person)];
+  const { author, comment, cover, dryRun = false } = flags;
   const from = flags.start?.(zone, now) ?? now;
-  const to = flags.end?.(zone, from) ?? from + duration;
+  const to = (flags.end ?? flags.duration)?.(zone, from) ?? from;
   const times = { startsAt: timeText(from), endsAt: timeText(to) };
   const body: PostedAway = { ...times, cover, author, comment, dryRun };
   const path = pathOf(person, 'away');
   const asked = await askNode({ method: 'POST', path, body }, awaySchema, flags);
   if (!asked.ok) return asked;
-  const { overrides, warnings } = asked.value;
+  const { id = null, overrides, partlyCovered = [], warnings } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
-  if (overrides.length === 0)
+  // Before the upgrade is finalized, an absence without a shift is not stored.
+  if (overrides.length === 0 && id === null && !dryRun)
     return { ok: true, value: [`${person} has no shift in that time, so no override is needed.`] };
-  const summary = `${cover} covers for ${person}, with ${counted(overrides.length, 'override')}.`;
-  const calendar = calendarLines(asked.value.schedules, onCall.value);
-  return { ok: true, value: [...calendar, summary, ...(dryRun ? [DRY_RUN] : [])] };
+  const lines = [
+    `${person} is away ${spanText(times, zone)}${id === null ? '' : ` (absence ${id})`}.`,
+    ...partlyCovered.map(
+      ({ schedule, ...kept }) =>
+        `A shift is only partly covered: ${person} is on call in ${schedule} ${spanText(kept, zoneOfSchedule(onCall.value, schedule))}.`,
+    ),
+    '',
+    ...calendarLines(asked.value.schedules, onCall.value),
+    overrides.length === 0
+      ? `${person} has no shift in that time.${id === null ? '' : ` If a later change gives them a shift, ${cover} takes it.`}`
+      : `${cover} covers for ${person}, with ${counted(overrides.length, 'override')}.`,
+  ];
+  return { ok: true, value: dryRun ? [...lines, DRY_RUN] : lines };
+}
+
+export async function listAbsences(
+  person: string | undefined,
+  flags: AbsencesFlags,
+): Promise<Lines> {
+  const onCall = await askOnCall(flags);
+  if (!onCall.ok) return onCall;
+  const { absences = [], people } = onCall.value;
+  if (person !== undefined && !people.includes(person))
+    return { ok: false, exit: EXIT.refused, message: unknownName('person', person, people) };
+  const zoneOf = (row: ListedAbsence): string => zoneOfPerson(onCall.value, row.person);
+  const columns: readonly Column<ListedAbsence>[] = [
+    { title: 'ID', text: ({ id }) => id },
+    { title: 'PERSON', text: (row) => row.person },
+    { title: 'COVER', text: ({ cover }) => cover ?? '' },
+    { title: 'STARTS', text: (row) => local(row.startsAt, zoneOf(row)) },
+    { title: 'ENDS', text: (row) => local(row.endsAt, zoneOf(row)) },
+    { title: 'COMMENT', text: ({ comment }) => comment },
+  ];
+  const rows = absences.filter((each) => each.person === (person ?? each.person));
+  return { ok: true, value: listLines('absences', columns, rows, flags.output) };
+}
+
+/** Ends the absence with the given id. Without an id, ends the only absence of the person. */
+export async function endAbsence(
+  person: string,
+  id: string | undefined,
+  flags: NodeFlags,
+): Promise<Lines> {
+  const path = pathOf(person, 'away');
+  const listed = await askNode({ method: 'GET', path }, z.array(absenceSchema), flags);
+  if (!listed.ok) return listed;
+  const [first, second] = listed.value;
+  const chosen = id ?? (second === undefined ? first?.id : undefined);
+  if (chosen === undefined) {
+    const message =
+      first === undefined
+        ? `${person} has no running or coming absence`
+        : `${person} has ${listed.value.length} absences; give one of the ids that \`tocsin oncall absences\` shows`;
+    return { ok: false, exit: EXIT.refused, message };
+  }
+  const request = { method: 'DELETE', path: `${path}/${encodeURIComponent(chosen)}` } as const;
+  const ended = await askNode(request, overrideIdSchema, flags);
+  return ended.ok ? { ok: true, value: [ended.value.id] } : ended;
 }
 
 export async function leave(person: string, flags: LeaveFlags, io: Terminals): Promise<Lines> {
@@ -83,6 +150,28 @@ function askOnCall(flags: NodeFlags): Promise<NodeResponse<OnCallAnswer>> {
   return askNode({ method: 'GET', path: `${TOCSIN_API}/on-call` }, onCallSchema, flags);
 }
 
+/** Returns the time zone of the person's first schedule. */
+function zoneOfPerson({ schedules }: OnCallAnswer, person: string): string {
+  return (
+    (schedules.find(({ people }) => people.includes(person)) ?? schedules[0])?.location ?? 'UTC'
+  );
+}
+
+function zoneOfSchedule({ schedules }: OnCallAnswer, name: string): string {
+  return schedules.find((each) => each.name === name)?.location ?? 'UTC';
+}
+
+function local(time: string, zone: string): string {
+  return timeTextIn(Date.parse(time), zone).replace(/\.\d{3}/, '');
+}
+
+function spanText(
+  { endsAt, startsAt }: Pick<ListedAbsence, 'endsAt' | 'startsAt'>,
+  zone: string,
+): string {
+  return `from ${local(startsAt, zone)} until ${local(endsAt, zone)}`;
+}
+
 function pathOf(person: string, action: string): string {
   return `${TOCSIN_API}/people/${encodeURIComponent(person)}/${action}`;
 }
@@ -90,14 +179,12 @@ function pathOf(person: string, action: string): string {
 /** Returns a table of the shifts, each in the time zone of its schedule, followed by an empty line. */
 function calendarLines(
   calendars: readonly ResultingCalendar[],
-  { schedules }: OnCallAnswer,
+  onCall: OnCallAnswer,
 ): readonly string[] {
   const rows = calendars.flatMap(({ name, shifts }) => {
-    const zone = schedules.find((each) => each.name === name)?.location ?? 'UTC';
+    const zone = zoneOfSchedule(onCall, name);
     return shifts.map((shift) => ({ ...shift, name, zone }));
   });
-  const local = (time: string, zone: string): string =>
-    timeTextIn(Date.parse(time), zone).replace(/\.\d{3}/, '');
   const columns: readonly Column<(typeof rows)[number]>[] = [
     { title: 'SCHEDULE', text: ({ name }) => name },
     { title: 'STARTS', text: ({ startsAt, zone }) => local(startsAt, zone) },
