@@ -101,6 +101,11 @@ test('a route whose wildcard may span two fields needs attention and still pages
   expect(notes).toContain('action C: A route');
 });
 
+test('a formatted webhook needs attention, because a recovery without alert_uid may close nothing', async () => {
+  const notes = await expectPages('formatted_webhook', [], 'ana', [[{ title: 'Down' }, 'ana']]);
+  expect(notes).toContain('action C: Check that the senders give each problem an alert_uid.');
+});
+
 test('a pair or a text matches at any depth of another body', async () => {
   const routes = [
     ['"env": "prod.*eu"', 'ana'],

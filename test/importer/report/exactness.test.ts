@@ -224,7 +224,7 @@ describe('an intake is not exact', () => {
     });
 
   it.each<[RegExp, Site]>([
-    [/^$/, webhooks({ integration_filter: ['CMAIL'] })],
+    [/^action [^\n]*alert_uid[^\n]*$/, webhooks({ integration_filter: ['CMAIL'] })],
     [/^action .*outgoing webhook.*Audit/, webhooks({})],
     [/Telegram/, withFields(onCall(), 'RCSCRIPTS', { telegram: { id: 'T', enabled: true } })],
     [/Slack.*default channel/, withFields(onCall(), 'UANA', { slack: { user_id: 'U0' } })],

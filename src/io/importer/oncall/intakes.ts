@@ -45,6 +45,8 @@ const ADVICE = {
     'Its own Jinja2 templates in OnCall grouped, acknowledged or resolved the alerts, and are not imported. Give the intake a mapping that does the same, or its alerts may page separately, and never close.',
   unknownBody:
     'Unless the body has the field alert_uid, each request opens a new alert that only a person can close. Give the intake a mapping that names the id of an alert, and says when it closes.',
+  withoutId:
+    'Check that the senders give each problem an alert_uid. OnCall put all bodies without alert_uid into one group, which any recovery resolved. Tocsin identifies such a body by its title, so a recovery with another title closes nothing, and the alert keeps paging.',
   texts:
     "Its own templates for the texts of messages are not imported, so messages have Tocsin's default text.",
   sns: 'Subscribe the new URL to the SNS topic. The request for confirmation opens an alert; open its link to confirm.',
@@ -128,6 +130,8 @@ export async function readIntakes(
           webhook.name || webhook.id,
         );
     }
+    if (type === 'formatted_webhook' && !advice.includes(ADVICE.templates))
+      note('action', ADVICE.withoutId);
     const from = integration.maintenance_started_at ?? source.year.from;
     const to = integration.maintenance_mode
       ? (integration.maintenance_end_at ?? source.year.to)
