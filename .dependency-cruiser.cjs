@@ -272,7 +272,7 @@ module.exports = {
       to: {
         path: '^src/',
         pathNot:
-          '^src/io/(ui/web/|api/|lib/text/(alert-title|author-text|failure-text|failure-tolerance|morning|shared-causes|status-tag|yaml-losses)\\.ts$)|^src/commands/(labels|config/(channel-traits|kinds))\\.ts$',
+          '^src/io/(ui/web/|api/|lib/text/(alert-title|author-text|curl-line|failure-text|failure-tolerance|morning|shared-causes|status-tag|yaml-losses)\\.ts$)|^src/commands/(labels|config/(channel-traits|kinds))\\.ts$',
       },
     },
     {

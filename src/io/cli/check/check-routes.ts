@@ -16,6 +16,7 @@ import {
   type RouteNode,
   type Routing,
 } from '../../../projections/match/routing.ts';
+import { curlLine } from '../../lib/text/curl-line.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { readConfigFile } from '../../config/files/file.ts';
 import { problemText } from '../../config/problems.ts';
@@ -70,7 +71,8 @@ Exit codes:
 Examples:
   tocsin check routes alertmanager.yml
   tocsin check routes alertmanager.yml severity=critical team=web --expect web-pager
-  curl -s localhost:9093/api/v2/alerts | tocsin check routes new.yml --alerts /dev/stdin`;
+  ${curlLine('localhost:9093/api/v2/alerts')} |
+    tocsin check routes new.yml --alerts /dev/stdin`;
 
 async function checkRoutes(
   file: string,

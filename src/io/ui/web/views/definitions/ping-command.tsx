@@ -1,5 +1,6 @@
 /** Shows the commands with which a job pings its heartbeat. */
 
+import { curlLine } from '../../../../lib/text/curl-line.ts';
 import { Command } from '../../components/command.tsx';
 import { serverUrl } from '../../core/address.ts';
 import type { Definition } from './words.ts';
@@ -20,7 +21,7 @@ export function PingCommand({ definition, isSaved, name }: PingCommandProps) {
   return (
     <figure class="definition">
       <figcaption>How the job pings</figcaption>
-      <Command name="the curl line" text={`curl -fsS -m 10 --retry 3 ${word}`} />
+      <Command name="the curl line" text={curlLine(word)} />
       <p class="soft small">
         Run this line when the job has succeeded.{' '}
         {!isSaved && 'It works once the heartbeat is saved. '}
@@ -35,7 +36,7 @@ export function PingCommand({ definition, isSaved, name }: PingCommandProps) {
       <p class="soft small">To report the start and the exit status too:</p>
       <Command
         name="the three lines"
-        text={`curl -fsS ${word}/start\nyour-job\ncurl -fsS ${word}/$?`}
+        text={[curlLine(`${word}/start`), 'your-job', curlLine(`${word}/$?`)].join('\n')}
       />
     </figure>
   );

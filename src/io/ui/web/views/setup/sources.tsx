@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
 import type { SetupProgress } from '../../../../api/forms.ts';
 import type { SeriesSearchAnswer } from '../../../../api/watched.ts';
+import { curlLine } from '../../../../lib/text/curl-line.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Help } from '../../components/help.tsx';
@@ -291,10 +292,7 @@ function Ping({ heartbeat: { definition, name, status }, secret, url }: PingProp
         {secret !== undefined && <strong>Copy it now: its key is not shown again.</strong>}
         {secret === undefined && hasKey && 'KEY stands for the secret key of the heartbeat.'}
       </p>
-      <Command
-        name={`the ping of ${name}`}
-        text={`; curl -fsS -m 10 --retry 3 -o /dev/null ${ping}/$?`}
-      />
+      <Command name={`the ping of ${name}`} text={`; ${curlLine(`-o /dev/null ${ping}/$?`)}`} />
       {status.lastPingAt ? (
         <Sign state="done">
           A ping of <bdi>{name}</bdi> has arrived.

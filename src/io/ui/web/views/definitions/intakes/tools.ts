@@ -1,6 +1,7 @@
 /** The tools that the page helps to connect to an intake, and the settings that a user pastes into each tool. */
 
 import type { IntakeStatus } from '../../../../../api/definitions.ts';
+import { curlLine } from '../../../../../lib/text/curl-line.ts';
 import type { Place } from '../../../components/help.tsx';
 import { shellWord } from '../node-url.ts';
 import type { Definition } from '../words.ts';
@@ -35,8 +36,8 @@ function webhook(url: string, key: string): string {
   return `${url}/in/webhook/${key}`;
 }
 
-function curlLine(url: string, key: string, body: string): string {
-  return `curl -fsS -m 15 --retry 5 ${shellWord(webhook(url, key))} \\\n  -d '${body}'`;
+function postCommand(url: string, key: string, body: string): string {
+  return curlLine(`${shellWord(webhook(url, key))} \\\n  -d '${body}'`);
 }
 
 const OTHER_JSON: Tool = {
@@ -189,9 +190,13 @@ export const TOOLS: readonly Tool[] = [
     settings: (url, key) => [
       [
         'Open an alert',
-        curlLine(url, key, '{"alert_uid": "raid/db-1", "title": "The RAID of db-1 is degraded"}'),
+        postCommand(
+          url,
+          key,
+          '{"alert_uid": "raid/db-1", "title": "The RAID of db-1 is degraded"}',
+        ),
       ],
-      ['Close the alert', curlLine(url, key, '{"alert_uid": "raid/db-1", "state": "ok"}')],
+      ['Close the alert', postCommand(url, key, '{"alert_uid": "raid/db-1", "state": "ok"}')],
     ],
     advice: [
       'Give each problem its own alert_uid. A repeat with the same alert_uid pages nobody.',
