@@ -4,6 +4,7 @@
  * can decode.
  */
 
+import { withoutFallMarks } from '../commands/input/intakes.ts';
 import { RULES_UP_TO_8 } from './released-rules/up-to-8.ts';
 import { RULES_OF_9 } from './released-rules/version-9.ts';
 import { RULES_OF_10 } from './released-rules/version-10.ts';
@@ -43,6 +44,14 @@ export const RULES = {
   },
 
   // Intakes
+  /**
+   * Intakes tell apart the kinds of message of known senders, such as tests, and some alerts get other ids. A trigger can
+   * say that its time may be the time of a fall in severity.
+   */
+  senderKinds: {
+    since: 12,
+    strip: (command) => (command.kind === 'intake' ? withoutFallMarks(command) : command),
+  },
 
   // Channels and answers
 } as const satisfies Readonly<Record<string, RuleDefinition>>;

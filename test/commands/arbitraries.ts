@@ -492,6 +492,7 @@ const FIELDS: {
             senderAt: time,
             user: text,
             hasNewId: fc.constant(true as const),
+            mayBeFall: fc.constant(true as const),
             senderRank: fc.integer({ min: 1, max: 8 }),
           },
           { requiredKeys: ['action', 'id', 'labels', 'annotations', 'url', 'senderAt', 'user'] },

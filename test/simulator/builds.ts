@@ -102,6 +102,9 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
 export function canRead(index: number, command: Command): boolean {
   const { reducersMax } = buildAt(index);
   if (reducersMax < (READ_SINCE[command.kind] ?? 1)) return false;
+  if (command.kind === 'intake' && command.events.some(({ mayBeFall }) => mayBeFall)) {
+    return reducersMax >= 12;
+  }
   if (command.kind === 'observe' && (command.times ?? command.replaces) !== undefined) {
     return reducersMax >= 9;
   }

@@ -28,6 +28,9 @@ export const OPEN_ALERTS_MAX = 1_000_000;
 /** The longest id of an alert. A longer id is replaced by its hash before it enters the log. */
 export const INTAKE_ID_MAX = 255;
 
+/** The highest `senderRank` of an event. */
+export const SENDER_RANK_MAX = 255;
+
 /** The label that has the name of the intake. Only Tocsin sets it. */
 export const INTAKE_LABEL = 'intake';
 /** The label that identifies an incident within its intake. Only Tocsin sets it. */
@@ -114,10 +117,15 @@ const eventSchema = record(
   {
     /** Present on a trigger that had no id, if its sender does not learn the new id. The sender cannot close the alert. */
     hasNewId: mark,
-    /** For a trigger, the rank of a severity that the sender gives, but that is no label. A higher rank pages again. */
-    senderRank: whole(1, 255),
+    /**
+     * For a trigger, the rank of a severity that the sender gives, but that is no label. For a group that the sender
+     * reports as one event, it is the number of firing alerts. A higher rank pages again.
+     */
+    senderRank: whole(1, SENDER_RANK_MAX),
     /** A note that `user` has sent with an action. An update may have nothing else. */
     note: text(ACK_COMMENT_MAX),
+    /** Present if the `senderAt` of a trigger may be the time of a fall. With a lower `senderRank`, the problem is not new. */
+    mayBeFall: mark,
   },
 );
 
@@ -143,6 +151,12 @@ export function withoutSenderFields(request: IntakeRequest): IntakeRequest {
     ({ hasNewId: _hasNewId, note: _note, senderRank: _rank, ...rest }) => rest,
   );
   return { ...request, events };
+}
+
+/** Returns a request without the marks `mayBeFall`, which need reducer version 12, or the same object if it has none. */
+export function withoutFallMarks(request: IntakeRequest): IntakeRequest {
+  if (request.events.every(({ mayBeFall }) => mayBeFall === undefined)) return request;
+  return { ...request, events: request.events.map(({ mayBeFall: _mayBeFall, ...rest }) => rest) };
 }
 
 /** The member that receives the request appends this command. It appends refusals at a limited rate. */

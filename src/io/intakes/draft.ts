@@ -20,6 +20,8 @@ export interface Draft {
   readonly action: IntakeEvent['action'];
   /** Only a trigger may have an empty id. The trigger then gets a new id. */
   readonly id: string;
+  /** The id that this problem had before reducer version 12, if it was another id. */
+  readonly formerId?: string | undefined;
   /** The dot of the intake's label templates: the body, or one item of the body. */
   readonly data: Fields;
   /** The value of the label `intake_id`, if that label identifies a group of alerts. Default: the id. */
@@ -28,6 +30,8 @@ export interface Draft {
   readonly severity?: string;
   /** A severity that does not become a label. If it rises, the alert pages again. */
   readonly senderSeverity?: string;
+  /** How many alerts fire in a group that the sender reports as one event. If the number rises, the alert pages again. */
+  readonly firingCount?: number;
   readonly summary?: string;
   readonly description?: string;
   readonly source?: string;
@@ -37,6 +41,8 @@ export interface Draft {
   readonly details?: Fields;
   /** When the problem began or ended, in epoch milliseconds. Never the time at which a trigger was repeated. */
   readonly senderAt?: number;
+  /** Set if `senderAt` is the time of any change of state. With a lower severity, the problem is then not new. */
+  readonly mayBeFall?: true | undefined;
   readonly user?: string;
   readonly note?: string;
 }

@@ -7,10 +7,12 @@ import {
   INTAKE_ID_LABEL,
   INTAKE_ID_MAX,
   INTAKE_LABEL,
+  SENDER_RANK_MAX,
   type Intake,
   type IntakeEvent,
 } from '../../commands/input/intakes.ts';
 import {
+  fingerprint,
   labelPairs,
   labelsFrom,
   labelsFromList,
@@ -26,12 +28,15 @@ import { firstText, textOf, type Draft, type Fields } from './draft.ts';
 import { withoutKey } from './hidden-key.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import type { Render } from './mapping.ts';
+import { urlWithoutCredentials, withoutUrlCredentials } from './url-credentials.ts';
 
 export interface EventRules {
   /** The key with which the request came, or the empty string. It is removed from every text of the event. */
   readonly key: string;
   /** Whether names may have only ASCII letters, digits and `_`. Other characters then become `_`. */
   readonly classicNames: boolean;
+  /** Set until an upgrade to reducer version 12 is finalized. Every message then keeps the id of the previous release. */
+  readonly isBeforeKinds?: boolean;
 }
 
 /** The draft must have an id. `render` renders the intake's label templates over the data of the draft. */
@@ -42,11 +47,13 @@ export function eventOf(
   rules: EventRules,
 ): IntakeEvent {
   const { action, note = '', senderAt = 0, user = '' } = draft;
-  // A long id ends in a hash of the whole id. So a trigger and its close get the same id, and two ids stay different.
-  const id = storable(draft.id, INTAKE_ID_MAX, rules);
+  const id = storableId(draft.id, rules);
   const isTrigger = action === 'trigger';
   const url = addressOf(draft, rules);
-  const senderRank = rankOfSeverity(draft.senderSeverity ?? '');
+  const senderRank = Math.min(
+    draft.firingCount ?? rankOfSeverity(draft.senderSeverity ?? ''),
+    SENDER_RANK_MAX,
+  );
   const event = {
     action,
     id,
@@ -56,6 +63,7 @@ export function eventOf(
     senderAt,
     user: storable(user, LIMITS.actorName, rules),
     ...(note !== '' && { note: storable(note, ACK_COMMENT_MAX, rules) }),
+    ...(isTrigger && draft.mayBeFall && { mayBeFall: draft.mayBeFall }),
   };
   return senderRank === 0 ? event : { ...event, senderRank };
 }
@@ -65,8 +73,26 @@ export function lengthOfEvent({ annotations, id, labels, url }: IntakeEvent): nu
   return id.length + url.length + textLengthOf(labels) + textLengthOf(annotations);
 }
 
-function storable(text: string, lengthMax: number, { key }: EventRules): string {
-  return cutText(withoutKey(text, key).toWellFormed(), lengthMax);
+function withoutSecrets(text: string, { key }: EventRules): string {
+  return withoutUrlCredentials(withoutKey(text, key));
+}
+
+function storable(text: string, lengthMax: number, rules: EventRules): string {
+  return cutText(withoutSecrets(text, rules).toWellFormed(), lengthMax);
+}
+
+/** The digits of the hash that replaces the credentials in an id. They are too few to reveal a password. */
+const CREDENTIALS_HASH_LENGTH = 4;
+
+/**
+ * Returns the id under which an alert is stored. An id that is too long, or that has a URL with credentials, ends in a
+ * hash of the whole id. So a trigger and its close get the same id, and two ids stay different.
+ */
+export function storableId(written: string, { isBeforeKinds, key }: EventRules): string {
+  const whole = withoutKey(written, key).toWellFormed();
+  const shown = isBeforeKinds === true ? whole : withoutUrlCredentials(whole);
+  const hash = shown === whole ? '' : `~${fingerprint([whole]).slice(-CREDENTIALS_HASH_LENGTH)}`;
+  return cutText(shown + hash, INTAKE_ID_MAX);
 }
 
 function storableName(written: string, rules: EventRules): string {
@@ -80,9 +106,8 @@ function addressOf({ urls = [] }: Draft, rules: EventRules): string {
   );
   if (url === undefined) return '';
   // A line break or a quotation mark could end the address in a message, and begin a text of the sender's choice.
-  const escaped = storable(url, INTAKE_LIMITS.url, rules).replace(/[\s\p{Cc}"<>]/gu, (character) =>
-    encodeURIComponent(character),
-  );
+  const shown = storable(urlWithoutCredentials(url), INTAKE_LIMITS.url, rules);
+  const escaped = shown.replace(/[\s\p{Cc}"<>]/gu, (character) => encodeURIComponent(character));
   return escaped.length <= INTAKE_LIMITS.url ? escaped : '';
 }
 
@@ -113,7 +138,10 @@ function labelsOf(
     labels.set('severity', storable(severity, LIMITS.matchedText, rules));
   }
   labels.set(INTAKE_LABEL, intake.name);
-  labels.set(INTAKE_ID_LABEL, draft.incident ?? id);
+  labels.set(
+    INTAKE_ID_LABEL,
+    draft.incident === undefined ? id : storableId(draft.incident, rules),
+  );
   return fitted(labels, [INTAKE_LABEL, INTAKE_ID_LABEL]);
 }
 
@@ -140,7 +168,7 @@ function annotationsOf(draft: Draft, url: string, intake: Intake, rules: EventRu
     const dataText = description ?? textOf(draft.data);
     const text = description ?? likelySummary(draft.data);
     const fallback = `Event without a summary from ${intake.name} ${dataText}`;
-    set('summary', firstLine(withoutKey(text === '' ? fallback : text, rules.key)));
+    set('summary', firstLine(withoutSecrets(text === '' ? fallback : text, rules)));
     set('description', dataText);
   }
   return fitted(annotations, ['summary', 'url']);

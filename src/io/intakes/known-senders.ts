@@ -3,12 +3,29 @@
  *
  * These mappings apply only to a body that has no id in OnCall's format. They set no label but `intake_id`, so routes and
  * silences match the alert as they would match any unknown body.
+ *
+ * The templates read a plain problem and its recovery. `kinds.ts` has the other kinds of message.
  */
 
 import type { Mapping } from '../../commands/input/intakes.ts';
+import { azureActivityKind, azureKind } from './azure-kinds.ts';
 import { fieldsOf, wordOf, type Fields, type Read } from './draft.ts';
-import { readMapping, type Render } from './mapping.ts';
+import {
+  checkmkKind,
+  datadogKind,
+  googleKind,
+  graylogKind,
+  keepKind,
+  kumaKind,
+  pingdomKind,
+  sentryKind,
+  splunkKind,
+  type Kind,
+  type Message,
+} from './kinds.ts';
+import { readTexts, type Render } from './mapping.ts';
 import { onCallIdOf } from './oncall.ts';
+import { withoutSecretParameters } from './url-credentials.ts';
 
 /**
  * The templates of a sender. If the sender never closes a kind of alert, `id` must differ for each event. Otherwise an
@@ -21,6 +38,8 @@ interface KnownSender extends Partial<Mapping> {
   readonly ignored?: string;
   /** The patterns to search for in fields of the body. Templates see the named groups as the fields of `.found`. */
   readonly finds?: readonly (readonly [field: string, pattern: RegExp])[];
+  /** Returns what the kind of a message changes in the output of the templates. */
+  readonly kindOf?: (message: Message) => Kind;
 }
 
 /** How many characters of a field are searched for a pattern of `finds`. */
@@ -36,6 +55,7 @@ function checkmkContext(prefix: string): KnownSender {
   const service = `and (ne (print .${prefix}WHAT) "HOST") .${prefix}SERVICEDESC`;
   return {
     has: `${prefix}NOTIFICATIONTYPE ${prefix}HOSTNAME ${prefix}HOSTSTATE|${prefix}SERVICESTATE`,
+    kindOf: (message) => checkmkKind(prefix, message),
     id: `${host}{{ with ${service} }}/{{ . }}{{ end }}`,
     summary: `${start}{{ with ${service} }}{{ . }} on {{ end }}${host} is {{ $state }}`,
     description: `${start}{{ ${field('%sOUTPUT')} }}`,
@@ -48,7 +68,9 @@ function checkmkContext(prefix: string): KnownSender {
 
 /** Returns a template that prints the metrics of a condition of Azure Monitor, as in `: Requests is 0 (threshold 1)`. */
 function azureReadings(condition: string): string {
-  return `{{ range $at, $_ := ${condition}.allOf }}{{ if $at }},{{ else }}:{{ end }} {{ or .metricName .metricMeasureColumn "the result" }} is {{ .metricValue }} (threshold {{ .threshold }}){{ end }}`;
+  const dimensions =
+    '{{ range .dimensions }}{{ if not (match "(?i)resourceid$" .name) }} for {{ .name }} {{ .value }}{{ end }}{{ end }}';
+  return `{{ range $at, $_ := ${condition}.allOf }}{{ if $at }},{{ else }}:{{ end }} {{ or .metricName .metricMeasureColumn "the result" }}${dimensions} is {{ .metricValue }} (threshold {{ .threshold }}){{ end }}`;
 }
 
 const STATE_WORD = '(?:up|down|ok|alerting|firing|problem|resolved|recovered)';
@@ -58,6 +80,7 @@ const STATE_IN_TITLE = `\`(?i)^\\[?${STATE_WORD}(?:\\]|:|$) *| (?:is )?${STATE_W
 const SENDERS: Readonly<Record<string, KnownSender>> = {
   'Google Cloud Monitoring': {
     has: 'incident.incident_id incident.state',
+    kindOf: googleKind,
     id: '{{ .incident.incident_id }}',
     summary:
       '{{ with .incident }}{{ or .summary .policy_name .condition_name (print "Incident " .incident_id) }}{{ end }}',
@@ -69,6 +92,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   },
   'Azure Monitor': {
     has: 'data.essentials.monitorCondition',
+    kindOf: azureKind,
     id: '{{ .data.essentials.alertId }}',
     summary: `{{ with .data.essentials }}{{ .alertRule }}{{ with or (index .configurationItems 0) (index .alertTargetIDs 0) }} on {{ reReplaceAll ".*/" "" . }}{{ end }}{{ end }}${azureReadings('.data.alertContext.condition')}`,
     description: '{{ .data.essentials.description }}',
@@ -85,8 +109,13 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
     changed: '{{ .data.context.timestamp }}',
     closed: '{{ eq .data.status "Deactivated" "Resolved" }}',
   },
+  "Azure's activity log, without the common alert schema": {
+    has: 'schemaId data.context.activityLog',
+    kindOf: azureActivityKind,
+  },
   Pingdom: {
     has: 'check_id current_state',
+    kindOf: pingdomKind,
     id: '{{ .check_id }}',
     summary:
       '{{ or .check_name .check_id }} is {{ toLower .current_state }}{{ with .description }}: {{ . }}{{ end }}',
@@ -109,6 +138,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   // Only the heartbeat that changes the state is `important`.
   'Uptime Kuma': {
     has: 'monitor.id heartbeat.status',
+    kindOf: kumaKind,
     id: '{{ .monitor.id }}',
     summary: '{{ or .msg .monitor.name }}',
     url: '{{ .monitor.url }}',
@@ -117,6 +147,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   },
   'a metric alert of Sentry': {
     has: 'action data.metric_alert',
+    kindOf: sentryKind,
     id: '{{ with .data.metric_alert.id }}metric-alert/{{ . }}{{ end }}',
     summary:
       '{{ with .data }}{{ or .metric_alert.title .metric_alert.alert_rule.name .description_title }}{{ end }}',
@@ -128,6 +159,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   // The id is the id of the next row, so resolving the issue closes the alert. `changed` makes a later event page again.
   'an issue alert of Sentry': {
     has: 'action data.event data.triggered_rule|data.event.event_id',
+    kindOf: sentryKind,
     id: '{{ with .data.event }}{{ if and .issue_id .received }}issue/{{ .issue_id }}{{ else }}{{ .event_id }}{{ end }}{{ end }}',
     summary: '{{ or .data.event.title .data.event.message .data.triggered_rule }}',
     description: '{{ .data.event.culprit }}{{ with .data.triggered_rule }}\nRule: {{ . }}{{ end }}',
@@ -137,6 +169,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   },
   'an issue of Sentry': {
     has: 'action data.issue.id data.issue.title',
+    kindOf: sentryKind,
     id: 'issue/{{ .data.issue.id }}',
     summary: '{{ .data.issue.title }}',
     description: '{{ .data.issue.culprit }}',
@@ -145,6 +178,16 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
     changed: '{{ if eq .action "unresolved" }}{{ .data.issue.lastSeen }}{{ end }}',
     closed: '{{ eq .action "resolved" "archived" "ignored" }}',
     ignored: '{{ eq .action "assigned" }}',
+  },
+  'an error of Sentry': {
+    has: 'action data.error.event_id',
+    kindOf: sentryKind,
+    summary: '{{ .data.error.title }}',
+    url: '{{ .data.error.web_url }}',
+  },
+  'a comment of Sentry': {
+    has: 'action data.comment_id data.issue_id',
+    kindOf: () => ({ isIgnored: true }),
   },
   'an installation of Sentry': {
     has: 'action data.installation.uuid data.installation.app',
@@ -161,6 +204,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   // The default body has no field for the monitor. Its name may contain a value, so its link is the better id.
   'a monitor of Datadog': {
     has: 'event_type title org|last_updated',
+    kindOf: datadogKind,
     finds: [
       // Such as `[P1] [Triggered on {host:web-1}] CPU is high`.
       [
@@ -188,6 +232,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   "Checkmk's environment": checkmkContext('NOTIFY_'),
   "Checkmk's plug-in for Splunk On-Call": {
     has: 'message_type entity_id monitoring_tool',
+    kindOf: splunkKind,
     id: '{{ .entity_id }}',
     summary: '{{ .entity_display_name }}',
     description: '{{ .state_message }}',
@@ -198,6 +243,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   // `id` is the number of the problem. The state of a service is in `severity`, and the state of a host in `status`.
   "Keep's script for Checkmk": {
     has: 'notification_type what host status',
+    kindOf: keepKind,
     id: '{{ .host }}{{ with .service }}/{{ . }}{{ end }}/{{ .id }}',
     summary: '{{ .summary }}',
     description: '{{ .output }}',
@@ -206,6 +252,7 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
   },
   Graylog: {
     has: 'event_definition_id|event_definition_title event',
+    kindOf: graylogKind,
     id: '{{ .event.id }}',
     summary: '{{ or .event.message .event_definition_title }}',
     description:
@@ -228,10 +275,11 @@ const SENDERS: Readonly<Record<string, KnownSender>> = {
 const NO_TEMPLATES = { id: '', summary: '', description: '', severity: '', url: '', closed: '' };
 
 const ROWS = Object.entries(SENDERS).map(
-  ([name, { finds = [], has, ignored = '', ...templates }]) => ({
+  ([name, { finds = [], has, ignored = '', kindOf, ...templates }]) => ({
     name,
     finds,
     ignored,
+    kindOf,
     mapping: { ...NO_TEMPLATES, ...templates },
     paths: has.split(' ').map((choice) => choice.split('|').map((path) => path.split('.'))),
   }),
@@ -241,26 +289,37 @@ const ROWS = Object.entries(SENDERS).map(
 export function readKnownSender(
   body: Fields,
   rendererOf: (data: Fields) => Render,
+  { isBeforeKinds = false, nowMs }: { readonly isBeforeKinds?: boolean; readonly nowMs: number },
 ): Read | undefined {
   if (onCallIdOf(body) !== '') return undefined;
   const isPresent = (path: readonly string[]): boolean =>
     (path.reduce<unknown>((value, name) => fieldsOf(value)[name], body) ?? '') !== '';
   const row = ROWS.find(({ paths }) => paths.every((choice) => choice.some(isPresent)));
   if (row === undefined) return undefined;
-  const found = row.finds.flatMap(([field, pattern]) =>
+  const groups = row.finds.flatMap(([field, pattern]) =>
     Object.entries(pattern.exec(wordOf(body[field]).slice(0, SEARCHED_MAX))?.groups ?? {}),
   );
-  const render = rendererOf({ ...body, found: Object.fromEntries(found) });
+  const found = Object.fromEntries(groups);
+  const render = rendererOf({ ...body, found });
   const renderOwn: Render = (key, template) =>
     render(`${key} (built in for ${row.name})`, template);
   if (renderOwn('ignored', row.ignored) === 'true') return [];
-  const read = readMapping(body, row.mapping, renderOwn);
+  const printed = (key: keyof Mapping): string =>
+    renderOwn(`mapping.${key}`, row.mapping[key] ?? '').trim();
+  const kind = (isBeforeKinds ? undefined : row.kindOf?.({ body, found, nowMs, printed })) ?? {};
+  if (kind.isIgnored) return [];
+  const read = readTexts(body, (key) => String(kind[key] ?? printed(key)).trim());
   if ('refusal' in read)
     return { refusal: `this recovery from ${row.name} names no alert to close` };
-  return [...read].map(({ severity = '', ...draft }) => ({
+  const label = wordOf(body['severity']);
+  return [...read].map(({ severity = '', urls = [], ...draft }) => ({
     ...draft,
-    severity: wordOf(body['severity']),
+    formerId: kind.formerId,
+    mayBeFall: kind.mayBeFall,
+    // Keep's script gives the severity `OK` to a host that is down.
+    severity: label === 'OK' && !isBeforeKinds ? '' : label,
     senderSeverity: severity,
-    details: { sender_severity: severity },
+    urls: urls.map(withoutSecretParameters),
+    details: { ...kind.details, sender_severity: severity },
   }));
 }

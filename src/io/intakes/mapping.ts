@@ -12,7 +12,11 @@ import { timeOf, type Fields, type Read } from './draft.ts';
 export type Render = (key: string, template: string) => string;
 
 export function readMapping(body: Fields, mapping: Mapping, render: Render): Read {
-  const text = (key: keyof Mapping): string => render(`mapping.${key}`, mapping[key] ?? '').trim();
+  return readTexts(body, (key) => render(`mapping.${key}`, mapping[key] ?? '').trim());
+}
+
+/** Reads a body by the texts of a mapping. `text` returns what the template with the given key prints. */
+export function readTexts(body: Fields, text: (key: keyof Mapping) => string): Read {
   const id = text('id');
   const senderAt = printedTimeOf(text('changed'));
   if (text('closed') === 'true') {

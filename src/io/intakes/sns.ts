@@ -84,7 +84,7 @@ function readAlarm(alarm: Fields): Read {
   // It also shows that an alarm has fired again after `INSUFFICIENT_DATA`.
   const senderAt = timeOf(alarm['StateChangeTime']);
   if (alarm['NewStateValue'] === 'OK') return [{ action: 'close', id, data: alarm, senderAt }];
-  if (alarm['NewStateValue'] !== 'ALARM') return [];
+  if (alarm['NewStateValue'] === 'INSUFFICIENT_DATA') return [];
   const { AWSAccountId, AlarmRule, Region, Trigger, TriggeringChildren } = alarm;
   const paragraphs = [alarm['AlarmDescription'], alarm['NewStateReason']].map(wordOf);
   const dimensions = itemsOf(fieldsOf(Trigger)['Dimensions']).map((each) =>

@@ -4,6 +4,7 @@
  */
 
 import type { Intake, IntakeEvent, IntakeFormat } from '../../commands/input/intakes.ts';
+import { labelValue, type Labels } from '../../commands/labels.ts';
 import type { Steps } from '../../projections/store/steps.ts';
 import { isObject } from '../lib/text/json-values.ts';
 import { timeZones } from '../lib/time/template-zones.ts';
@@ -11,8 +12,9 @@ import { bodyRenderer } from '../template/body-texts.ts';
 import { Budget } from '../template/budget.ts';
 import { TemplateError } from '../template/errors.ts';
 import { hasAlertList, readAlertmanager } from './alertmanager.ts';
-import type { Fields, Read } from './draft.ts';
-import { eventOf, lengthOfEvent, type EventRules } from './event.ts';
+import type { Draft, Fields, Read } from './draft.ts';
+import { eventOf, lengthOfEvent, storableId, type EventRules } from './event.ts';
+import { KIND_ANNOTATION, withKindOfApiSender, withKindOfLegacyGrafana } from './kinds.ts';
 import { readKnownSender } from './known-senders.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import { readMapping, type Render } from './mapping.ts';
@@ -42,6 +44,8 @@ export interface TranslationRules extends EventRules {
    * would take their new and worse problems for repeats.
    */
   readonly isBeforeRenewals?: boolean;
+  /** Returns the annotations of the intake's open alert with this id, or undefined if no such alert is open. */
+  readonly annotationsOfOpen?: (id: string) => Labels | undefined;
 }
 
 export interface TemplateFailure {
@@ -84,16 +88,18 @@ export function* translate(
     const data = unwrapped(body);
     read = readMapping(data, intake.mapping, rendererOf(data));
   } else if (format === 'oncall' && rules.isBeforeRenewals !== true) {
-    read = readKnownSender(body, rendererOf);
+    read = readKnownSender(body, rendererOf, rules);
   }
   read ??= readFormat(format, body, received);
   if ('refusal' in read) return refused(read.refusal);
   const events: IntakeEvent[] = [];
   let length = 0;
-  for (const draft of read) {
+  for (const plain of read) {
     if (events.length > 0) yield;
+    const draft = rules.isBeforeKinds === true ? plain : withKind(plain, format, rules.nowMs);
     const identified = draft.id === '' ? { ...draft, id: rules.newId(events.length) } : draft;
-    const event = eventOf(identified, intake, rendererOf(draft.data), rules);
+    const own = eventOf(identified, intake, rendererOf(draft.data), rules);
+    const event = own.action === 'trigger' ? own : withFormerId(own, draft, rules);
     length += lengthOfEvent(event);
     if (length > INTAKE_LIMITS.requestText)
       return refused(`the alerts have over ${INTAKE_LIMITS.requestText} characters: send fewer`);
@@ -102,6 +108,20 @@ export function* translate(
     events.push(isUnclosable ? { ...event, hasNewId: true } : event);
   }
   return { format, refusal: null, events, failures };
+}
+
+function withKind(draft: Draft, format: IntakeFormat, nowMs: number): Draft {
+  if (format === 'pagerduty' || format === 'opsgenie') return withKindOfApiSender(draft);
+  return format === 'oncall' ? withKindOfLegacyGrafana(draft, nowMs) : draft;
+}
+
+/** Directs an event, such as a close, to the alert that was opened under another id before reducer version 12. */
+function withFormerId(event: IntakeEvent, draft: Draft, rules: TranslationRules): IntakeEvent {
+  const id = storableId(draft.formerId ?? draft.id, { ...rules, isBeforeKinds: true });
+  if (id === event.id || rules.annotationsOfOpen?.(event.id) !== undefined) return event;
+  const former = rules.annotationsOfOpen?.(id);
+  const isFromBefore = former !== undefined && labelValue(former, KIND_ANNOTATION) === '';
+  return isFromBefore ? { ...event, id } : event;
 }
 
 export function formatOf(intake: Intake, route: IntakeRoute, body: Fields): IntakeFormat {

@@ -84,6 +84,7 @@ function effectOf(tx: Transaction, event: IntakeEvent, row?: OpenAlert): IntakeE
       if (!hasRule(tx, 'intakeRenewals')) return 'updated';
       if (senderRank > (row.senderRank ?? Infinity)) return 'raised';
       if (row.fallenRank !== undefined && rankOfLabels(event) > row.fallenRank) return 'raised';
+      if (event.mayBeFall && senderRank < (row.senderRank ?? 0)) return 'updated';
       return isNewProblem(row, event) ? 'opened' : 'updated';
     case 'update':
       return isReplacing(tx, row, event) ? 'raised' : 'updated';

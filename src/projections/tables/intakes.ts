@@ -25,7 +25,7 @@ export const INTAKE_EFFECTS = [
   'opened',
   /** The alert was open already, and has got new annotations. */
   'updated',
-  /** The severity has risen, so a successor has replaced the alert. If that severity is no label, the alert stays. */
+  /** The severity has risen, so a successor has replaced the alert. If a rank that is no label has risen, the alert stays. */
   'raised',
   'closed',
   /** The sender's acknowledgement, or its withdrawal, was applied to the alert. */

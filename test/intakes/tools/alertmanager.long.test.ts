@@ -16,7 +16,7 @@ describe.runIf(hasAlertmanager)('Alertmanager', () => {
     ['opsgenie_configs', 'opsgenie', {}, 'warning'],
     ['opsgenie_configs and update_alerts', 'opsgenie', { update_alerts: true }, 'warning'],
   ] as const)(
-    'with %s has one alert for a group, which stays open until the whole group has resolved',
+    'with %s has one alert for a group, which pages for a second host, and stays open until the whole group has resolved',
     async ([, channel, settings, severity]) => {
       const { team, node } = await teamWithNode();
       const alertmanager = await Alertmanager.start(channel, { node, key }, settings);
@@ -34,13 +34,16 @@ describe.runIf(hasAlertmanager)('Alertmanager', () => {
         { labels: first?.labels, annotations: { summary: expect.stringContaining('[FIRING:2]') } },
       ]);
 
+      await team.sms(2);
+
       await alertmanager.resolve(WEB_1);
       expect(await firingAlerts(node)).toHaveLength(1);
 
       await alertmanager.resolve(WEB_2);
       expect(await firingAlerts(node)).toEqual([]);
-      expect(await team.sms(2)).toEqual([
+      expect(await team.sms(3)).toEqual([
         expect.stringMatching(/^FIRING .*HostDown/),
+        expect.stringMatching(/^FIRING .*HostDown.*web-2/),
         expect.stringMatching(/^RESOLVED /),
       ]);
     },

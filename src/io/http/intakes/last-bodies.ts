@@ -1,12 +1,13 @@
 /**
  * Keeps the last body of each intake, so that a person who writes a mapping can see what the sender sends. The bodies
- * are only in the memory of this member, and never contain the intake's key.
+ * are only in the memory of this member, and never contain the intake's key or the credentials of a URL.
  */
 
 import type { Intake } from '../../../commands/input/intakes.ts';
 import { withoutKey } from '../../intakes/hidden-key.ts';
 import { jsonText } from '../../intakes/json.ts';
 import type { IntakeRoute } from '../../intakes/translate.ts';
+import { withoutUrlCredentials } from '../../intakes/url-credentials.ts';
 import type { IntakeBody } from './bodies.ts';
 
 export const LAST_BODY_LIMITS = {
@@ -48,7 +49,7 @@ export class LastBodies {
       : body.bytes?.toString('utf8', 0, 4 * length);
     if (written === undefined) return;
     const truncated = written.length > length;
-    const whole = withoutKey(written.slice(0, length), key);
+    const whole = withoutUrlCredentials(withoutKey(written.slice(0, length), key));
     // The cut may have left the beginning of a key, with up to three characters for each character of the key. The
     // copy lets the longer original be freed.
     const text = truncated ? Buffer.from(whole.slice(0, -3 * key.length)).toString() : whole;

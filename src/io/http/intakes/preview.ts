@@ -4,6 +4,7 @@ import type { Context } from 'hono';
 import type { Intake } from '../../../commands/input/intakes.ts';
 import { labelPairs } from '../../../commands/labels.ts';
 import { intakesOf } from '../../../projections/intakes/definitions.ts';
+import { hasRule } from '../../../projections/rules.ts';
 import {
   intakePreviewRequestSchema,
   type IntakePreview,
@@ -12,7 +13,12 @@ import {
 } from '../../api/intakes.ts';
 import { API } from '../../api/operations.ts';
 import { readBody } from '../../intakes/body.ts';
-import { formatOf, translate, type IntakeRoute } from '../../intakes/translate.ts';
+import {
+  formatOf,
+  translate,
+  type IntakeRoute,
+  type TranslationRules,
+} from '../../intakes/translate.ts';
 import { problem } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
@@ -63,7 +69,8 @@ export function intakePreviewRoutes(
       return problem(c, 409, `this member ${lack} for the intake: give an example in "body"`);
     }
     const route = asked.route ?? last?.route ?? 'webhook';
-    const rules = { classicNames, nowMs: clientTime(node) };
+    const isBeforeKinds = !hasRule(node.view().state, 'senderKinds');
+    const rules = { classicNames, isBeforeKinds, nowMs: clientTime(node) };
     return c.json(await preview(c, intake, { route, text }, rules));
   });
 }
@@ -79,7 +86,7 @@ async function preview(
   c: Context<HttpEnv>,
   intake: Intake,
   { route, text }: { readonly route: IntakeRoute; readonly text: string },
-  rules: { readonly classicNames: boolean; readonly nowMs: number },
+  rules: Pick<TranslationRules, 'classicNames' | 'isBeforeKinds' | 'nowMs'>,
 ): Promise<IntakePreview> {
   const work = c.get('work');
   const parsed = await work.steps(readBody(Buffer.from(text)));

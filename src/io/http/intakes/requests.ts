@@ -8,8 +8,9 @@ import type { Context } from 'hono';
 import type { Intake, IntakeFormat } from '../../../commands/input/intakes.ts';
 import { outputsOf } from '../../../commands/input/heartbeats.ts';
 import { heartbeatsOf } from '../../../projections/heartbeats/definitions.ts';
-import { intakesOf } from '../../../projections/intakes/definitions.ts';
+import { intakesOf, openAlertKey } from '../../../projections/intakes/definitions.ts';
 import { hasRule } from '../../../projections/rules.ts';
+import { get } from '../../../projections/store/table.ts';
 import { fieldsOf, wordOf, type Fields } from '../../intakes/draft.ts';
 import { heartbeatNameOf } from '../../intakes/opsgenie.ts';
 import { formatOf, translate, type IntakeRoute, type Received } from '../../intakes/translate.ts';
@@ -153,15 +154,18 @@ export class IntakeRequests {
     const { c, key, route } = first;
     // A repeated attempt must not open a second alert for a trigger without an id.
     let newId: string | undefined;
+    let request = first;
     const rules = {
       key,
       classicNames: this.#classicNames,
       nowMs: clientTime(node),
       isBeforeRenewals: !hasRule(node.view().state, 'intakeRenewals'),
+      isBeforeKinds: !hasRule(node.view().state, 'senderKinds'),
+      annotationsOfOpen: (id: string) =>
+        get(node.view().state.intakeAlerts, openAlertKey(request.intake.name, id))?.annotations,
       newId: (position: number) =>
         `${(newId ??= random.uuid())}${position === 0 ? '' : `-${position}`}`,
     };
-    let request = first;
     for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       const { intake } = request;
       const steps = translate(intake, received, rules);

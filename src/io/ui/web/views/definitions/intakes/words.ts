@@ -17,7 +17,7 @@ export function effectText({ action, effect }: IntakeEvent): string {
     case 'updated':
       return action === 'trigger' ? 'repeated an open alert' : 'changed the text of an alert';
     case 'raised':
-      return 'raised the severity of an alert';
+      return "raised the severity of an alert, or the size of its sender's group";
     case 'closed':
       return 'closed an alert';
     case 'answered':
