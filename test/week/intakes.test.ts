@@ -59,6 +59,24 @@ test('Zabbix opens a problem, raises its severity, acknowledges it and closes it
   `);
 });
 
+test.for(['acknowledge', 'silence', 'close'])(
+  '%s on a page that has shown a warning does not answer for the critical alert that came since',
+  async (action) => {
+    const { ledger, woken } = await play(
+      {
+        '03:00': (week) => week.toolSends('trigger', '4711', mysql('warning', 'P3')),
+        '03:01': (week) => week.opensLink('ana'),
+        '03:02': (week) => week.toolSends('trigger', '4711', mysql('critical', 'P1')),
+        '03:03': (week) => week.pressesOnOpenPage(action),
+        '03:18': null,
+      },
+      OWN_ROUTE,
+    );
+    expect(ledger).toMatch(/status 409.* 1 alert to acknowledge Nothing changed.*critical/);
+    expect(woken.join()).toContain('ben');
+  },
+);
+
 test('two problems of one intake share a group: a person closes one, and the other expires', async () => {
   const { ledger } = await play(
     {

@@ -57,3 +57,13 @@ test('neither the page nor a reply calls an expired alert resolved', async () =>
   expect(ledger).toMatch(/03:07:00 .* no longer reported by its sender. The problem may remain/);
   expect(ledger).not.toMatch(/resolved/i);
 });
+
+test('the button answers for the alerts that the page has shown, also if one has resolved since', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(...hosts(1, 3)),
+    '03:01': (week) => week.opensLink('ana'),
+    '03:02': (week) => week.heals(host(1)),
+    '03:03': (week) => week.pressesOnOpenPage('acknowledge'),
+  });
+  expect(ledger).toMatch(/status 200, and the page reads: Acknowledged by ana/);
+});

@@ -140,6 +140,8 @@ export class Week {
   readonly #lines: Line[] = [];
   /** When each alert that Prometheus sends began, by its labels. */
   readonly #starts = new Map<string, Date>();
+  /** The link that was opened last, and the hidden fields of its page. */
+  #openPage = { link: '', fields: [] as [string, string][] };
   #leader: Leader;
   #term = 0;
 
@@ -270,8 +272,20 @@ export class Week {
 
   /** Opens the link of the person's newest SMS, and notes the text of the page. */
   async opensLink(person: string): Promise<void> {
-    const { text } = await this.#desk.get(this.#linkOf(person));
+    const link = this.#linkOf(person);
+    const { text } = await this.#desk.get(link);
+    const hidden = [...text.matchAll(/type="hidden" name="(\w+)" value="([^"]*)"/g)];
+    this.#openPage = { link, fields: hidden.map(([, name = '', value = '']) => [name, value]) };
     this.#note(`${person} opens the link, and reads:${wordsOfPage(text)}`);
+  }
+
+  /** Presses a button on the page that was opened last. */
+  async pressesOnOpenPage(action: string): Promise<void> {
+    const { fields, link } = this.#openPage;
+    const body = new URLSearchParams([...fields, ['action', action]]).toString();
+    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+    const { status, text } = await this.#desk.request(link, { method: 'POST', headers, body });
+    this.#note(`${action} gets the status ${status}, and the page reads:${wordsOfPage(text)}`);
   }
 
   /** Returns the link of the person's newest SMS, or of their newest push message if they have got no SMS. */

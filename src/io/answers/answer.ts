@@ -43,6 +43,8 @@ export interface AnswerModules {
 export interface Answer {
   /** The verified token of the notification. */
   readonly link: AckLink;
+  /** Limits the answer to the firing alerts that the person had before them, by their fingerprints. */
+  readonly isSeen?: (fingerprint: string) => boolean;
   readonly action: PlannedAction;
   readonly channel: AnswerChannel;
   /** The answer's id at its service. The form of a link has none, because a person may submit it again on purpose. */
@@ -93,7 +95,8 @@ export async function takeAnswer(
   const [{ state }, { at: now, offsetMs }] = [node.view(), node.time()];
   const id = answer.id === undefined ? undefined : answerKey(channel, answer.id);
   if (id !== undefined && get(state.answers, id) !== undefined) return REPEATED;
-  const coverage = await runInSlices(coverageOf(state, now, link));
+  const ofLink = await runInSlices(coverageOf(state, now, link));
+  const coverage = { ...ofLink, alerts: ofLink.alerts.filter(answer.isSeen ?? (() => true)) };
   const author = answer.author ?? coverage.author;
   const principal: Principal = {
     actor: hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor,

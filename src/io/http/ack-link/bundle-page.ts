@@ -15,6 +15,7 @@ import { ackInForce } from '../../queries/on-call/acks.ts';
 import { html, type Markup } from '../../template/markup.ts';
 import { summaryOf } from './alert-item.ts';
 import { newerWarning, outcomeLine, page, type PageData } from './page.ts';
+import { seenField } from './seen-alerts.ts';
 
 /** The most alerts that the page lists singly, and the most sets. The buttons of a set and of all alerts cover the rest. */
 const LISTED_MAX = { alerts: 2_000, sets: 500 };
@@ -70,7 +71,7 @@ export function* bundlePage(data: PageData): Steps<string> {
     html`<h1 class="${open + newer === 0 ? 'good' : ''}">${heading}</h1>
       ${newerWarning(data)} ${outcomeLine(outcome)}
       <form method="post" class="bundle">
-        ${open === 0 ? '' : all}
+        ${seenField(data)} ${open === 0 ? '' : all}
         <p><a href="?part=${ALL_ALERTS}">Escalate all, or add a comment or a duration</a></p>
         <ul>
           ${openItems} ${doneItems}

@@ -2,8 +2,8 @@
  * Renders the web page behind an acknowledgement link: the buttons Acknowledge, Take over, Escalate, Silence 1h and
  * Close, a field for a comment or a note, and the alerts. The page needs no login, so it shows no earlier firing.
  *
- * The page has no script and loads no other resource. All text is escaped, and the size of the page does not grow with
- * the group.
+ * The page has no script and loads no other resource. All text is escaped, and the size of the page has a limit
+ * that does not depend on the group.
  */
 
 import { createHash } from 'node:crypto';
@@ -32,6 +32,7 @@ import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
 import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';
 import { alertItem, cut, notesList, summaryOf, webLink, type ActiveSilence } from './alert-item.ts';
+import { seenField } from './seen-alerts.ts';
 
 const ALERTS_SHOWN = 20;
 const NAMES_SHOWN = 3;
@@ -90,7 +91,7 @@ export interface PageData extends Coverage {
 }
 
 export function* ackPage(data: PageData): Steps<string> {
-  const { alerts, author, clock, hasReplaced, index, newer, next, now } = data;
+  const { alerts, author, clock, hasReplaced, newer, next, now } = data;
   const { othersInBundle, outcome, reached, reassigned, state, tried } = data;
   const silencedBy = yield* activeSilences(state, alerts, now);
   const [open, held, silenced, taken]: [string[], string[], string[], string[]] = [[], [], [], []];
@@ -157,7 +158,7 @@ export function* ackPage(data: PageData): Steps<string> {
     </ul>
     ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}
     ${closable > 0 ? closeButton(closable, alerts.length) : ''}`;
-  return page(heading, answerForm(index, hasForm, body));
+  return page(heading, answerForm(data, hasForm, body));
 }
 
 /** Says why the page has other alerts than the message had. `shown` has the fingerprints of the alerts on the page. */
@@ -206,11 +207,11 @@ export function outcomeLine(outcome: Outcome): Markup | string {
  * Enter in the comment presses the form's first button, which is hidden. It acknowledges if the page offers that, and
  * otherwise adds a note. So Enter never escalates, takes over or closes.
  */
-function answerForm(index: number, canAcknowledge: boolean, content: Markup): Markup {
+function answerForm(data: PageData, canAcknowledge: boolean, content: Markup): Markup {
   return html`<form method="post">
     <input type="submit" name="action" value="${canAcknowledge ? 'acknowledge' : 'note'}" hidden />
-    <input type="hidden" name="shown" value="${index}" />
-    ${content}
+    <input type="hidden" name="shown" value="${data.index}" />
+    ${seenField(data)} ${content}
   </form>`;
 }
 
@@ -285,7 +286,7 @@ export interface AnswerInDip {
 
 /** Renders the page for a link whose alerts have all resolved or expired. */
 export function endedPage(data: PageData, answer: AnswerInDip | undefined): string {
-  const { draft, inDip, index, isPaused, outcome, reassigned, resolved, state } = data;
+  const { draft, inDip, isPaused, outcome, reassigned, resolved, state } = data;
   const [title, text] = answer === undefined ? endedTexts(data) : answeredTexts(data, answer);
   const alerts = inDip.slice(0, ALERTS_SHOWN);
   const noted = [...reassigned, ...resolved].slice(0, ALERTS_SHOWN);
@@ -297,7 +298,7 @@ export function endedPage(data: PageData, answer: AnswerInDip | undefined): stri
     ${newerWarning(data)} ${notesList(data, noted)}
     ${isPaused ? ackFields({ ...data, alerts, hasOpen: true, own: undefined }, commentField(data)) : field}
     ${noted[0] === undefined ? '' : html`<p class="links">${webLink(noted[0])}</p>`}`;
-  return page(title, isPaused || hasField ? answerForm(index, isPaused, body) : body);
+  return page(title, isPaused || hasField ? answerForm(data, isPaused, body) : body);
 }
 
 type TitleAndText = readonly [title: string, text: string];

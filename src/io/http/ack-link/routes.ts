@@ -14,7 +14,7 @@ import type { State } from '../../../projections/state.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { HAS_LEFT_TEXT } from '../../answers/addressee.ts';
-import { takeAnswer } from '../../answers/answer.ts';
+import { takeAnswer, type Answer } from '../../answers/answer.ts';
 import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';
 import { verifyToken } from '../../answers/verify.ts';
 import type { AckLink } from '../../lib/ack-links.ts';
@@ -30,9 +30,10 @@ import { bundlePage } from './bundle-page.ts';
 import { readAckForm, zoneOfRecipient } from './ack-form.ts';
 import { answerCall } from './call.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
+import { readSeen, SEEN_DIGITS, SEEN_MAX } from './seen-alerts.ts';
 
-/** The maximum size of the form, enough for the longest new and former comment in any alphabet. */
-const FORM_BYTES_MAX = 20_480;
+/** The maximum size of the form, enough for the longest new and former comment in any alphabet, and the seen alerts. */
+const FORM_BYTES_MAX = 20_480 + SEEN_MAX * (SEEN_DIGITS + 1);
 
 export function ackLinkRoutes(modules: HttpModules): Hono<HttpEnv> {
   const app = new Hono<HttpEnv>();
@@ -101,7 +102,14 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
   if (listsBundle) link = { ...link, part: form.value('part') || undefined };
   const action = form.value('action');
   comment = form.value('comment').trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
-  const posted = { link, comment, shown: form.value('shown') };
+  const isSeen = readSeen(form.value('seen'));
+  const { alerts, inDip, isPaused } = await covered();
+  if (alerts.length > 0 && !alerts.some(isSeen))
+    return show(
+      { problem: 'Nothing changed: the alerts have changed since you opened this page.' },
+      409,
+    );
+  const posted = { link, comment, isSeen, shown: form.value('shown') };
   if (action === 'take' || action === 'escalate' || action === 'silence' || action === 'note')
     return show(...(await takeOtherAction(c, modules, action, posted)));
   if (action === 'close') {
@@ -119,9 +127,9 @@ async function answer(c: Context<HttpEnv>, modules: HttpModules): Promise<Respon
     );
   const terms = readAckForm((field) => form.value(field), clientTime(node));
   if (!terms.ok) return show({ problem: terms.message }, 400);
-  const { inDip, isPaused } = await covered();
   const { refusal, text } = await takeAnswer(modules, {
     link,
+    isSeen,
     action: 'acknowledge',
     channel: 'link',
     terms: terms.value,
@@ -163,13 +171,14 @@ async function takeOtherAction(
   action: 'take' | 'escalate' | 'silence' | 'close' | 'note',
   {
     comment,
-    link,
     shown,
-  }: { readonly link: AckLink; readonly comment: string; readonly shown: string },
+    ...answered
+  }: Pick<Answer, 'isSeen' | 'link'> & Readonly<Record<'comment' | 'shown', string>>,
 ): Promise<readonly [Exclude<Outcome, string>, ContentfulStatusCode]> {
+  const { link } = answered;
   const id = `${link.notification} ${link.decidedAt} ${action} ${shown}${link.part ?? ''}${action === 'note' ? ` ${comment}` : ''}`;
   const { refusal, result, text } = await takeAnswer(modules, {
-    link,
+    ...answered,
     action,
     channel: 'link',
     terms: { comment, durationMs: null },
