@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { ackRequestSchema } from './acks.ts';
 import { labels, owningTeam, stringList, time } from './common-schemas.ts';
-import { inPath, json, type Operations } from './operation.ts';
+import { inPath, inQuery, json, type Operations } from './operation.ts';
 
 /**
  * The most pages by hand that the state holds, including recently closed pages. `max_alerts` does not apply to pages,
@@ -19,11 +19,26 @@ export const pageRequestSchema = z.object({
 
 export type PageRequest = z.infer<typeof pageRequestSchema>;
 
+/** Whom a page reaches if nobody acknowledges it. */
+const pageCourseSchema = z.object({
+  notifies: stringList.describe('The people and receivers that the page notifies at once.'),
+  next: z
+    .object({ notifies: stringList, afterSeconds: z.number() })
+    .nullable()
+    .describe('The first later step that notifies somebody else, or null if no step does.'),
+  text: z.string().describe('The same facts in words.'),
+});
+
+export type PageCourse = z.infer<typeof pageCourseSchema>;
+
 export const openedPageSchema = z.object({
   fingerprint: z.string().describe('The fingerprint of the alert that the page is.'),
   warnings: stringList
     .optional()
     .describe('Present if the page notifies nobody now, because nobody is on call or it is muted.'),
+  course: pageCourseSchema
+    .optional()
+    .describe('Whom the page reaches if nobody acknowledges it. Absent if there are warnings.'),
 });
 
 export type OpenedPage = z.infer<typeof openedPageSchema>;
@@ -51,6 +66,9 @@ const pageListSchema = z.object({
         team: owningTeam.describe(
           'The team of the policy or the schedule, or the first team of the person.',
         ),
+        course: pageCourseSchema
+          .optional()
+          .describe('With `courses`: whom a page would reach now if nobody acknowledged it.'),
       }),
     )
     .readonly()
@@ -98,6 +116,7 @@ export const PAGE_OPERATIONS = {
     scope: 'read',
     hasPast: true,
     summary: 'Lists the open pages by hand, and the names that can be paged.',
+    parameters: [inQuery('courses', 'If `true`, says for each name whom a page would reach.')],
     answer: json(pageListSchema),
   },
   create: {

@@ -221,6 +221,16 @@ it('leaves the past with the team that owned a policy then, and follows a rename
   expect(lines).toContain('incidents | 1');
 });
 
+it.for(['ops', 'first', 'ana'])('counts a page by hand to %s under the paged team', async (to) => {
+  const labels = ['alertname', 'TocsinPage', 'id', '1', 'to', to];
+  const desk = deskWith(file('red', 'red'));
+  desk.append({ kind: 'page', labels, to, summary: 'Customers cannot pay', author: 'support' });
+
+  const { teams } = await jsonOf(await recorded(desk.wait('5m')));
+
+  expect(teams).toMatchObject([{ team: 'red', current: { incidents: 1, interruptions: 1 } }]);
+});
+
 it.for([
   { acknowledgedBy: 'ana gita', company: 34, platform: 34, payments: 25 },
   { acknowledgedBy: 'gita', company: 85, platform: 60, payments: 25 },

@@ -41,8 +41,9 @@ export function pageCommand(io: CommandIo): Command {
 }
 
 const HELP = `
-The command prints the fingerprint of the page. The page escalates until somebody acknowledges it,
-and resolves when it is closed, or after a day. A warning on stderr says if it notifies nobody now.
+The command prints the fingerprint of the page. On stderr it says who is paged now and who next, or
+warns that nobody is. The page repeats until somebody acknowledges it, and resolves when it is
+closed, or after a day.
 
 ${CLIENT_EXIT_CODES}
 
@@ -54,8 +55,9 @@ Examples:
 async function openPage(body: PageRequest, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await askNode({ method: 'POST', path: PATH, body }, openedPageSchema, flags);
   if (!asked.ok) return printFailure(asked, io);
-  const { fingerprint, warnings = [] } = asked.value;
-  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  const { course, fingerprint, warnings = [] } = asked.value;
+  const notes = course === undefined ? warnings.map((each) => `warning: ${each}`) : [course.text];
+  await new Output(io.stderr).lines(notes);
   await new Output(io.stdout).lines([fingerprint]);
   return EXIT.ok;
 }

@@ -6,6 +6,7 @@
 import type { Context } from 'hono';
 import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../commands/on-call/pages.ts';
+import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import { ruleRefusal } from '../../../projections/rules.ts';
 import { isFiring } from '../../../projections/views.ts';
 import { close } from '../../actions/close.ts';
@@ -20,6 +21,7 @@ import {
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { firingAmong } from '../../queries/on-call/acks.ts';
+import { pageCourse } from '../../queries/on-call/page-course.ts';
 import {
   openPageRow,
   pageList,
@@ -30,7 +32,7 @@ import {
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../body/answers.ts';
 import type { HttpEnv } from '../env.ts';
-import { logTimeNow, type HttpModules } from '../modules.ts';
+import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { readAlertRequest, selectNow } from './acks.ts';
 import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
@@ -42,9 +44,10 @@ const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
 const CLOSED_PER_ENTRY = 500;
 
 export function pageByHandRoutes(serve: Serve, modules: HttpModules): void {
-  const { node } = modules;
   serve(API.pages.list, async (c) =>
-    c.json(await c.get('work').steps(pageList(node.view().state, logTimeNow(node)))),
+    c.json(
+      await c.get('work').steps(pageList(stateAtTime(modules), c.req.query('courses') === 'true')),
+    ),
   );
   serve(API.pages.create, postPage);
   serve(API.pages.delete, deletePage);
@@ -75,10 +78,14 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const proposed = await node.propose([{ kind: 'page', labels, ...posted.value, actor }]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   const key = fingerprint(labels);
-  const warnings = await c.get('work').steps(pageWarnings(stateAtTime(modules), key));
+  const at = stateAtTime(modules);
+  const warnings = await c.get('work').steps(pageWarnings(at, key));
+  const onCall = new OnCallNow(at.state, at.now, at.localTimeIn);
   return c.json({
     fingerprint: key,
-    ...(warnings.length > 0 && { warnings }),
+    ...(warnings.length > 0
+      ? { warnings }
+      : { course: pageCourse(at.state, onCall, posted.value.to) }),
   } satisfies OpenedPage);
 }
 

@@ -1,6 +1,6 @@
 /** Finds the policies of a firing alert, and the teams that own them. An alert belongs to these teams. */
 
-import { teamOf } from '../../../projections/definitions/teams.ts';
+import { teamOf, teamsOfPerson } from '../../../projections/definitions/teams.ts';
 import { configOf } from '../../../projections/match/routing.ts';
 import { directoryOf, escalatesIn, policyOfGroup } from '../../../projections/on-call/directory.ts';
 import type { Alert, State } from '../../../projections/state.ts';
@@ -16,13 +16,25 @@ export function policiesOf(state: State, alert: Alert): readonly string[] {
   return [...new Set(names)];
 }
 
-/** Returns the sorted names of the alert's teams. A page by hand to a schedule belongs to the team of that schedule. */
+/** Returns the sorted names of the alert's teams. */
 export function teamsOfAlert(state: State, alert: Alert): readonly string[] {
-  const { config } = configOf(state).command;
-  if (config.teams === undefined) return [];
-  const { policies } = directoryOf(config);
-  const teams = policiesOf(state, alert).flatMap(
-    (name) => teamOf(state, policies.has(name) ? 'escalations' : 'schedules', name) ?? [],
-  );
+  if (configOf(state).command.config.teams === undefined) return [];
+  const teams = policiesOf(state, alert).flatMap((name) => teamOfPaged(state, name) ?? []);
   return [...new Set(teams)].sort(compareStrings);
+}
+
+/**
+ * Returns the team of a policy, or of the schedule or person that a page by hand names in place of a policy. A page to a
+ * person who is in several teams belongs to none of them.
+ */
+export function teamOfPaged(
+  state: Pick<State, 'config' | 'definitions'>,
+  name: string,
+): string | undefined {
+  if (state.config === null) return undefined;
+  const { policies, schedules } = directoryOf(state.config.command.config);
+  if (policies.has(name)) return teamOf(state, 'escalations', name);
+  if (schedules.has(name)) return teamOf(state, 'schedules', name);
+  const teams = teamsOfPerson(state, name);
+  return teams.length === 1 ? teams[0] : undefined;
 }

@@ -4,6 +4,7 @@ import { labelValue } from '../../../commands/labels.ts';
 import { teamOf, teamsOfPerson } from '../../../projections/definitions/teams.ts';
 import { routingOf } from '../../../projections/match/routing.ts';
 import { directoryOf } from '../../../projections/on-call/directory.ts';
+import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
 import type { State } from '../../../projections/state.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../../../projections/store/steps.ts';
@@ -12,6 +13,7 @@ import type { StateAtTime } from '../../../projections/suppressors/suppressor.ts
 import { isFiring, labelsObject } from '../../../projections/views.ts';
 import type { PageAnswer, PageList } from '../../api/pages.ts';
 import { nextSteps } from './next-steps.ts';
+import { pageCourse } from './page-course.ts';
 
 /** The most names that an error message lists. */
 const NAMES_MAX = 20;
@@ -41,13 +43,23 @@ export function* storedPages(state: State): Steps<readonly string[]> {
   return found;
 }
 
-export function* pageList(state: State, now: number): Steps<PageList> {
+export function* pageList(
+  { localTimeIn, now, state }: StateAtTime,
+  listsCourses: boolean,
+): Steps<PageList> {
   const open = (yield* storedPages(state)).flatMap((each) => openPageRow(state, now, each) ?? []);
   const pages = yield* sortInSteps(
     open,
     (a, b) => compareStrings(b.at, a.at) || compareStrings(a.fingerprint, b.fingerprint),
   );
-  return { pages, targets: pageTargets(state) };
+  if (!listsCourses) return { pages, targets: pageTargets(state) };
+  const onCall = new OnCallNow(state, now, localTimeIn);
+  const targets: PageList['targets'][number][] = [];
+  for (const target of pageTargets(state)) {
+    targets.push({ ...target, course: pageCourse(state, onCall, target.name) });
+    yield;
+  }
+  return { pages, targets };
 }
 
 /** Returns the names that can be paged. A name that a policy shares with a schedule or a person means the policy. */

@@ -6,8 +6,10 @@
  */
 
 import { teamOf } from '../../../projections/definitions/teams.ts';
+import { directoryOf } from '../../../projections/on-call/directory.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import { isSameList } from '../../../projections/store/collections.ts';
+import { teamOfPaged } from '../../queries/alerts/alert-teams.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { NameChanges } from '../shifts/name-changes.ts';
 import type { Period } from '../shifts/served-shifts.ts';
@@ -53,9 +55,20 @@ export class PastOwners {
   teamsOfPolicies(policies: readonly string[], at: number): readonly string[] {
     if (!this.hasTeams) return [];
     const version = this.#versionAt(at);
-    return [
-      ...new Set(policies.flatMap((name) => this.#owner('escalations', name, version) ?? [])),
-    ];
+    return [...new Set(policies.flatMap((name) => this.#teamsOfPolicy(name, version)))];
+  }
+
+  /** A page by hand may have the name of a schedule or a person in place of a policy. */
+  #teamsOfPolicy(name: string, version: Version | undefined): readonly string[] {
+    const directory = version?.config && directoryOf(version.config.command.config);
+    if (version === undefined || directory?.policies.has(name) !== false)
+      return [this.#owner('escalations', name, version) ?? []].flat();
+    if (directory.schedules.has(name))
+      return this.#teamsBySchedule(version).get(this.#names.schedule(name, version.index)) ?? [];
+    const latest =
+      this.#latest && teamOfPaged(this.#latest, this.#names.person(name, version.index));
+    const teams = [teamOfPaged(version, name) ?? [], latest ?? []].flat();
+    return teams.filter((team) => this.#teams.has(team)).slice(0, 1);
   }
 
   /** Divides a period into parts in which the teams of a schedule stay the same. `schedule` is the latest name. */

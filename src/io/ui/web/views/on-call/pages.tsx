@@ -9,22 +9,16 @@ import { Help } from '../../components/help.tsx';
 import { closePage } from '../../components/notifications/escalate.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { TeamOptions } from '../../components/teams/by-team.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { counted } from '../../core/counted.ts';
-import { messageOf } from '../../core/data.ts';
+import { messageOf, useData, usePolling } from '../../core/data.ts';
 import { send } from '../../core/request.ts';
 import { pastPoint } from '../../core/past.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
 import { PeopleLinks } from './names.tsx';
+import { pageChoices } from './page-choices.ts';
 import { useShowMore } from './show-more.tsx';
-
-const KINDS = [
-  ['person', 'People'],
-  ['schedule', 'Whoever is on call in a schedule'],
-  ['escalation', 'Policies'],
-] as const;
 
 interface PageButtonProps extends Pick<PageList, 'targets'> {
   /** The name that is chosen when the dialog opens. */
@@ -58,13 +52,26 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
   const [summary, setSummary] = useState('');
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
+  // The end of a shift causes no event, so the courses are polled too.
+  const { refresh, value } = useData<PageList>('tocsin/v1/pages?courses=true', [
+    'config',
+    'overrides',
+  ]);
+  usePolling(refresh, true);
+  const current = value?.targets ?? targets;
+  const course = current.find(({ name }) => name === to)?.course;
   const page = async (author: string): Promise<void> => {
     setBusy(true);
     try {
       const answer = await send<OpenedPage>('POST', 'tocsin/v1/pages', { to, summary, author });
       const [warning] = answer?.warnings ?? [];
-      if (warning === undefined) showMessage(`Paging ${to}.`);
-      else showMessage(`The page is open, but ${warning}.`, { isProblem: true });
+      const { notifies = [to] } = answer?.course ?? {};
+      if (warning === undefined && notifies.length > 0)
+        showMessage(`Paging ${notifies.join(', ')}.`);
+      else
+        showMessage(`The page is open, but ${warning ?? 'it reaches nobody now'}.`, {
+          isProblem: true,
+        });
       onClose();
     } catch (error) {
       setProblem(messageOf(error));
@@ -84,12 +91,20 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
             onChange={(event) => setTo(event.currentTarget.value)}
           >
             <option value="">Choose…</option>
-            {KINDS.map(([kind, title]) => {
-              const items = targets.filter((each) => each.kind === kind);
-              return <TeamOptions key={kind} title={title} items={items} />;
-            })}
+            {pageChoices(current).map(({ options, title }) => (
+              <optgroup key={title} label={title}>
+                {options.map(({ label, name }) => (
+                  <option key={name} value={name}>
+                    {label}
+                  </option>
+                ))}
+              </optgroup>
+            ))}
           </select>
         </label>
+        <p role="status" class={course?.notifies.length === 0 ? 'ink-bad' : undefined}>
+          {course?.text}
+        </p>
         <label class="field">
           <span>Message</span>
           <input
@@ -100,7 +115,6 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
             onInput={(event) => setSummary(event.currentTarget.value)}
           />
         </label>
-        <p class="soft">The page goes out at once, and escalates until it is acknowledged.</p>
         <Problem message={problem} />
         <div class="actions">
           <Help page="on-call-reference" section="paging-by-hand" />
