@@ -131,7 +131,7 @@ export const escalationSchema = z.object({
   alerts: stringList
     .optional()
     .describe(
-      'The fingerprints of the alerts that are being escalated. Present only if the request has `group`.',
+      'The fingerprints of the alerts that are being escalated. Present only if the request has `group` or `alerts`.',
     ),
 });
 
@@ -180,6 +180,7 @@ export const ACK_OPERATIONS = {
         'group',
         'Lists only the escalations with this group key, and includes their `alerts`.',
       ),
+      inQuery('alerts', 'If `true`, includes the `alerts` of each escalation.'),
     ],
     answer: json(z.array(escalationSchema)),
   },

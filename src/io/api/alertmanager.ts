@@ -27,7 +27,13 @@ export const alertSchema = z.object({
   labels,
 });
 
-export type AlertAnswer = z.infer<typeof alertSchema>;
+/** An alert in the answer to a request with `owners=true`. */
+const ownedAlertSchema = alertSchema.extend({
+  policies: stringList.optional().describe('With `owners`: the policies of the alert.'),
+  teams: stringList.optional().describe('With `owners`: the teams that own these policies.'),
+});
+
+export type AlertAnswer = z.infer<typeof ownedAlertSchema>;
 
 /** An item of `GET /api/v2/alerts/groups`. */
 export const alertGroupSchema = z.object({
@@ -127,7 +133,11 @@ export const ALERT_OPERATIONS = {
         z.int().min(1),
       ),
       inQuery('filter', 'A matcher; an alert must satisfy all of them.'),
+      inQuery(
+        'owners',
+        'If `true`, each alert also has its `policies` and `teams`. `GET /api/v2/alerts` takes this parameter too.',
+      ),
     ],
-    answer: json(z.array(alertSchema)),
+    answer: json(z.array(ownedAlertSchema)),
   },
 } satisfies Operations;

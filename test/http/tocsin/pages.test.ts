@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { PAGES_MAX, type OpenedPage } from '../../../src/io/api/pages.ts';
+import { PAGES_MAX, type OpenedPage, type PageList } from '../../../src/io/api/pages.ts';
 import { onCall } from '../../projections/on-call/desk.ts';
 import { receiver } from '../../support/scenario-config.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
@@ -72,10 +72,16 @@ describe('/pages', () => {
   it('opens, lists, explains and closes a page, and closes no other alert', async () => {
     const desk = await firing();
     const opened = (await desk.post(PAGES, PAGE)).json() as OpenedPage;
-    expect(Object.keys(opened)).toEqual(['fingerprint']);
+    expect(opened.course).toMatchObject({ notifies: ['ben'], next: null });
     desk.node.decide();
     expect((await desk.get(PAGES)).json()).toMatchObject({
-      pages: [{ ...PAGE, ...opened, labels: { alertname: 'TocsinPage', to: 'ben' } }],
+      pages: [
+        {
+          ...PAGE,
+          fingerprint: opened.fingerprint,
+          labels: { alertname: 'TocsinPage', to: 'ben' },
+        },
+      ],
     });
     expect((await desk.get(`/tocsin/v1/explain?alert=${opened.fingerprint}`)).json()).toMatchObject(
       {
@@ -86,6 +92,39 @@ describe('/pages', () => {
       (await desk.request(`${PAGES}/${key}`, { method: 'DELETE' })).status;
     const { fingerprint: key } = opened;
     expect([await close(A), await close(key), await close(key)]).toEqual([404, 200, 404]);
+  });
+
+  it('says who is paged now and who next, before the page and in its answer', async () => {
+    const steps = ['primary', 'ana', 'ana', 'ben'].map((name) => ({
+      notify: [name],
+      waitMs: 300_000,
+    }));
+    const escalations = [{ name: 'ops', steps }, { name: 'later', steps, urgency: 'low' } as const];
+    const desk = await firing(onCall({ escalations }));
+
+    const { targets } = (await desk.get(`${PAGES}?courses=true`)).json() as PageList;
+    const opened = (await desk.post(PAGES, { ...PAGE, to: 'ops' })).json() as OpenedPage;
+
+    expect(
+      Object.fromEntries(targets.map(({ course, name }) => [name, course?.text])),
+    ).toMatchObject({
+      ops: 'Pages ana now, then ben after 10m without an answer.',
+      later: 'Sends only a quiet message to ana now, then ben after 10m without an answer.',
+      primary: 'Reaches nobody now.',
+      ben: 'Pages ben now. Nobody else is next.',
+    });
+    expect(opened.course).toEqual(targets[0]?.course);
+  });
+
+  it('lists a page before a newer warning, with its owner', async () => {
+    const desk = await firing();
+    await desk.post(PAGES, PAGE);
+    await desk.post('/api/v2/alerts', [{ labels: { alertname: 'B', severity: 'warning' } }]);
+
+    const first = await desk.get('/tocsin/v1/alerts?first=1&owners=true');
+
+    expect(first.json()).toMatchObject([{ labels: { to: 'ben' }, policies: ['ben'], teams: [] }]);
+    expect((await desk.get('/api/v2/alerts')).text).not.toContain('policies');
   });
 
   it('warns if nobody is on call, or if the page is muted', async () => {

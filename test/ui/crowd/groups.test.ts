@@ -2,22 +2,29 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { groupValuesOf, KeptGroups } from '../../../src/io/ui/web/views/alerts/list/groups.ts';
-import { rowOf, type Row } from '../../../src/io/ui/web/views/alerts/list/rows.ts';
+import { KeptGroups } from '../../../src/io/ui/web/views/alerts/list/groups.ts';
+import { rowOf, valuesOf, type Row } from '../../../src/io/ui/web/views/alerts/list/rows.ts';
 
-function rowNumber(n: number): Row {
+function rowNumber(n: number, change: Partial<Row['alert']> = {}): Row {
   const at = new Date(((n * 7) % 12) * 1_000).toISOString();
   return rowOf({
     fingerprint: String(n),
     labels: { alertname: `Alert${n % 4}`, ...(n % 5 > 0 && { host: `host-${n % 3}` }) },
     annotations: {},
     receivers: ['chat', 'mail'].filter((_, i) => n & (1 << i)).map((name) => ({ name })),
+    policies: ['ops'],
     startsAt: at,
     updatedAt: at,
     endsAt: at,
     generatorURL: '',
     status: { state: 'active', silencedBy: [], inhibitedBy: [], mutedBy: [] },
+    ...change,
   });
+}
+
+function groupValuesOf(row: Row, by: string): readonly string[] {
+  const values = valuesOf(row, by);
+  return values.length > 0 ? values : [''];
 }
 
 function freshGroups(rows: readonly Row[], by: string) {
@@ -28,7 +35,11 @@ function freshGroups(rows: readonly Row[], by: string) {
 }
 
 const plain = (groups: ReturnType<KeptGroups['of']> | ReturnType<typeof freshGroups>) =>
-  groups.map((group) => ({ ...group, rows: group.rows.map(({ alert }) => alert.fingerprint) }));
+  groups.map(({ rows, since, value }) => ({
+    value,
+    since,
+    rows: rows.map(({ alert }) => alert.fingerprint),
+  }));
 
 it('kept groups equal a fresh grouping, after any changes of the rows and of the label', () => {
   const step = fc.tuple(
@@ -56,4 +67,24 @@ it('a change of one alert replaces only its group', () => {
   const after = kept.of(rows.with(6, rowNumber(6)));
 
   expect(after.map((group, i) => group === before[i])).toEqual([true, true, false, true]);
+});
+
+it.for(['alertname', 'severity', '@acked'])('a group by %s has only alerts of one owner', (by) => {
+  const labels = { alertname: 'InstanceDown' };
+  const page = { labels: { alertname: 'TocsinPage' }, annotations: { summary: 'Please call' } };
+  const rows = [
+    { labels, policies: ['data'], receivers: [{ name: 'chat' }] },
+    { labels, policies: ['data'], receivers: [{ name: 'mail' }] },
+    { labels, policies: ['payments'] },
+    { labels, policies: ['data', 'payments'] },
+    { labels, policies: ['payments', 'data'] },
+    { labels, policies: [], receivers: [{ name: 'data' }] },
+    { labels, policies: [], receivers: [{ name: 'mail' }] },
+    page,
+    page,
+  ].map((change, n) => rowNumber(n, change));
+
+  const groups = plain(new KeptGroups(by).of(rows));
+
+  expect(groups.map((group) => group.rows.join(''))).toEqual(['01', '2', '34', '5', '6', '7', '8']);
 });

@@ -17,6 +17,7 @@ import { hasTemplates } from '../../../projections/tables/alerts.ts';
 import { isFiring, textsOf } from '../../../projections/views.ts';
 import { SEVERITY_RANKS, severityOf } from '../../api/severity.ts';
 import { alertLink } from '../../lib/alert-link.ts';
+import { policiesOf, teamsOfAlert } from '../../queries/alerts/alert-teams.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { labelsJson, textJson, textsJson } from '../body/json-text.ts';
 import { ByFingerprint } from './by-fingerprint.ts';
@@ -34,7 +35,8 @@ export interface ListedState extends StateAtTime {
  * Returns the parts of the state that the lists are built from. While these are unchanged, requests can share a list.
  */
 export function sourcesOf({ state }: StateAtTime): readonly unknown[] {
-  return [state.alerts, state.values, state.groups, state.silences, state.config, state.reducers];
+  const { alerts, config, definitions, groups, reducers, silences, values } = state;
+  return [alerts, values, groups, silences, config, definitions, reducers];
 }
 
 /**
@@ -127,7 +129,8 @@ function byUrgency([, a]: AlertEntry, [, b]: AlertEntry): number {
   return rankOf(a) - rankOf(b) || b.startsAt - a.startsAt;
 }
 
-function rankOf({ labels }: Alert): number {
+function rankOf({ labels, page }: Alert): number {
+  if (page !== undefined) return SEVERITY_RANKS.critical;
   return SEVERITY_RANKS[severityOf(labelValue(labels, 'severity'))];
 }
 
@@ -221,14 +224,15 @@ class AlertWriter {
     return (
       `{"annotations":${annotationsJson(this.#state, alert)},` +
       `"endsAt":"${alertmanagerTime(alert.endsAt === 0 ? this.#endAhead : alert.endsAt)}",` +
-      `"fingerprint":"${fingerprint}","receivers":${receivers.json},` +
+      `"fingerprint":"${fingerprint}","receivers":${receivers.json},${receivers.ownersJson}` +
       `"startsAt":"${alertmanagerTime(alert.startsAt)}","status":${statusJson(status)},` +
       `"updatedAt":"${alertmanagerTime(alert.updatedAt)}",` +
       `"generatorURL":${textJson(source)},"labels":${labelsJson(alert.labels)}}`
     );
   }
 
-  #receiversOf({ groups: keys }: Alert, isSorted: boolean): Receivers {
+  #receiversOf(alert: Alert, isSorted: boolean): Receivers {
+    const { groups: keys } = alert;
     const [key = ''] = keys;
     const known = keys.length === 1 ? this.#receivers.get(key) : undefined;
     if (known !== undefined) return known;
@@ -239,6 +243,9 @@ class AlertWriter {
     if (isSorted) names.sort();
     const receivers: Receivers = {
       json: `[${names.map((name) => `{"name":${textJson(name)}}`).join(',')}]`,
+      ownersJson: this.#query.listsOwners
+        ? `"policies":${textsJson(policiesOf(this.#state, alert))},"teams":${textsJson(teamsOfAlert(this.#state, alert))},`
+        : '',
       routes: groups.map(({ route }) => route),
       isWanted: this.#query.wantsReceivers(names),
     };
@@ -250,6 +257,8 @@ class AlertWriter {
 /** The receivers and routes of an alert, derived from its groups. */
 interface Receivers {
   readonly json: string;
+  /** The fields `policies` and `teams` with a final comma, or '' if the query does not ask for them. */
+  readonly ownersJson: string;
   readonly routes: readonly number[];
   readonly isWanted: boolean;
 }

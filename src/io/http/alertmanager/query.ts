@@ -51,6 +51,8 @@ export interface AlertQuery {
   readonly wantsReceiverLabels: (receiver: string) => boolean;
   /** Tests whether an alert is muted, and by what. */
   readonly wantsStatus: (status: AlertStatus) => boolean;
+  /** Whether each alert is listed with its policies and teams, which Alertmanager's format lacks. */
+  readonly listsOwners: boolean;
 }
 
 export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<AlertQuery> {
@@ -85,6 +87,7 @@ export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<Ale
       status.causes.every(({ kind }) => wanted[kind]) &&
       (active || stateOf(status) !== 'active') &&
       (unprocessed || stateOf(status) !== 'unprocessed'),
+    listsOwners: query.last('owners') === 'true',
   });
 }
 

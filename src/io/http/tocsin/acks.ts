@@ -73,9 +73,11 @@ export function ackRoutes(serve: Serve, modules: HttpModules): void {
   );
   serve(API.acks.create, postAcks);
   serve(API.acks.delete, deleteAck);
-  serve(API.acks.listEscalations, (c) =>
-    jsonList(c, escalationRows(stateAtTime(modules), c.req.query('group'))),
-  );
+  serve(API.acks.listEscalations, (c) => {
+    const group = c.req.query('group');
+    const listsAlerts = group !== undefined || c.req.query('alerts') === 'true';
+    return jsonList(c, escalationRows(stateAtTime(modules), group, undefined, listsAlerts));
+  });
 }
 
 async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

@@ -131,6 +131,7 @@ export function* escalationRows(
   at: StateAtTime,
   key?: string,
   rows?: ReadonlySet<string>,
+  listsAlerts = key !== undefined,
 ): Generator<EscalationAnswer | void> {
   const running: (readonly [Group, Escalation, readonly string[]])[] = [];
   let suppressions: Suppressions | undefined;
@@ -143,7 +144,7 @@ export function* escalationRows(
     if (escalation.step === 0 && escalation.isStepRequested === true) continue;
     if (group.text !== (key ?? group.text)) continue;
     suppressions ??= yield* Suppressions.at(at);
-    const countMax = key === undefined ? 1 : Infinity;
+    const countMax = listsAlerts ? Infinity : 1;
     const open = yield* openAlerts(at, suppressions, group.route, escalation, countMax);
     if (open.length > 0) running.push([group, escalation, open]);
   }
@@ -162,7 +163,7 @@ export function* escalationRows(
       step,
       nextAt: new Date(nextAt).toISOString(),
       ...notifiedAndTried(group),
-      ...(key === undefined ? {} : { alerts }),
+      ...(listsAlerts && { alerts }),
     };
   }
 }

@@ -26,7 +26,7 @@ export const VIEWS: readonly View[] = [
   {
     name: 'alerts',
     title: 'Alerts',
-    reads: 'tocsin/v1/alerts?first=30',
+    reads: 'tocsin/v1/alerts?first=30&owners=true',
     load: async () => (await import('./views/alerts/alerts.tsx')).Alerts,
   },
   {

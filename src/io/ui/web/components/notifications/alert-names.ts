@@ -9,10 +9,12 @@ export function isNamedAfterIntake({ alertname, intake }: Texts): boolean {
   return intake !== undefined && intake === alertname;
 }
 
-/** Returns the `alertname`, or the summary if the `alertname` is only the name of an intake. */
+export function isPageByHand({ alertname }: Texts): boolean {
+  return alertname === 'TocsinPage';
+}
+
+/** Returns the `alertname`. Returns the summary of a page by hand, and of an alert that is named after its intake. */
 export function alertName(labels: Texts, annotations: Texts = {}): string | undefined {
-  return (
-    (isNamedAfterIntake(labels) && withoutStatusTag(annotations['summary'] ?? '')) ||
-    labels['alertname']
-  );
+  const isNameless = isNamedAfterIntake(labels) || isPageByHand(labels);
+  return (isNameless && withoutStatusTag(annotations['summary'] ?? '')) || labels['alertname'];
 }

@@ -93,6 +93,14 @@ export function Alerts({ path, query }: Route) {
   const [isChoosing, setChoosing] = useState(false);
   const [hidden, setHidden] = useState<Hidden | null>(null);
 
+  // An alert that resolves leaves the selection. Otherwise it would be selected again, unseen, when it returns.
+  useEffect(() => {
+    if (selected.size === 0 || !isWhole) return;
+    const left = rows?.filter(({ alert }) => selected.has(alert.fingerprint)) ?? NO_ROWS;
+    if (left.length < selected.size)
+      setSelected(new Set(left.map(({ alert }) => alert.fingerprint)));
+  }, [rows]);
+
   // Sort before filtering. Filtering keeps the order, so each typed key then costs only one pass over the rows.
   const before = useRef<Sorted>({ given: NO_ROWS, rows: NO_ROWS, sort });
   const { rows: bySort } = useMemo(

@@ -25,7 +25,7 @@ export function useOnCall(): Data<OnCallAnswer> {
 }
 
 export function useEscalations(): Data<readonly EscalationAnswer[]> {
-  const data = useData<readonly EscalationAnswer[]>('tocsin/v1/escalations', [
+  const data = useData<readonly EscalationAnswer[]>('tocsin/v1/escalations?alerts=true', [
     'escalations',
     'acks',
     'silences',

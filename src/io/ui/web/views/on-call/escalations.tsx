@@ -8,18 +8,18 @@ import type { AlertAnswer } from '../../../../api/alertmanager.ts';
 import { Button } from '../../components/button.tsx';
 import { escalate } from '../../components/notifications/escalate.ts';
 import { Labels } from '../../components/labels.tsx';
-import { showMessage } from '../../components/messages.tsx';
-import { alertName } from '../../components/notifications/alert-names.ts';
-import { showError } from '../../components/show-error.ts';
+import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
 import { Time } from '../../components/time/time.tsx';
 import { withQuery } from '../../core/address.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
-import { filtersText, filterText } from '../../core/filters.ts';
-import { read } from '../../core/request.ts';
+import { filtersText } from '../../core/filters.ts';
 import { linkTo } from '../../core/router.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
+
+/** The most alerts whose names a row loads. The row only counts the other alerts. */
+const NAMED_MAX = 8;
 
 interface EscalationsProps {
   /** The escalations that match the search. */
@@ -53,23 +53,29 @@ function Running({
   row,
 }: Pick<EscalationsProps, 'people'> & { readonly row: EscalationAnswer }) {
   const { escalation, groupLabels, nextAt, notified, round, step, tried, urgency } = row;
-  const filters = equalTo(groupLabels);
-  const filter = filtersText(filters);
-  // The labels of an intake's incident are only the intake and an id, so its first alert has to name the problem.
-  const [alert] =
-    useData<readonly AlertAnswer[]>(
-      'intake_id' in groupLabels
-        ? withQuery('tocsin/v1/alerts', { first: 1, filter: filters.map(filterText) })
-        : null,
-    ).value ?? [];
-  const name = alert ? alertName(alert.labels, alert.annotations) : groupLabels['alertname'];
+  // The buttons act on the alerts that the row counts, and not on an alert that has joined the group since.
+  const { alerts = [] } = row;
+  const filter = filtersText(equalTo(groupLabels));
+  // The labels of an intake's incident or of a page by hand do not name the problem, so the alerts have to name it.
+  const { alertname } = groupLabels;
+  const isNamed =
+    alertname !== undefined && !isPageByHand(groupLabels) && !('intake_id' in groupLabels);
+  const fingerprint = isNamed ? [] : alerts.slice(0, NAMED_MAX);
+  const named = useData<readonly AlertAnswer[]>(
+    fingerprint.length === 0 ? null : withQuery('tocsin/v1/alerts', { fingerprint }),
+  ).value;
+  const names = new Set(named?.map(({ annotations, labels }) => alertName(labels, annotations)));
   return (
     <li>
       <div class="subject">
         <a href={linkTo(['alerts'], { filter })}>
-          <bdi>{name ?? 'Alerts'}</bdi>
+          <bdi>{[...names].join(', ') || (alertname ?? 'Alerts')}</bdi>
         </a>
-        <Labels labels={groupLabels} without={['alertname', 'intake_id']} />
+        {alerts.length > 1 && <span class="soft">{counted(alerts.length, 'alert')}</span>}
+        <Labels
+          labels={groupLabels}
+          without={['alertname', isPageByHand(groupLabels) ? 'id' : 'intake_id']}
+        />
       </div>
       <p class="soft">
         <NameLink kind="escalations" name={escalation} />, step {step}
@@ -85,31 +91,13 @@ function Running({
         next step <Time at={nextAt} />
       </p>
       <span class="changes">
-        <Button icon="check" needs="silence" onClick={() => void withAlertsOf(row, acknowledge)}>
+        <Button icon="check" needs="silence" onClick={() => acknowledge(alerts)}>
           Acknowledge
         </Button>{' '}
-        <Button icon="up" needs="silence" onClick={() => void withAlertsOf(row, escalate)}>
+        <Button icon="up" needs="silence" onClick={() => escalate(alerts)}>
           Escalate
         </Button>
       </span>
     </li>
   );
-}
-
-/**
- * Calls `action` with the open alerts of an escalation. The server is asked for these alerts, because the group's labels
- * could also match alerts of other routes.
- */
-async function withAlertsOf(
-  { escalation, group }: EscalationAnswer,
-  action: (alerts: readonly string[]) => void,
-): Promise<void> {
-  try {
-    const rows = await read<EscalationAnswer[]>(withQuery('tocsin/v1/escalations', { group }));
-    const alerts = rows.flatMap((row) => (row.escalation === escalation && row.alerts) || []);
-    if (alerts.length > 0) action(alerts);
-    else showMessage('It has ended: somebody else was first, or its alerts are resolved or muted.');
-  } catch (error) {
-    showError(error);
-  }
 }

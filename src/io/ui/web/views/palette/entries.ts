@@ -11,6 +11,8 @@ import { equalTo } from '../../components/matchers/equal-to.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { acknowledge } from '../../components/notifications/acknowledge.ts';
 import { alertName } from '../../components/notifications/alert-names.ts';
+import { ownerKey, ownerText } from '../../components/notifications/alert-owners.ts';
+import { myTeams } from '../../components/teams/my-teams.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
@@ -136,13 +138,16 @@ function filterOf(labels: Readonly<Record<string, string>>): string {
   return filtersText(equalTo(labels));
 }
 
-/** One alert, or all alerts that have the same name. */
+/** One alert, or all alerts that have the same name and the same owner. */
 interface Subject extends Required<Pick<Entry, 'detail' | 'id' | 'title'>> {
   readonly alerts: readonly AlertAnswer[];
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Returns a subject for each name that several alerts share, and then a subject for each alert. */
+/**
+ * Returns a subject for each name that several alerts of one owner share, and then a subject for each alert. The subjects
+ * of the user's teams come first, because Enter takes the first match.
+ */
 function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
   const byName = new Map<string, AlertAnswer[]>();
   for (const alert of all) {
@@ -169,21 +174,39 @@ function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
           .map((pair) => pair.join('='))
           .join(' ');
       // The labels that tell alerts of one name apart come first, because the line is cut off.
-      const detail = [textOf(true), summary, textOf(false)].filter(Boolean).join(' · ');
+      const texts = [alert.teams?.join(', '), textOf(true), summary, textOf(false)];
+      const detail = texts.filter(Boolean).join(' · ');
       return { id: fingerprint, title, detail, alerts: [alert], labels };
     });
   });
-  const shared = [...byName].flatMap(([title, alerts]) => {
-    if (alerts.length === 1 || title === '') return [];
-    const detail = `all ${counted(alerts.length, 'alert')}`;
-    return { id: `all ${title}`, title, detail, alerts, labels: { alertname: title } };
+  const shared = [...byName.values()].flatMap((namesakes) => {
+    const byOwner = new Map<string, AlertAnswer[]>();
+    for (const alert of namesakes) {
+      const key = `${alertName(alert.labels, alert.annotations)}\0${ownerKey(alert)}`;
+      if (byOwner.get(key)?.push(alert) === undefined) byOwner.set(key, [alert]);
+    }
+    return [...byOwner].flatMap(([id, alerts]): Subject[] => {
+      const [first] = alerts;
+      const title = first && alertName(first.labels, first.annotations);
+      if (alerts.length === 1 || !title) return [];
+      const whose = byOwner.size > 1 || first.teams?.length ? ` of ${ownerText(first)}` : '';
+      const detail = `all ${counted(alerts.length, 'alert')}${whose}`;
+      const common = Object.entries(first.labels).filter(([name, value]) =>
+        byOwner.size === 1
+          ? name === 'alertname'
+          : alerts.every(({ labels }) => labels[name] === value),
+      );
+      return [{ id, title, detail, alerts, labels: Object.fromEntries(common) }];
+    });
   });
-  return [...shared, ...singles];
+  const isOwn = ({ alerts }: Subject): number =>
+    Number(alerts[0]?.teams?.some((team) => myTeams().includes(team)) === true);
+  return [...shared, ...singles].sort((a, b) => isOwn(b) - isOwn(a));
 }
 
 async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   const [all, acks] = await Promise.all([
-    read<readonly AlertAnswer[]>('api/v2/alerts', signal),
+    read<readonly AlertAnswer[]>('api/v2/alerts?owners=true', signal),
     read<readonly AckAnswer[]>('tocsin/v1/acks', signal),
   ]);
   const subjects = subjectsOf(all);
@@ -295,8 +318,8 @@ async function definitionGroups(
 
 async function pageGroups(signal: AbortSignal): Promise<readonly Group[]> {
   const { targets } = await read<PageList>('tocsin/v1/pages', signal);
-  const entries = targets.map(({ kind, name }): Entry => {
-    const detail = kind === 'escalation' ? 'policy' : kind;
+  const entries = targets.map(({ kind, name, team }): Entry => {
+    const detail = `${kind === 'escalation' ? 'policy' : kind}${team === undefined ? '' : ` of ${team}`}`;
     const does = linkTo(['on-call'], { to: name });
     return { id: `${kind} ${name}`, title: `Page ${name}`, detail, icon: 'person', does };
   });

@@ -129,6 +129,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
           <>
             <Matchers filters={[scope.filter]} />
             <p>New alerts that match are silenced too.</p>
+            <OtherTeams teams={scope.teams} />
           </>
         ) : isGroup ? (
           cover && <Covered {...cover} />

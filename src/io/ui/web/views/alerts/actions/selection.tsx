@@ -1,6 +1,7 @@
 /** The bar with the actions for the selected alerts. */
 
 import { Button, ButtonLink } from '../../../components/button.tsx';
+import { ownerText } from '../../../components/notifications/alert-owners.ts';
 import { escalate } from '../../../components/notifications/escalate.ts';
 import { pastPoint } from '../../../core/past.ts';
 import type { Row } from '../list/rows.ts';
@@ -17,9 +18,19 @@ interface SelectionProps {
 
 export function Selection({ rows, onClear }: SelectionProps) {
   const held = rows.flatMap(({ ack }) => (ack?.held ? ack.fingerprint : []));
+  const owners = new Map<string, number>();
+  for (const { alert } of rows) {
+    const owner = ownerText(alert) || 'nobody';
+    owners.set(owner, (owners.get(owner) ?? 0) + 1);
+  }
   return (
     <div class="selection" role="status">
       <strong>{rows.length} selected</strong>
+      {owners.size > 1 && (
+        <bdi class="ink-warn">
+          {[...owners].map(([owner, count]) => `${count} of ${owner}`).join(' · ')}
+        </bdi>
+      )}
       <AckButtons rows={rows} />
       {held.length > 0 && pastPoint === null && (
         <Button icon="up" needs="silence" onClick={() => escalate(held)}>

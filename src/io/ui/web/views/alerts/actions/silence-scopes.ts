@@ -1,13 +1,13 @@
 /** The wider silences that the quick silence offers: everything on the host of an alert, and all alerts with its name. */
 
 import type { SilencePreview } from '../../../../../api/silences.ts';
-import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
+import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { withQuery } from '../../../core/address.ts';
 import { filterText, type Filter } from '../../../core/filters.ts';
 import { read } from '../../../core/request.ts';
 import { escaped } from './silence-link.ts';
 
-export interface Scope {
+export interface Scope extends Pick<SilencePreview, 'teams'> {
   /** What the silence covers, such as `Everything on web-1`. */
   readonly title: string;
   readonly filter: Filter;
@@ -32,7 +32,8 @@ export function scopesOf(labels: Readonly<Record<string, string>>): readonly Sco
     };
   });
   const { alertname: value } = labels;
-  if (!value) return hosts;
+  // All pages by hand have one name, so its silence would mute every later page to anybody.
+  if (!value || isPageByHand(labels)) return hosts;
   const filter: Filter = { name: 'alertname', operator: '=', value };
   const title = `All alerts ${isNamedAfterIntake(labels) ? 'of the intake' : 'named'} ${value}`;
   return [...hosts, { title, filter }];
@@ -43,17 +44,17 @@ function onAnyPort(name: string, host: string): Filter {
   return { name, operator: '=~', value: `${escaped(host)}(:[0-9]+)?` };
 }
 
-/** Adds the count to a scope. A host without a port is widened to all ports if other alerts name it with a port. */
+/** Adds the count and the teams to a scope. A host without a port is widened to all ports if other alerts name it with a port. */
 export async function withCount(scope: Scope): Promise<Scope> {
   const { name, operator, value } = scope.filter;
-  const count = await countOf(scope.filter);
-  if (name === 'alertname' || operator !== '=') return { ...scope, count };
-  const filter = onAnyPort(name, value);
-  const wider = await countOf(filter);
-  return wider > count ? { ...scope, filter, count: wider } : { ...scope, count };
+  const exact = await previewed(scope);
+  if (name === 'alertname' || operator !== '=') return exact;
+  const wider = await previewed({ ...scope, filter: onAnyPort(name, value) });
+  return wider.count > exact.count ? wider : exact;
 }
 
-async function countOf(filter: Filter): Promise<number> {
-  const path = withQuery('tocsin/v1/silences/preview', { filter: filterText(filter) });
-  return (await read<SilencePreview>(path)).matching;
+async function previewed(scope: Scope): Promise<Scope & { readonly count: number }> {
+  const path = withQuery('tocsin/v1/silences/preview', { filter: filterText(scope.filter) });
+  const { matching, teams } = await read<SilencePreview>(path);
+  return { ...scope, count: matching, teams };
 }

@@ -7,6 +7,7 @@ import type { FoundIncidents } from '../../../../../api/incidents/incidents.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { incidentLink } from '../../../components/notifications/incident-link.ts';
+import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { withQuery } from '../../../core/address.ts';
@@ -100,7 +101,7 @@ function alikeTermsOf({ annotations, labels }: Row['alert']): Terms | null {
   const terms = { like: filtersText(equalTo(labels)), ended: 'true' };
   const name = labels['alertname'];
   // Pages by hand, and most alerts of an intake, share one name whatever their problem is. Their summary must agree too.
-  if (name !== labels['intake'] && name !== 'TocsinPage') return terms;
+  if (name !== labels['intake'] && !isPageByHand(labels)) return terms;
   const words = annotations['summary']?.match(/\S+/g)?.slice(0, WORDS_MAX);
   return words === undefined ? null : { ...terms, text: words.join(' ') };
 }

@@ -10,7 +10,7 @@ import { useKeys } from '../../../core/keys.ts';
 import { rowAt, useVisibleRows, type RowRange } from '../../../core/windowed.ts';
 import { LazyDetail, loadRowActions, runAction } from '../lazy.tsx';
 import { useDetails } from './details.ts';
-import { groupValuesOf, KeptGroups } from './groups.ts';
+import { groupKeyOf, KeptGroups } from './groups.ts';
 import { flatItems, groupedItems, rowsOf, sortedGroups, type Item } from './items.ts';
 import { ListRow } from './list-rows.tsx';
 import type { Ranking } from './needs.ts';
@@ -45,7 +45,7 @@ interface AlertListProps {
   readonly onPick: (name: string, value: string) => void;
 }
 
-/** The groups that the user has opened (true) or closed (false), by their label value. */
+/** The groups that the user has opened (true) or closed (false), by their key. */
 type Toggled = ReadonlyMap<string, boolean>;
 
 /** The heights of a row in pixels. They must match `.alert-table tbody tr` in table.css. */
@@ -74,7 +74,7 @@ export function AlertList(props: AlertListProps) {
     () =>
       groups === null
         ? flatItems(rows)
-        : groupedItems(groups, (value) => toggled.get(value) ?? areGroupsOpen),
+        : groupedItems(groups, (key) => toggled.get(key) ?? areGroupsOpen),
     [rows, groups, toggled, areGroupsOpen],
   );
   const hasClose = useMemo(() => rows.some(canClose), [rows]);
@@ -99,9 +99,13 @@ export function AlertList(props: AlertListProps) {
   useEffect(() => {
     if (open === null || by === '') return;
     const row = rows.find(({ alert }) => alert.fingerprint === open);
-    const value = row && groupValuesOf(row, by)[0];
-    if (value !== undefined && toggled.get(value) !== true) toggle(value, true);
+    const key = row && groupKeyOf(row, by);
+    if (key !== undefined && toggled.get(key) !== true) toggle(key, true);
   }, [open, by, props.isWhole, openIndex < 0 && rows]);
+  // After a link has opened an alert, the keys act on that alert, and not on the row where the cursor was before.
+  useEffect(() => {
+    if (open !== null && cursor !== openIndex) setCursorKey(null);
+  }, [open]);
   const act = (item: Item | undefined): void => {
     setCursorKey(item?.key ?? null);
     if (item?.kind === 'group') {
@@ -135,7 +139,9 @@ export function AlertList(props: AlertListProps) {
   };
   const targets = (): readonly Row[] => {
     const chosen = rows.filter(({ alert }) => selected.has(alert.fingerprint));
-    return chosen.length > 0 ? chosen : rowsOf(current ?? items.at(openIndex));
+    if (chosen.length > 0) return chosen;
+    // If the row under the cursor has gone, no other row takes its place.
+    return rowsOf(cursorKey === null ? items.at(openIndex) : current);
   };
   useKeys('Alerts', [
     { keys: 'j', does: 'Next', run: () => move(1) },

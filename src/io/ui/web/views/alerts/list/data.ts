@@ -44,12 +44,14 @@ type AlertAnswers = readonly AlertAnswer[];
 export function useAlerts(filters: readonly Filter[]): AlertsData {
   const filter = filters.filter(needsServer).map(filterText);
   const topics = ['alerts', 'silences', 'config'] as const;
-  const [firstPath] = useState(() => withQuery('tocsin/v1/alerts', { first: FIRST, filter }));
+  const [firstPath] = useState(() =>
+    withQuery('tocsin/v1/alerts', { first: FIRST, owners: 'true', filter }),
+  );
   const hasAll = useRef(false);
   const first = useData<AlertAnswers>(hasAll.current ? null : firstPath);
   const isBegun = first.value !== null || first.problem !== null;
   const { value, isOld, problem, refresh } = useData<AlertAnswers>(
-    isBegun ? withQuery('api/v2/alerts', { filter }) : null,
+    isBegun ? withQuery('api/v2/alerts', { owners: 'true', filter }) : null,
     topics,
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
   );
@@ -161,7 +163,7 @@ function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswe
   if (silences === null || silences.length > 0 || alerts.length === 0) return null;
   const gone = new Set(alerts);
   return {
-    path: withQuery('tocsin/v1/alerts', { fingerprint: alerts, filter }),
+    path: withQuery('tocsin/v1/alerts', { fingerprint: alerts, owners: 'true', filter }),
     apply: (before, answer) => [
       ...before.filter(({ fingerprint }) => !gone.has(fingerprint)),
       ...answer,

@@ -3,6 +3,7 @@
  * most groups as they were.
  */
 
+import { ownerKey } from '../../../components/notifications/alert-owners.ts';
 import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
 
 /**
@@ -12,17 +13,26 @@ import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
 const GROUPS_MAX = 20_000;
 
 /** Returns the values of the groups that a row belongs to. Only `@receiver` can give several. */
-export function groupValuesOf(row: Row, by: string): readonly string[] {
+function groupValuesOf(row: Row, by: string): readonly string[] {
   // The `alertname` of an intake would put all its unrelated problems behind one row.
   if (by === 'alertname') return [row.name];
   const values = valuesOf(row, by);
   return by === '@receiver' && values.length > 0 ? values : [values[0] ?? ''];
 }
 
-/** Groups successive lists by one label. A group whose rows have not changed stays the same object. */
+function keyOf(row: Row, value: string): string {
+  return `${value}\0${ownerKey(row.alert)}`;
+}
+
+/** Returns the key of the first group that a row belongs to. */
+export function groupKeyOf(row: Row, by: string): string {
+  return keyOf(row, groupValuesOf(row, by)[0] ?? '');
+}
+
+/** Groups successive lists by one label and by owner. A group whose rows have not changed stays the same object. */
 export class KeptGroups {
   readonly #by: string;
-  #byValue = new Map<string, KeptGroup>();
+  #byKey = new Map<string, KeptGroup>();
 
   constructor(by: string) {
     this.#by = by;
@@ -30,12 +40,14 @@ export class KeptGroups {
 
   /** Rows keep their order within a group, and groups are ordered by their first row. */
   of(rows: readonly Row[]): readonly Group[] {
-    if (this.#byValue.size > GROUPS_MAX + 2 * rows.length) this.#byValue = new Map();
+    if (this.#byKey.size > GROUPS_MAX + 2 * rows.length) this.#byKey = new Map();
     const met: KeptGroup[] = [];
     for (const row of rows) {
       // A row remembers its groups, because looking them up for thousands of rows is slow.
-      if (row.groups?.[0]?.owner !== this.#byValue)
-        row.groups = groupValuesOf(row, this.#by).map((value) => this.#keptFor(value));
+      if (row.groups?.[0]?.grouping !== this.#byKey)
+        row.groups = groupValuesOf(row, this.#by).map((value) =>
+          this.#keptFor(keyOf(row, value), value),
+        );
       for (const kept of row.groups) {
         if (kept.count === 0) met.push(kept);
         if (kept.group?.rows[kept.count] !== row)
@@ -47,12 +59,12 @@ export class KeptGroups {
     return met.map(finished);
   }
 
-  #keptFor(value: string): KeptGroup {
-    let kept = this.#byValue.get(value);
+  #keptFor(key: string, value: string): KeptGroup {
+    let kept = this.#byKey.get(key);
     if (kept === undefined)
-      this.#byValue.set(
-        value,
-        (kept = { owner: this.#byValue, value, group: null, count: 0, changed: null }),
+      this.#byKey.set(
+        key,
+        (kept = { grouping: this.#byKey, key, value, group: null, count: 0, changed: null }),
       );
     return kept;
   }
@@ -60,10 +72,10 @@ export class KeptGroups {
 
 /** Ends the pass for a group, and returns the group with the rows that the pass has met. */
 function finished(kept: KeptGroup): Group {
-  const { changed, count, group, value } = kept;
+  const { changed, count, group, key, value } = kept;
   [kept.count, kept.changed] = [0, null];
   if (changed === null && group?.rows.length === count) return group;
   const rows = (changed ?? group?.rows.slice(0, count)) as [Row, ...Row[]];
   const since = rows.reduce((oldest, row) => Math.min(oldest, row.since), Infinity);
-  return (kept.group = { value, rows, since });
+  return (kept.group = { key, value, rows, since });
 }

@@ -3,7 +3,10 @@
 import { IDLE_RANK, type Ranking } from './needs.ts';
 import type { Group, Row } from './rows.ts';
 
-export type Item =
+export type Item = {
+  /** Whether another item has the same name or label value, so that only its owner tells this item apart. */
+  readonly isSplit?: boolean;
+} & (
   | {
       readonly kind: 'alert';
       readonly key: string;
@@ -11,7 +14,8 @@ export type Item =
       /** Whether the row is shown below the row of its group. */
       readonly isMember: boolean;
     }
-  | (Group & { readonly kind: 'group'; readonly key: string; readonly isOpen: boolean });
+  | (Group & { readonly kind: 'group'; readonly isOpen: boolean })
+);
 
 /** In a flat list, an item is created only when it is accessed, because there may be thousands of alerts. */
 export interface Items {
@@ -57,14 +61,20 @@ export function sortedGroups(
     .map(({ group }) => group);
 }
 
-/** A group of one alert is shown as that alert. `isOpen` is asked with the label value of each other group. */
-export function groupedItems(groups: readonly Group[], isOpen: (value: string) => boolean): Items {
+/** A group of one alert is shown as that alert. `isOpen` is asked with the key of each other group. */
+export function groupedItems(groups: readonly Group[], isOpen: (key: string) => boolean): Items {
   const items: Item[] = [];
-  for (const { rows, since, value } of groups) {
-    const isAlone = rows.length === 1;
-    const isShown = isAlone || isOpen(value);
-    if (!isAlone) items.push({ kind: 'group', key: value, value, rows, since, isOpen: isShown });
-    if (isShown) for (const row of rows) items.push(alertItem(row, `${value}\0`, !isAlone));
+  const owners = new Map<string, number>();
+  for (const { value } of groups) owners.set(value, (owners.get(value) ?? 0) + 1);
+  for (const group of groups) {
+    const { key, rows, value } = group;
+    const isSplit = owners.get(value) !== 1;
+    if (rows.length === 1) {
+      items.push({ ...alertItem(rows[0], `${value}\0`, false), isSplit });
+      continue;
+    }
+    items.push({ ...group, kind: 'group', isOpen: isOpen(key), isSplit });
+    if (isOpen(key)) for (const row of rows) items.push(alertItem(row, `${value}\0`, true));
   }
   return {
     count: items.length,

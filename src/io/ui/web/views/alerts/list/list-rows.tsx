@@ -8,7 +8,8 @@ import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { withoutStatusTag } from '../../../../../lib/text/status-tag.ts';
 import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../components/mark.tsx';
-import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
+import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
+import { ownerText } from '../../../components/notifications/alert-owners.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { receiverText } from '../../../core/integrations.ts';
@@ -68,6 +69,7 @@ export function ListRow(props: ListRowProps) {
       isOpen,
       isPhone,
       isSelected,
+      item.isSplit,
       labelOrder,
       rows.current,
     ],
@@ -92,9 +94,17 @@ function RowContent(props: ListRowProps) {
           details.find((each) => each.fingerprint === lead.alert.fingerprint),
         );
   const hasState = lead.state !== 'active' && rows.every(({ state }) => state === lead.state);
+  const isNamedBySummary = isNamedAfterIntake(labels) || isPageByHand(labels);
+  const showsOwner = (isGroup || !item.isMember) && (item.isSplit || lead.alert.teams?.length);
+  const owner = showsOwner ? ownerText(lead.alert) : '';
+  const ownerMark = owner && (
+    <bdi class="owner" title={owner}>
+      {owner}
+    </bdi>
+  );
   const classes = [
     name.length + (isGroup ? 6 : 0) + (hasState ? 11 : 0) > PHONE_LINE_MAX && 'long-name',
-    name.length > WIDE_LINE_MAX && isNamedAfterIntake(labels) && 'wordy',
+    name.length > WIDE_LINE_MAX && isNamedBySummary && 'wordy',
     `edge-${lead.tone}`,
     isGroup ? 'group' : item.isMember && 'member',
     isMuted(lead) && 'is-muted',
@@ -106,7 +116,9 @@ function RowContent(props: ListRowProps) {
   const hidden = ['severity', ...columns, isGroup ? by : 'alertname'];
   // The id is often a hash. It is shown only where nothing else tells the alerts of a group apart.
   if (isGroup || !item.isMember || summary || !isNamedAfterIntake(labels)) hidden.push('intake_id');
-  if (isNamedAfterIntake(labels)) hidden.push('alertname');
+  if (isNamedBySummary) hidden.push('alertname');
+  if (isPageByHand(labels)) hidden.push('id');
+  if (labels['team'] === owner) hidden.push('team');
   return (
     <tr
       class={classes.filter(Boolean).join(' ')}
@@ -142,6 +154,7 @@ function RowContent(props: ListRowProps) {
             )}
             {hasState && <State state={lead.state} />}
           </button>
+          {!isPhone && ownerMark}
           {/* On a phone the labels are too small to tap, so a tap on them opens the row. */}
           <Labels
             labels={labels}
@@ -150,8 +163,9 @@ function RowContent(props: ListRowProps) {
             {...(!isPhone && { onPick })}
           />
         </div>
-        {summary && (
+        {(summary || (isPhone && owner)) && (
           <p title={summary}>
+            {isPhone && ownerMark}{' '}
             {isGroup &&
               names.length === 1 &&
               rows.some((row) => summaryOf(row) !== summaryOf(lead)) &&
@@ -207,7 +221,7 @@ function summaryOf(
   { alert: { annotations }, name }: Row,
   details?: AlertDetails,
 ): string | undefined {
-  // The summary of an intake's alert is the name of the row already.
+  // The summary of an intake's alert, or of a page by hand, is the name of the row already.
   if (name === withoutStatusTag(annotations['summary'] ?? ''))
     return annotations['description'] || annotations['source'];
   return (

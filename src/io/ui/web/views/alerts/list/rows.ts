@@ -4,7 +4,7 @@ import type { AckAnswer } from '../../../../../api/acks.ts';
 import type { AlertAnswer } from '../../../../../api/alertmanager.ts';
 import type { PendingAlert } from '../../../../../api/notifications.ts';
 import { SEVERITY_RANKS, severityOf } from '../../../../../api/severity.ts';
-import { alertName } from '../../../components/notifications/alert-names.ts';
+import { alertName, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { needsServer, selects, type Filter } from '../../../core/filters.ts';
 import { difference } from '../../../core/lists.ts';
 import { toneOfSeverity, type Tone } from '../../../core/tones.ts';
@@ -41,7 +41,8 @@ export interface Row {
 
 export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
   const { labels, startsAt } = alert;
-  const severity = labels['severity'] ?? '';
+  // A page by hand has no such label. The severity `page` ranks as critical.
+  const severity = labels['severity'] ?? (isPageByHand(labels) ? 'page' : '');
   return {
     alert,
     name: alertName(labels, alert.annotations) ?? 'without a name',
@@ -292,7 +293,10 @@ export function commonLabels(rows: readonly Row[]): Readonly<Record<string, stri
   );
 }
 
+/** The rows that have the same value of a label, and the same owner. */
 export interface Group {
+  /** Identifies the group in its list. */
+  readonly key: string;
   readonly value: string;
   readonly rows: readonly [Row, ...Row[]];
   /** When the oldest alert of the group began, in epoch milliseconds. */
@@ -302,7 +306,8 @@ export interface Group {
 /** A group that is kept from one list to the next. `count` and `changed` record the current pass over the next list. */
 export interface KeptGroup {
   /** Identifies the grouping that this group is a part of. */
-  readonly owner: object;
+  readonly grouping: object;
+  readonly key: string;
   readonly value: string;
   /** The group in the previous list. */
   group: Group | null;
