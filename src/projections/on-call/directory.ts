@@ -90,18 +90,21 @@ export function recipientOf(config: Config, key: string): Recipient | undefined 
     : { receiver, integration };
 }
 
-/** A page by hand to a person or a schedule is repeated after this time, until somebody acknowledges it. */
+/** A page by hand to a person or a schedule takes its next step after this time, until somebody acknowledges it. */
 const PAGE_WAIT_MS = 10 * 60_000;
 
 /**
  * Returns the escalation policy that a route names, or undefined if there is none. The route of a page by hand may name
- * a schedule or a person instead, which stands for a policy with one step.
+ * a schedule or a person instead, which stands for a policy with one step. The schedules that back up such a schedule
+ * are a second step.
  */
 export function policyOf(config: Config, name: string | undefined): EscalationPolicy | undefined {
   if (name === undefined) return undefined;
   const policy = directoryOf(config).policies.get(name);
   if (policy !== undefined || !routingOf(config).pages.names.has(name)) return policy;
-  return { name, steps: [{ notify: [name], waitMs: PAGE_WAIT_MS }] };
+  const backups = config.schedules?.filter(({ backsUp }) => backsUp === name) ?? [];
+  const names = backups.length === 0 ? [[name]] : [[name], backups.map((each) => each.name)];
+  return { name, steps: names.map((notify) => ({ notify, waitMs: PAGE_WAIT_MS })) };
 }
 
 /** Returns the escalation policy of a group's route, or undefined if the route has none or was removed. */

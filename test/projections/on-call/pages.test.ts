@@ -81,6 +81,17 @@ describe('a page by hand', () => {
     ]);
   });
 
+  it('climbs from a schedule to the schedule that backs it up', () => {
+    const schedules = (onCall().schedules ?? []).flatMap((primary) => {
+      const rotations = primary.rotations.map((each) => ({ ...each, people: ['ben'] }));
+      return [primary, { ...primary, name: 'secondary', rotations, backsUp: 'primary' }];
+    });
+    expect(sent(page(deskOf(onCall({ schedules })), 'primary').at('15:00'))).toEqual([
+      '0:00 ana | escalation step | firing',
+      '10:00 ben | escalation step | firing',
+    ]);
+  });
+
   it('waits for the end of a gap in its schedule', () => {
     const schedules = (onCall().schedules ?? []).map((each) => ({
       ...each,
