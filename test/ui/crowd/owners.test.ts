@@ -61,7 +61,7 @@ it.skipIf(CHROMIUM === '')(
     await page.keyboard.type('ack InstanceDown');
     await textOf(page.getByRole('dialog')).toContain('all 2 alerts of payments');
 
-    await page.goto('about:blank');
+    await page.keyboard.press('Escape');
     await visit(page, `${node.url}/#/alerts?by=alertname`);
     await textOf(page.locator('tbody tr').first()).toMatch(/page Customers cannot pay data/);
     for (const team of ['data', 'payments']) await row(team).getByRole('checkbox').check();
