@@ -54,6 +54,11 @@ export const RULES = {
   },
 
   // Channels and answers
+  /**
+   * An SMS or a call of a person of the API takes answers whenever they can arrive, unless it has `interactive: false`.
+   * The leader stores that in the person's model, and stores it again when the provider or the external URL changes.
+   */
+  answersByDefault: { since: 12 },
 } as const satisfies Readonly<Record<string, RuleDefinition>>;
 
 export type Rule = keyof typeof RULES;

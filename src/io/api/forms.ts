@@ -198,7 +198,7 @@ const progressSchema = setupSchema.extend(signsSchema.shape).extend({
   omittedKeys: z
     .array(z.string())
     .describe(
-      'The keys that a new definition should not get by default: they need a finalized upgrade, or the file has a value for them.',
+      'The keys that a new definition should not get by default: they need a finalized upgrade, the file has a value for them, or the cluster chooses their value itself.',
     ),
   reach: reachSchema.optional().describe('How other machines reach the node that answers.'),
   started: startCommandSchema

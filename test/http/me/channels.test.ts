@@ -29,10 +29,7 @@ describe('a new destination', () => {
       name: 'ana',
       login: 'ana',
       shift_notice: '12h',
-      twilio_configs: [
-        { to: NEW, interactive: true },
-        { ...call, to: NEW, after: '2m' },
-      ],
+      twilio_configs: [{ to: NEW }, { ...call, to: NEW, after: '2m' }],
     });
     expect((await verify(code)).status).toBe(409);
     const everything = [asked.text, desk.logLines, JSON.stringify(desk.node.view().state)];
@@ -71,7 +68,7 @@ describe('a new destination', () => {
     await put({ type: 'ntfy', to: '<secret>' }, sms(NEW, given));
     await verify(codeTo(NEW));
 
-    expect(stored()).toHaveProperty('twilio_configs', [{ to: NEW, interactive: true, urgency }]);
+    expect(stored()).toHaveProperty('twilio_configs', [{ to: NEW, urgency }]);
   });
 
   it('says why its code could not be sent, without the code', async () => {

@@ -228,9 +228,9 @@ describe('the facts for the setup', () => {
 });
 
 test('a new policy gets no ack_timeout by default if the file has one, or before the upgrade is finalized', async () => {
-  expect(await (await open()).setup()).toMatchObject({ omittedKeys: [] });
+  expect(await (await open()).setup()).toMatchObject({ omittedKeys: ['interactive'] });
   const { setup } = await open(`${EMPTY}ack_timeout: 2h`);
-  expect(await setup()).toMatchObject({ omittedKeys: ['ack_timeout'] });
+  expect(await setup()).toMatchObject({ omittedKeys: ['ack_timeout', 'interactive'] });
   const upgraded = await openDesk({}, {}, 10);
   expect((await upgraded.get('/tocsin/v1/setup')).json()).toMatchObject({
     omittedKeys: expect.arrayContaining(['ack_timeout', 'announce', 'bundle', 'login']),

@@ -470,14 +470,13 @@ receivers:
     await textOf(step).toContain('Pages for ana go to ntfy, SMS and call.');
     const { definition } = (await defined('people/ana')) as { definition: unknown };
     const to = '+1 500 555 0009';
-    // The external URL is not public, so the call offers no keys.
     expect(definition).toEqual({
       name: 'ana',
       email: 'ana@example.com',
       shift_notice: '12h',
       ntfy_configs: [{ topic: '<secret>' }],
       twilio_configs: [
-        { to, urgency: 'high', interactive: true },
+        { to, urgency: 'high' },
         { to, type: 'call', after: '5m' },
       ],
     });

@@ -45,7 +45,7 @@ import { Keys, type KeyedKind } from '../sections/keys.ts';
 import { readMonitors } from '../sections/monitors.ts';
 import { Names } from '../sections/names.ts';
 import { readEscalations, readSchedules } from '../sections/on-call.ts';
-import { readReceivers } from '../sections/receivers.ts';
+import { readReceivers, type AnswersByDefault } from '../sections/receivers.ts';
 import { readWrittenRoutes } from '../sections/routes.ts';
 import { missingPeriodsOf } from '../sections/state-limits.ts';
 import {
@@ -76,6 +76,8 @@ export interface DefinitionContext {
   readonly going?: DefinitionContext['coming'];
   /** If true, the stored text of a heartbeat or an intake gets the hash of the key in place of the key. */
   readonly shouldHashKey?: boolean;
+  /** Applies only to people. */
+  readonly answers?: AnswersByDefault;
 }
 
 /**
@@ -268,7 +270,7 @@ const MODEL_READERS: Readonly<Record<DefinitionKind, (reading: Reading) => Model
   },
   people: ({ context, names, reader }) => {
     const global = { settings: context.global ?? GLOBAL_DEFAULTS };
-    const [person] = readReceivers(reader, global, names);
+    const [person] = readReceivers(reader, global, names, context.answers);
     if (person === undefined || reader.problems.length > 0) return {};
     const others = context.applied.config.receivers.filter(({ name }) => name !== person.name);
     warnOfCopiedPeople(reader, new Map([[person, ['people', 0]]]), others);

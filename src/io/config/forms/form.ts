@@ -84,8 +84,9 @@ function fieldsOf(form: JsonSchema, hint: Hint, around: Surroundings): readonly 
     const own = hint.keys?.[key];
     if (own === null) return [];
     const integration = INTEGRATIONS.find(({ schema }) => key === `${schema.type}_configs`)?.schema;
+    const answersByDefault = around.kind === 'people' && integration?.type === 'twilio';
     const defaults = integration && {
-      interactive: false,
+      interactive: answersByDefault ? 'yes, whenever answers can arrive' : false,
       known_people_only: false,
       send_acknowledged: false,
       ...integration.defaults,

@@ -17,7 +17,14 @@ import { INTEGRATIONS } from '../../notify/registry.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
 import { withProvider } from '../../schema/providers.ts';
-import { isFields, scalarText, type Fields, type Path, type Value } from '../../schema/tree.ts';
+import {
+  isFields,
+  Scalar,
+  scalarText,
+  type Fields,
+  type Path,
+  type Value,
+} from '../../schema/tree.ts';
 import type { GlobalConfig } from './global.ts';
 import { withFilesIn } from '../../schema/http-config.ts';
 import { jsonOf } from '../files/json.ts';
@@ -106,7 +113,14 @@ function withKeys(item: z.ZodType, keys: Readonly<Record<string, z.ZodType>>): z
   });
 }
 
+/** Present if an SMS or a call without the key `interactive` takes answers whenever they can arrive. */
+export interface AnswersByDefault {
+  /** Whether Twilio can reach the external URL, to which it posts a key that is pressed in a call. */
+  readonly isUrlPublic: boolean;
+}
+
 interface Context extends DeliveryContext {
+  readonly answers: AnswersByDefault | undefined;
   readonly global: Pick<GlobalConfig, 'settings'>;
   readonly isPerson: boolean;
 }
@@ -116,11 +130,12 @@ export function readReceivers(
   reader: Reader,
   global: Context['global'],
   names: Names,
+  answers?: AnswersByDefault,
 ): readonly Receiver[] {
   const schemas = deliveryFields(reader.labels);
   const placed = new Map<Receiver, Path>();
   for (const section of ['receivers', 'people']) {
-    const context = { reader, global, names, schemas, isPerson: section === 'people' };
+    const context = { reader, global, names, schemas, answers, isPerson: section === 'people' };
     for (const [value, path] of reader.presentItems(reader.sections[section], [section])) {
       if (isFields(value)) placed.set(readReceiver(value, path, context), path);
       else reader.problem(path, 'must be a map with a name');
@@ -298,9 +313,16 @@ interface StoredIntegration {
   readonly settings: string;
 }
 
+/** Returns a Twilio channel with `interactive: true`. Returns null if it has that key, or is a call whose keys cannot arrive. */
+function withAnswers(channel: Value, { isUrlPublic }: AnswersByDefault): Fields | null {
+  if (!isFields(channel) || (channel['interactive'] ?? null) !== null) return null;
+  if (scalarText(channel['type']) === 'call' && !isUrlPublic) return null;
+  return asObject([...Object.entries(channel), ['interactive', new Scalar('true', true)]]);
+}
+
 function readIntegration(
   { path, schema, value: written }: Item,
-  { global, isPerson, reader }: Context,
+  { answers, global, isPerson, reader }: Context,
 ): StoredIntegration | undefined {
   const value = withProvider(schema.type, written, global.settings);
   const read = reader.read(
@@ -310,7 +332,10 @@ function readIntegration(
     Object.keys(sharedKeysOf(schema.type, isPerson)),
   );
   if (read === undefined) return undefined;
-  const settings = read.settings(global.settings);
+  const answering = answers && schema.type === 'twilio' ? withAnswers(value, answers) : null;
+  // The schema refuses `interactive: true` if the sender or the credentials allow no answer.
+  const chosen = (answering && schema.item.safeParse(answering).data) ?? read;
+  const settings = chosen.settings(global.settings);
   if (!settings.ok) {
     reader.problem(path, settings.message, settings.hint);
     return undefined;

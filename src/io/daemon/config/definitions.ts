@@ -47,6 +47,7 @@ import { pathText } from '../../config/problems.ts';
 import { providersIn } from '../../config/providers.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../config/sections/templates.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
+import { isPrivateUrl } from '../../lib/net/private-hosts.ts';
 import { runInTurns } from '../../lib/turns.ts';
 import type { Principal } from '../../ports/principal.ts';
 import { movedStepWarnings } from '../../queries/on-call/moved-steps.ts';
@@ -280,6 +281,7 @@ export class DefinitionChanges implements Definitions {
       : undefined;
     if (global instanceof Error) return { ok: false, code: 'failed', message: global.message };
     const shouldHashKey = hasRule(state, 'hashedKeys');
+    const isUrlPublic = applied.externalUrl !== null && !isPrivateUrl(applied.externalUrl);
     const context = {
       applied,
       classicNames,
@@ -287,6 +289,7 @@ export class DefinitionChanges implements Definitions {
       going,
       shouldHashKey,
       ...(global && { global }),
+      ...(hasRule(state, 'answersByDefault') && { answers: { isUrlPublic } }),
     };
     const read = await runInTurns(clock, readChanges(state, wanted, context));
     if (!read.ok) return read;

@@ -1,7 +1,8 @@
 /**
- * Updates the receivers and people of the API when the `global` section of the configuration file changes.
+ * Updates the receivers and people of the API when the `global` section of the configuration file changes. The external
+ * URL and the reducer version count too, because they decide whether an SMS or a call of a person takes answers.
  *
- * Soon after a reload or an election, the leader appends a new version of each receiver that the change affects.
+ * Soon after such a change or an election, the leader appends a new version of each receiver that the change affects.
  */
 
 import { actorOf } from '../../../commands/actor.ts';
@@ -39,9 +40,9 @@ export function startDefinitions(
   const webSettings = () => modules.web?.settings ?? OPEN;
   const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf, webSettings });
   const stopWatchingLogins = watchLogins(webSettings, modules);
-  const seen = { parsed: 0, followed: 0, isBusy: false, isStopped: false };
+  const seen = { parsed: 0, followed: '', isBusy: false, isStopped: false };
   const check = (): void => {
-    const { config } = node.view().state;
+    const { config, reducers } = node.view().state;
     if (config === null || seen.isBusy || seen.isStopped) return;
     const { command, index } = config;
     if (seen.parsed !== index && node.ready()) {
@@ -49,10 +50,11 @@ export function startDefinitions(
       // Parse `global` now, so that no request has to wait for it later.
       globalOf(command.source).catch(() => undefined);
     }
-    if (seen.followed === index || !node.isServing()) return;
+    const inputs = `${index} ${reducers.version}`;
+    if (seen.followed === inputs || !node.isServing()) return;
     seen.isBusy = true;
     void follow(definitions, modules).then((isDone) => {
-      if (isDone) seen.followed = index;
+      if (isDone) seen.followed = inputs;
       const again = (): void => {
         seen.isBusy = false;
         check();

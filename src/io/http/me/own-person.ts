@@ -63,6 +63,7 @@ export async function ownPerson(
     others: people.filter((each) => each !== model),
     providers,
     isUrlPublic: modules.reach?.(externalUrl ?? modules.externalUrl()).isUrlPublic === true,
+    answersByDefault: hasRule(state, 'answersByDefault'),
     tagKey: linkKeyOf(state) ?? '',
   };
 }

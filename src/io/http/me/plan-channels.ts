@@ -25,6 +25,8 @@ export interface Situation {
   readonly providers: Providers;
   /** Whether Twilio can reach the external URL, to which it posts a key that is pressed in a call. */
   readonly isUrlPublic: boolean;
+  /** Whether a channel without the key `interactive` takes answers whenever they can arrive. */
+  readonly answersByDefault: boolean;
   readonly tagKey: string;
 }
 
@@ -183,7 +185,7 @@ function originsOf(
 function writtenChannel(
   channel: WantedChannel,
   origin: StoredChannel | undefined,
-  { isUrlPublic, providers }: Situation,
+  { answersByDefault, isUrlPublic, providers }: Situation,
 ): Record<string, unknown> {
   const timing = { after: channel.after ?? undefined, urgency: channel.urgency ?? undefined };
   if (origin?.to === channel.to) return { ...origin.written, ...timing };
@@ -193,7 +195,7 @@ function writtenChannel(
   const hasSender = ['from', 'messaging_service_sid'].some((key) => key in (origin?.written ?? {}));
   const isInteractive = canAnswer && !hasSender && providers[type]?.takesAnswers === true;
   return {
-    ...(isInteractive && { interactive: true }),
+    ...(isInteractive && !answersByDefault && { interactive: true }),
     ...origin?.written,
     ...KEYS_OF_DESTINATION,
     ...destinationFields(channel),

@@ -49,13 +49,17 @@ function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormFi
   return { ...form, ...(fields && { fields }) };
 }
 
-/** Returns the keys that a new definition does not get by default. A policy inherits the `ack_timeout` of the file. */
+/**
+ * Returns the keys that a new definition does not get by default. A policy inherits the `ack_timeout` of the file, and
+ * a channel without `interactive` takes answers whenever they can arrive.
+ */
 function omittedKeys(state: State): string[] {
   const refused = Object.values(RULES_OF_KEYS)
     .flatMap((rules) => Object.entries(rules))
     .flatMap(([key, rule]) => (hasRule(state, rule) ? [] : [key]));
   const hasTimeout = state.config?.command.config.ackTimeoutMs !== undefined;
-  return [...new Set([...refused, ...(hasTimeout ? ['ack_timeout'] : [])])];
+  const answers = hasRule(state, 'answersByDefault') ? ['interactive'] : [];
+  return [...new Set([...refused, ...(hasTimeout ? ['ack_timeout'] : []), ...answers])];
 }
 
 /** Moves the field `login` out of the folded fields. */

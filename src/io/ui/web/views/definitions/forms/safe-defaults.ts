@@ -90,6 +90,7 @@ function twilioDefaults(person: Definition, around: Surroundings): readonly Defa
     const takesAnswers = isCall ? takesKeys(channel, around) : takesReplies(channel, around);
     return [
       [[TWILIO, i, 'urgency'], isCall ? undefined : smsUrgency],
+      // A finalized cluster omits this key. It decides by itself, also after the provider or the external URL has changed.
       [[TWILIO, i, 'interactive'], takesAnswers || undefined],
     ];
   });
