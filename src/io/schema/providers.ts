@@ -46,6 +46,15 @@ export const PROVIDER_FIELDS = {
   pushover_token_file: someText,
 };
 
+/** The server of each type of channel, for a channel that has no `api_url` and inherits none. */
+export const PUBLIC_URLS = {
+  twilio: 'https://api.twilio.com/',
+  ntfy: 'https://ntfy.sh/',
+  pushover: 'https://api.pushover.net/',
+} as const;
+
+export type ProviderType = keyof typeof PUBLIC_URLS;
+
 type ProviderKey = keyof typeof PROVIDER_FIELDS;
 
 export type ProviderSettings = { readonly [Key in ProviderKey]?: string | undefined };

@@ -4,9 +4,11 @@ import { describe, expect, test } from 'vitest';
 import { alertmanagerConfig } from '../../../src/io/config/alertmanager-text.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
+import { otherServerWarningsOfApi } from '../../../src/io/daemon/config/other-servers.ts';
 import { heldBackBy } from '../../../src/io/daemon/config/versioned-settings.ts';
 import type { FormField } from '../../../src/io/ports/forms.ts';
-import { BASE, configOf, problemsOf } from '../../config/reading.ts';
+import { runToCompletion } from '../../../src/projections/store/steps.ts';
+import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 import { openDesk } from '../../http/harness.ts';
 import { ANA } from './phone-desk.ts';
 import { ACCOUNT, OUR_NUMBER } from './twilio-mock.ts';
@@ -172,5 +174,36 @@ describe('the browser', () => {
     };
     expect(await askedWith(ALL)).toEqual(['topic', 'to', 'user_key']);
     expect(await askedWith(NTFY)).toEqual(expect.arrayContaining(['auth_token', 'token']));
+  });
+});
+
+describe('a channel with its own credentials and no URL', () => {
+  const ownTwilio = `${SMS}, from: '${OUR_NUMBER}', account_sid: ${ACCOUNT}, auth_token: own`;
+  const both = (server: string): unknown =>
+    expect.stringContaining(`to https://${server}, and not to http://127.0.0.1:1,`);
+
+  test.each([
+    ['ntfy', 'topic: t, token: own', 'ntfy.sh'],
+    ['ntfy', 'topic: t, http_config: {basic_auth: {username: a, password: b}}', 'ntfy.sh'],
+    ['pushover', 'user_key: u, token_file: own.txt', 'api.pushover.net'],
+    ['twilio', ownTwilio, 'api.twilio.com'],
+  ])('of %s with {%s} gets a warning that names both servers', (type, keys, server) => {
+    expect(warningsOf(sourceOf(ALL, type, keys))).toEqual([both(server)]);
+    expect(settingsOf(ALL, type, keys)).toEqual(settingsOf('', type, keys));
+    expect(warningsOf(sourceOf(ALL, type, `${keys}, api_url: 'https://${server}'`))).toEqual([]);
+    expect(warningsOf(sourceOf(`${type}_api_url: 'https://${server}'`, type, keys))).toEqual([]);
+  });
+
+  test('of the API gets that warning when it is saved, and under a later file', async () => {
+    const desk = await deskWith(NTFY);
+    const body = JSON.stringify({ ntfy_configs: [{ topic: 'a' }, { topic: 'b', token: 'own' }] });
+
+    const saved = await desk.request('/tocsin/v1/definitions/people/ben', { method: 'PUT', body });
+
+    expect(saved.json()).toMatchObject({ warnings: [both('ntfy.sh')] });
+    const later = { ntfy_api_url: 'http://user:planted-4@127.0.0.1:1/' };
+    const found = runToCompletion(otherServerWarningsOfApi(desk.node.view().state, later));
+    expect(found).toEqual([both('ntfy.sh')]);
+    expect(found[0]).toMatch(/^ntfy_configs\[1] of the person "ben" of the API: /);
   });
 });

@@ -31,6 +31,7 @@ import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfIntegration } from '../warnings/integrations.ts';
+import { otherServerWarning } from '../warnings/other-servers.ts';
 import { warnOfReceivers } from '../warnings/receivers.ts';
 import { IDENTITY_FIELDS, readIdentities, refuseSharedIdentities } from './identities.ts';
 import {
@@ -340,8 +341,9 @@ function readIntegration(
     reader.problem(path, settings.message, settings.hint);
     return undefined;
   }
-  const warning = schema.warning?.(settings.value) ?? null;
-  if (warning !== null) reader.warning(path, warning.message, warning.hint);
+  const ofServer = otherServerWarning(schema.type, written, global.settings);
+  for (const warning of [schema.warning?.(settings.value), ofServer])
+    if (warning) reader.warning(path, warning.message, warning.hint);
   warnOfIntegration(reader, schema.type, value, path);
   const located = withFilesIn(posix.dirname(reader.file), settings.value);
   return { sendResolved: read.sendResolved, settings: jsonOf(located) };

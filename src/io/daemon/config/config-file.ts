@@ -17,6 +17,7 @@ import type { Steps } from '../../../projections/store/steps.ts';
 import { get } from '../../../projections/store/table.ts';
 import { jsonOf } from '../../config/files/json.ts';
 import { missingRuleWarnings, ruleFilePaths } from '../../config/rule-files/rule-files.ts';
+import { isOtherServerWarning } from '../../config/warnings/other-servers.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
@@ -44,6 +45,7 @@ import {
 } from './configuration.ts';
 import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
 import { movedTopicWarnings } from './moved-topics.ts';
+import { otherServerWarningsOfApi } from './other-servers.ts';
 import { strandedOverrideWarnings } from './stranded-overrides.ts';
 import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
 import { StartupError } from '../process/startup-error.ts';
@@ -359,10 +361,13 @@ export class ConfigFile implements NodeConfiguration {
     this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
     logger.info('configuration applied', { file: this.#options.file });
     const missing = missingRuleWarnings(config.command.config, config.warnings);
+    const ofApi = otherServerWarningsOfApi(node.view().state, config.details.global);
     const warnings = [
       ...((await outcome?.onCallWarnings) ?? []),
       ...(reloaded.warnings ?? []),
       ...missing,
+      ...config.warnings.filter(isOtherServerWarning),
+      ...(await runInTurns(this.#modules.clock, ofApi)),
     ];
     return warnings.length === 0 ? reloaded : { ok: true, warnings };
   }

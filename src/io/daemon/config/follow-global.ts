@@ -12,10 +12,13 @@ import type { DefinitionName } from '../../../projections/definitions/references
 import type { State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { OPEN } from '../../http/auth/web-settings.ts';
+import { runInTurns } from '../../lib/turns.ts';
 import type { Definitions, WantedChange } from '../../ports/definitions.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Logger } from '../../ports/system.ts';
+import type { GlobalSettings } from '../../schema/global.ts';
 import { watchLogins } from './login-warnings.ts';
+import { otherServerWarningsOfApi } from './other-servers.ts';
 import type { WebAccess } from './web-access.ts';
 import type { ConfigFile } from './config-file.ts';
 import { DefinitionChanges, type DefinitionsModules } from './definitions.ts';
@@ -41,6 +44,10 @@ export function startDefinitions(
   const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf, webSettings });
   const stopWatchingLogins = watchLogins(webSettings, modules);
   const seen = { parsed: 0, followed: '', isBusy: false, isStopped: false };
+  const warnOfOtherServers = async (global: GlobalSettings): Promise<void> => {
+    const found = await runInTurns(clock, otherServerWarningsOfApi(node.view().state, global));
+    for (const warning of found) modules.logger.warn('configuration', { warning });
+  };
   const check = (): void => {
     const { config, reducers } = node.view().state;
     if (config === null || seen.isBusy || seen.isStopped) return;
@@ -48,7 +55,9 @@ export function startDefinitions(
     if (seen.parsed !== index && node.ready()) {
       seen.parsed = index;
       // Parse `global` now, so that no request has to wait for it later.
-      globalOf(command.source).catch(() => undefined);
+      globalOf(command.source)
+        .then(warnOfOtherServers)
+        .catch(() => undefined);
     }
     const inputs = `${index} ${reducers.version}`;
     if (seen.followed === inputs || !node.isServing()) return;

@@ -10,8 +10,7 @@ import { get } from '../../../projections/store/table.ts';
 import { treeOf } from '../../config/definitions/tree.ts';
 import { linkOf } from '../../lib/replica-urls.ts';
 import { listText } from '../../lib/text/message-words.ts';
-import { NTFY_PUBLIC_URL } from '../../notify/ntfy/schema.ts';
-import { withProvider, type ProviderSettings } from '../../schema/providers.ts';
+import { PUBLIC_URLS, withProvider, type ProviderSettings } from '../../schema/providers.ts';
 import { isFields, scalarText } from '../../schema/tree.ts';
 
 /** The most people and receivers that one warning names. */
@@ -73,5 +72,5 @@ function comingUrl(
   if (row === undefined) return String(settingsOf(channel)['api_url']);
   const { ntfy_configs: written } = JSON.parse(row.text) as { ntfy_configs: readonly unknown[] };
   const keys = withProvider('ntfy', treeOf(written[channel.position] ?? null), global);
-  return (isFields(keys) && scalarText(keys['api_url'])) || NTFY_PUBLIC_URL;
+  return (isFields(keys) && scalarText(keys['api_url'])) || PUBLIC_URLS.ntfy;
 }

@@ -1,9 +1,8 @@
 /** The settings of `ntfy_configs`, which Alertmanager does not have. */
 
 import { exclusive, maybe, refuse, secret, url } from '../../schema/fields.ts';
+import { PUBLIC_URLS } from '../../schema/providers.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
-
-export const NTFY_PUBLIC_URL = 'https://ntfy.sh/';
 
 export const TOPIC = /^[\w-]{1,64}$/;
 export const TOPIC_RULE = 'must be 1 to 64 letters, digits, - and _';
@@ -35,7 +34,7 @@ export const ntfySchema = integrationSchema({
     click: template,
   },
   defaults: {
-    api_url: NTFY_PUBLIC_URL,
+    api_url: PUBLIC_URLS.ntfy,
     title: '{{ template "ntfy.default.title" . }}',
     message: '{{ template "ntfy.default.message" . }}',
     priority: '{{ template "ntfy.default.priority" . }}',

@@ -1,11 +1,12 @@
 /** What all requests to Pushover share: their URLs, and the meaning of a response. */
 
 import { jsonObject } from '../../lib/text/json-values.ts';
+import { PUBLIC_URLS } from '../../schema/providers.ts';
 import { classifyByStatus, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import type { PushoverSettings } from './schema.ts';
 
 /** This default is not stored with the settings, because a stored `api_url` needs reducer version 10. */
-const API_URL = 'https://api.pushover.net/';
+const API_URL = PUBLIC_URLS.pushover;
 
 /** Returns the URL of a resource of the API, such as `messages`. */
 export function urlOf({ api_url = API_URL }: PushoverSettings, resource: string): URL {

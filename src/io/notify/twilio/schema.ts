@@ -1,7 +1,7 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
 import { exclusive, leaf, maybe, refuse, secret, url } from '../../schema/fields.ts';
-import { isSmsSender, providerHint, twilioSid } from '../../schema/providers.ts';
+import { isSmsSender, providerHint, PUBLIC_URLS, twilioSid } from '../../schema/providers.ts';
 import { bad, good } from '../../lib/parsed.ts';
 import {
   answerKeys,
@@ -79,7 +79,7 @@ export const twilioSchema = integrationSchema({
     language: matching(/^[A-Za-z-]{2,20}$/, 'is not a language', 'such as en-GB'),
     ...answerKeys,
   },
-  defaults: { api_url: 'https://api.twilio.com/', type: 'sms' },
+  defaults: { api_url: PUBLIC_URLS.twilio, type: 'sms' },
   check: (given, context) => {
     checkAnswerKeys(given, context);
     const missing = (keys: string, hint: string): void =>
