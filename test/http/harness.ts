@@ -260,7 +260,14 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
       if (!parts.sendsTests() || typeof draft === 'string') return Promise.resolve([]);
       const sender = { clusterId: 'c', externalUrl: 'http://n1', node: 'n1' };
       const test = { ...sender, ...how, receiver: draft.name, draft, labels };
-      return sendTest(test, { state: node.view().state, notifiers, clock });
+      // The pauses of a second between two polls of a message's status take no time.
+      const hurried = {
+        now: () => clock.now(),
+        monotonicMs: () => clock.monotonicMs(),
+        after: (ms: number, run: () => void) =>
+          ms > 1_000 ? clock.after(ms, run) : realClock.after(0, run),
+      };
+      return sendTest(test, { state: node.view().state, notifiers, clock: hurried });
     },
     externalUrl: () => 'http://n1',
     fetchFromProvider: parts.fetchFromProvider,

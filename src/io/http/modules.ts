@@ -126,7 +126,7 @@ export interface HttpModules {
   readonly refusedSenders?: RefusedSenders;
   /**
    * Sends a test alert with the extra `labels` to each integration of a receiver. Resolves to null if there is no such
-   * receiver. `receiver` is a name, or the model of a draft. With `onlySends`, it neither waits for the delivery nor
+   * receiver. `receiver` is a name, or the model of a draft. With `onlySends`, the message is no test, and the node never
    * records what it has found.
    */
   readonly testReceiver: (

@@ -30,7 +30,7 @@ export interface TestOptions {
   readonly node: string;
   /** A shadow does not try the way back, because it connects to no service for answers. */
   readonly isShadow?: boolean;
-  /** If true, the status of a queued message is not polled, and nothing is reported. The code for a new channel is sent so. */
+  /** If true, the message is not marked as a test, and no obstacle is recorded. The code for a new channel is sent so. */
   readonly onlySends?: boolean;
 }
 
@@ -96,7 +96,6 @@ async function testIntegration(
     const key = integrationKey(receiver.name, integration);
     const from = clock.monotonicMs();
     const notifier = notifiers.get(integration.type);
-    const pollsMax = options.onlySends === true ? 0 : POLLS.countMax;
     const { detail, obstacle, result, status }: Result =
       notifier === undefined
         ? { result: 'rejected', status: 0, detail: 'this build cannot send it' }
@@ -104,7 +103,7 @@ async function testIntegration(
             const delivery = deliveryOf(alert, { key, since, integration }, options, modules);
             const test = { isForPerson: receiver.isPerson === true };
             const message = options.onlySends === true ? delivery : { ...delivery, test };
-            return sendAndFollow(notifier, message, { clock, pollsMax }, signal);
+            return sendAndFollow(notifier, message, clock, signal);
           });
     const tookMs = Math.round(clock.monotonicMs() - from);
     // Without a status no request was made, as in a shadow cluster.
@@ -165,14 +164,14 @@ type Result = Pick<Sent, 'detail' | 'result' | 'status'> & Pick<DeliveryResult, 
 async function sendAndFollow(
   notifier: Notifier,
   delivery: Delivery,
-  { clock, pollsMax }: { readonly clock: Clock; readonly pollsMax: number },
+  clock: Clock,
   signal: AbortSignal,
 ): Promise<Result> {
   const { detail, obstacle, receipt, result, status } = await notifier.send(delivery, signal);
   if (result !== 'accepted') return { result, status, detail, obstacle };
   const { notification, settings } = delivery;
   let last = detail;
-  for (let i = 0; i < pollsMax && receipt !== undefined && !signal.aborted; i++) {
+  for (let i = 0; i < POLLS.countMax && receipt !== undefined && !signal.aborted; i++) {
     await new Promise<void>((resolve) => clock.after(POLLS.pauseMs, resolve));
     const message = { integration: notification.integration, settings, receipt };
     const answer = await notifier.poll?.(message, signal);

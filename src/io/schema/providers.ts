@@ -8,8 +8,8 @@
 
 import type { z } from 'zod';
 import { LIMITS } from '../../commands/limits.ts';
-import { phoneNumber } from '../../projections/reload/phone-number.ts';
 import { bad, good } from '../lib/parsed.ts';
+import { pastedNumber, storedNumber } from '../lib/text/pasted-number.ts';
 import { asObject, exclusive, leaf, maybe, refuse, secret, text, url } from './fields.ts';
 import { isFields, Scalar, scalarText, type Fields, type Value } from './tree.ts';
 
@@ -24,7 +24,7 @@ export function twilioSid(prefix: string): z.ZodType<string | undefined> {
 
 /** Whether Twilio can send an SMS from this sender, which may be a phone number, a short code or a name. */
 export function isSmsSender(from: string): boolean {
-  return phoneNumber(from) !== null || /^[\w &+-]{1,11}$/.test(from);
+  return pastedNumber(from) !== null || /^[\w &+-]{1,11}$/.test(from);
 }
 
 /** The keys of `global` that make up the providers. Each is the type of a channel, `_`, and a key of that channel. */
@@ -112,6 +112,20 @@ export function withProvider(type: string, channel: Value, global: ProviderSetti
   return asObject([...Object.entries(channel), ...inherited]);
 }
 
+/** The keys of a Twilio channel that may hold a phone number. */
+export const NUMBER_KEYS: readonly string[] = ['to', 'from'];
+
+/** Returns a channel with its pasted phone numbers in a form that every member can read. */
+export function withStoredNumbers(type: string, channel: Value): Value {
+  if (type !== 'twilio' || !isFields(channel)) return channel;
+  const entries = Object.entries(channel).map(([key, value]): [string, Value] =>
+    NUMBER_KEYS.includes(key) && value instanceof Scalar
+      ? [key, new Scalar(storedNumber(value.text), value.plain)]
+      : [key, value],
+  );
+  return asObject(entries);
+}
+
 /** As in Go, an empty string counts as absent. */
 function isSet(value: Value): boolean {
   return value !== null && !(value instanceof Scalar && value.text === '');
@@ -120,7 +134,7 @@ function isSet(value: Value): boolean {
 /** Whether a channel can use a value of its provider. A call can only come from a phone number. */
 function suits(channel: Fields, key: string, value: string): boolean {
   if (scalarText(channel['type']) !== 'call' || !SENDER_KEYS.includes(key)) return true;
-  return key === 'from' && phoneNumber(value) !== null;
+  return key === 'from' && pastedNumber(value) !== null;
 }
 
 /** Returns the fix for a channel that lacks `key`, which a provider could supply. */

@@ -207,3 +207,31 @@ describe('a channel with its own credentials and no URL', () => {
     expect(found[0]).toMatch(/^ntfy_configs\[1] of the person "ben" of the API: /);
   });
 });
+
+describe('a pasted number', () => {
+  const pasted = (number: string): string => `\u202d${number}\u202c`;
+
+  test('of the file and of global is stored in the form that earlier releases read', () => {
+    const global = `${LOGIN}, twilio_from: '${pasted(OUR_NUMBER)}'`;
+    expect(settingsOf(global, 'twilio', `to: '${pasted(ANA)}', type: call`)).toEqual(
+      settingsOf(TWILIO, 'twilio', `${SMS}, type: call`),
+    );
+  });
+
+  test('of the API is stored in that form too, and a short number is saved with a warning', async () => {
+    const desk = await deskWith(TWILIO);
+    const path = '/tocsin/v1/definitions/people/ben';
+    const body = JSON.stringify({
+      twilio_configs: [{ to: pasted('+1 500 555 0010') }, { to: '+49' }],
+    });
+
+    const saved = await desk.request(path, { method: 'PUT', body });
+
+    expect([saved.status, saved.json()]).toMatchObject([
+      201,
+      { warnings: [expect.stringContaining('twilio_configs[1].to: has too few digits')] },
+    ]);
+    expect(JSON.stringify(desk.node.view().state)).not.toContain('\u202d');
+    expect((await desk.get(path)).text).toContain('+15005550010');
+  });
+});

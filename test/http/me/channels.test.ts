@@ -79,6 +79,27 @@ describe('a new destination', () => {
 
     expect([status, text]).toEqual([502, expect.stringContaining('code is ******')]);
   });
+
+  it.each([
+    [{ status: 'undelivered', error_code: 30_034 }, 502, 'not registered for A2P 10DLC'],
+    [{ status: 'sent' }, 202, 'has not confirmed that the code has arrived'],
+  ])('says so if Twilio queues its code, and then reports %j', async (report, status, words) => {
+    const { put, twilio } = await openRig();
+    twilio.intercept = (method) => (method === 'GET' ? [200, report] : undefined);
+
+    expect(await put(sms(NEW))).toMatchObject({ status, text: expect.stringContaining(words) });
+  });
+
+  it('may be pasted, and gets a warning if a digit is missing', async () => {
+    const { put } = await openRig();
+
+    const asked = await put(sms('\u202d+1 (500) 555\u2011012\u202c'));
+
+    expect(asked.json()).toMatchObject({
+      pending: { to: '+1500555012' },
+      warnings: [expect.stringContaining('has 9 digits after +1')],
+    });
+  });
 });
 
 describe('a code', () => {

@@ -29,7 +29,8 @@ import {
 import { instructionCountOf, writtenOutSize } from '../../../projections/match/regexps.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/state-limits.ts';
 import { keyHashOf } from '../../lib/key-hash.ts';
-import { jsonObject } from '../../lib/text/json-values.ts';
+import { isObject, jsonObject } from '../../lib/text/json-values.ts';
+import { storedNumber } from '../../lib/text/pasted-number.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../schema/global.ts';
 import type { JsonSchema } from '../../schema/json-schema.ts';
@@ -58,6 +59,7 @@ import { warnOfSubscriptions } from '../warnings/subscriptions.ts';
 import { readReceiverTexts, type ReceiverText } from '../sections/templates.ts';
 import { warnOfSkippedPerson, warnOfSteps } from '../warnings/escalations.ts';
 import { warnOfCopiedPeople } from '../warnings/receivers.ts';
+import { NUMBER_KEYS } from '../../schema/providers.ts';
 import { withHashedKey } from './stored-keys.ts';
 import { formsBelow, faultOfJson, formsOf, treeOf } from './tree.ts';
 import { readOwnerships, readTeams } from '../sections/teams.ts';
@@ -125,7 +127,7 @@ export function readDefinition(
   if (name === '.' || name === '..') return refuse(['name'], 'cannot be part of a URL');
   const fault = faultOfJson({ name, ...rest });
   if (fault !== null) return refuse(fault.path, fault.message);
-  const written = JSON.stringify({ name, ...rest });
+  const written = JSON.stringify({ name, ...rest, ...storedTwilioChannels(rest) });
   const stored = context.shouldHashKey === true ? withHashedKey(kind, written) : written;
   if (stored.length > DEFINITION_TEXT_MAX) {
     return refuse([], `has ${stored.length} characters; the limit is ${DEFINITION_TEXT_MAX}`);
@@ -172,6 +174,22 @@ export function readDefinition(
   const unfit = whyUnstorable(kind, name, definition);
   if (unfit !== null) return refuse([], unfit);
   return { ok: true, definition, warnings: reader.warnings.map(withinItem), texts };
+}
+
+/**
+ * Returns `twilio_configs` of a definition, with its pasted phone numbers rewritten. Every leader reads the stored text
+ * again, and a leader of an earlier release would refuse a pasted number.
+ */
+function storedTwilioChannels({ twilio_configs: list }: Readonly<Record<string, unknown>>): object {
+  if (!Array.isArray(list)) return {};
+  const entryOf = ([key, value]: [string, unknown]): [string, unknown] => [
+    key,
+    NUMBER_KEYS.includes(key) && typeof value === 'string' ? storedNumber(value) : value,
+  ];
+  const channels = list.map((each: unknown) =>
+    isObject(each) ? Object.fromEntries(Object.entries(each).map(entryOf)) : each,
+  );
+  return { twilio_configs: channels };
 }
 
 /** Groups names by kind, in the form of `DefinitionContext.coming`. */

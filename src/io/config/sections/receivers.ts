@@ -16,7 +16,7 @@ import type { IntegrationSchema } from '../../notify/integration.ts';
 import { INTEGRATIONS } from '../../notify/registry.ts';
 import { asObject, fields, flag, list, maybe, name } from '../../schema/fields.ts';
 import { jsonSchemaOf, writtenAs } from '../../schema/json-schema.ts';
-import { withProvider } from '../../schema/providers.ts';
+import { withProvider, withStoredNumbers } from '../../schema/providers.ts';
 import {
   isFields,
   Scalar,
@@ -325,7 +325,7 @@ function readIntegration(
   { path, schema, value: written }: Item,
   { answers, global, isPerson, reader }: Context,
 ): StoredIntegration | undefined {
-  const value = withProvider(schema.type, written, global.settings);
+  const value = withStoredNumbers(schema.type, withProvider(schema.type, written, global.settings));
   const read = reader.read(
     schema.item,
     value,

@@ -4,6 +4,8 @@
  */
 
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
+import { lengthProblem } from '../../lib/text/pasted-number.ts';
+import { NUMBER_KEYS } from '../../schema/providers.ts';
 import { scalarText, isFields, type Path, type Value } from '../../schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
@@ -20,6 +22,11 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
         'is too long for a short code, and has no country code',
         'write it with + and its country code',
       );
+    }
+    for (const key of NUMBER_KEYS) {
+      const number = phoneNumber(scalarText(item[key]));
+      const problem = number && lengthProblem(number);
+      if (problem) warn(key, problem, 'look for a missing or a doubled digit');
     }
     if (to !== null && to === phoneNumber(from)) {
       warn(

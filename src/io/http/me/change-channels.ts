@@ -36,6 +36,7 @@ import { MASK, TYPES, type Written } from './stored-channels.ts';
 type Own = OwnPerson & { readonly version: number };
 
 const START_AGAIN = 'save the change again to get a new code';
+const UNCONFIRMED = `Twilio has not confirmed that the code has arrived. If it does not come, check the number, and ${START_AGAIN}.`;
 
 /** Returns the client's person if the client may change their channels, or else the response that refuses the request. */
 async function personToChange(c: Context<HttpEnv>, modules: HttpModules): Promise<Own | Response> {
@@ -57,14 +58,18 @@ export async function putChannels(c: Context<HttpEnv>, modules: HttpModules): Pr
   // Nobody should get a code for a change that would be refused afterwards.
   const valid = await validatedDraft(c, modules, { kind: 'people', name: own.name, value: person });
   if (valid instanceof Response) return valid;
-  return sendCode(c, modules, own, { channels: given.value, unverified });
+  return sendCode(c, modules, own, { channels: given.value, unverified, warnings: valid.warnings });
 }
 
 async function sendCode(
   c: Context<HttpEnv>,
   modules: HttpModules,
   own: Own,
-  change: { readonly channels: readonly OwnChannel[]; readonly unverified: WantedChannel },
+  change: {
+    readonly channels: readonly OwnChannel[];
+    readonly unverified: WantedChannel;
+    readonly warnings: readonly string[];
+  },
 ): Promise<Response> {
   const { node, random } = modules;
   const { name, tagKey: clusterKey, version } = own;
@@ -97,8 +102,10 @@ async function sendCode(
     (await modules.testReceiver(sender.model.receivers, {}, { onlySends: true })) ?? [];
   if (sent?.result === 'rejected' || sent?.result === 'retry')
     return problem(c, 502, `the code could not be sent: ${withoutCode(sent.detail, code)}`);
+  const isUnconfirmed = type === 'sms' && sent?.result === 'unconfirmed';
+  const warnings = [...change.warnings, ...(isUnconfirmed ? [UNCONFIRMED] : [])];
   const answer: ChangedChannels = { channels: shownChannels(own), pending: pendingJson(issued) };
-  return c.json(answer, 202);
+  return c.json({ ...answer, ...(warnings.length > 0 && { warnings }) }, 202);
 }
 
 /** Returns the response with 429 if the person cannot get another code now, or else null. */

@@ -8,9 +8,9 @@
 import { createHmac } from 'node:crypto';
 import { channelTraits } from '../../../commands/config/channel-traits.ts';
 import { OWN_CHANNEL_TYPES, type OwnChannelType } from '../../../commands/on-call/channel-codes.ts';
-import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import type { OwnChannel } from '../../api/people/me.ts';
 import { isObject } from '../../lib/text/json-values.ts';
+import { pastedNumber } from '../../lib/text/pasted-number.ts';
 import { parseDuration } from '../../lib/time/durations.ts';
 import type { Providers } from '../../ports/forms.ts';
 
@@ -35,7 +35,7 @@ const PHONE: ChannelType = {
   integration: 'twilio',
   key: 'to',
   isSecret: false,
-  parse: phoneNumber,
+  parse: pastedNumber,
   expected: 'a phone number with + and its country code, such as +15005550009',
 };
 

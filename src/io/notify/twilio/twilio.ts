@@ -11,6 +11,7 @@ import { isAnswerable } from '../../../projections/answers/messages.ts';
 import { phoneNumber } from '../../../projections/reload/phone-number.ts';
 import { buttonsOf } from '../../lib/buttons.ts';
 import { jsonObject } from '../../lib/text/json-values.ts';
+import { pastedNumber } from '../../lib/text/pasted-number.ts';
 import type { Interactive } from '../../ports/answers.ts';
 import type { Cancellation } from '../../ports/cancellation.ts';
 import type { AcceptedMessage, Delivery, MessageStatus } from '../../ports/notifier.ts';
@@ -48,7 +49,7 @@ const sending = httpIntegration({
   message: async (delivery, settings, texts) => {
     const [{ message }, isCall] = [settings, settings.type === 'call'];
     if (isCall && !texts.isUrgent) return [];
-    const to = phoneNumber(texts.exact(settings.to ?? ''));
+    const to = pastedNumber(texts.exact(settings.to ?? ''));
     if (to === null) throw new UnsendableText('to: is not a phone number such as +4915112345678');
     const rendered = texts.text(message ?? (isCall ? DEFAULT_SPEECH : DEFAULT_SMS));
     const whole = markedText(delivery.notification, unlessBlank(texts, 'message', rendered));

@@ -14,10 +14,10 @@ export function offersNumber({ call, sms }: Providers): boolean {
   return sms !== null || call !== null;
 }
 
-/** Returns the number without the spaces around it. Throws unless it is empty, or looks like an international number. */
+/** Returns the number without the spaces around it. Throws if it lacks a country code. The server checks the rest. */
 export function checkedNumber(typed: string): string {
   const number = typed.trim();
-  if (number === '' || /^\+[\d ().-]{7,}$/.test(number)) return number;
+  if (number === '' || /^\P{Nd}*[+＋](?:\P{Nd}*\p{Nd}){7}/u.test(number)) return number;
   throw new InputError('Mobile number: write + and the country code first, as in +15005550009.');
 }
 
