@@ -89,6 +89,7 @@ type Described = Pick<
 > & {
   /** Present if the default texts are made of a summary. */
   readonly summary?: Summary;
+  readonly remarks?: Pick<OnCallData, 'note' | 'reassignedBy'> | undefined;
 };
 
 /**
@@ -117,7 +118,8 @@ export function notificationTexts(
   const faults: string[] = [];
   const outside = { nowMs: clock.now(), zones };
   const labelled = withRouteLabels(group, delivery, outside, faults);
-  const Tocsin = onCallData(notification, delivery.ackUrl);
+  const onCall = onCallData(notification, delivery.ackUrl);
+  const Tocsin = delivery.remarks === undefined ? onCall : { ...onCall, ...delivery.remarks };
   const data =
     Tocsin === undefined ? labelled : { ...labelled, Tocsin, shown: shownAlerts(delivery) };
   const { RouteLabels } = data;
@@ -213,7 +215,7 @@ export function notificationTexts(
 }
 
 function withEscapedTexts(data: OnCallData, escape: (text: string) => string): OnCallData {
-  const { acknowledged, shift } = data;
+  const { acknowledged, note, reassignedBy, shift } = data;
   const authors = Object.entries(acknowledged ?? {}).map(
     ([key, name]) => [key, escape(name)] as const,
   );
@@ -221,6 +223,8 @@ function withEscapedTexts(data: OnCallData, escape: (text: string) => string): O
     ...data,
     acknowledged: acknowledged && Object.fromEntries(authors),
     shift: shift && { ...shift, text: escape(shift.text) },
+    reassignedBy: reassignedBy && escape(reassignedBy),
+    note: note && { text: escape(note.text), author: escape(note.author) },
   };
 }
 

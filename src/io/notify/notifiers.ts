@@ -28,6 +28,7 @@ import { runInSlices } from '../lib/long-work.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
 import { acknowledgedAlertsText } from './summary/hand-over.ts';
+import { remarksOf } from './summary/remarks.ts';
 import { summaryOf, usesSummary } from './summary/summary.ts';
 import { withBreaches, withSortedAlerts, withShiftPostscript } from './template-data.ts';
 import { prepareTemplates } from './template-set.ts';
@@ -229,12 +230,13 @@ async function textsOf(
     const notification = withShiftPostscript(delivery.notification, postscript);
     return preparedTexts({ ...delivery, notification }, context);
   }
+  const remarks = remarksOf(delivery);
   if (!usesSummary(type, delivery.notification, delivery.state?.(), delivery.test))
-    return preparedTexts(delivery, context);
+    return preparedTexts(remarks ? { ...delivery, remarks } : delivery, context);
   const summary = await runInSlices(summaryOf(delivery));
   // A template file may redefine the default texts for one group. It could not name what the code of a bundle answers.
   const templates = delivery.notification.reason === BUNDLE ? undefined : delivery.templates;
-  return preparedTexts({ ...delivery, summary, templates }, context);
+  return preparedTexts({ ...delivery, remarks, summary, templates }, context);
 }
 
 /** Wraps the way back from a service, so that it takes the settings as the JSON string that the log stores. */

@@ -125,6 +125,10 @@ const ON_CALL = String.raw`
     {{- if or .AckURL .FallbackFor .Digest.Groups .Step }}{{ "\n" }}{{ end }}
   {{- end }}
 {{- end }}
+{{- define "__remarks" }}
+  {{- with .Tocsin.ReassignedBy }}{{ . }} has reassigned this to you.{{ "\n" }}{{ end }}
+  {{- with .Tocsin.Note }}{{ if .Text }}Note from {{ .Author }}: {{ .Text }}{{ "\n" }}{{ end }}{{ end }}
+{{- end }}
 {{- /* An author's name is put into a code span, so that it cannot format the message or mention a whole channel. */}}
 {{- define "__why_markdown" }}
   {{- if ${IS_ACK} }}Acknowledged by {{ range .Tocsin.Acknowledged }}{{ printf "\x60%s\x60" (reReplaceAll "[\x60\r\n]" " " .) }}{{ break }}{{ end }}.{{ "\n" }}
@@ -280,12 +284,12 @@ const SAME_AS: Readonly<Record<string, string>> = {
   __alertmanager: `slack.default.username mattermost.default.username pagerduty.default.client
     victorops.default.monitoring_tool rocketchat.default.alias`,
   __color: 'slack.default.color mattermost.default.color',
-  '__on_call __alerts': 'opsgenie.default.description victorops.default.state_message',
+  '__on_call __remarks __alerts': 'opsgenie.default.description victorops.default.state_message',
   '__on_call __alerts_and_annotations': 'pushover.default.message sns.default.message',
   '__on_call_webex __alerts_and_annotations': 'webex.default.message',
   '__on_call __alerts_spaced': 'telegram.default.message',
   '__on_call_markdown __alerts_spaced': 'discord.default.message',
-  '__on_call __alerts_markdown': 'jira.default.description',
+  '__on_call __remarks __alerts_markdown': 'jira.default.description',
   '__on_call_markdown __alerts_markdown':
     'msteams.default.text msteamsv2.default.text mattermost.default.text',
   '__on_call_markdown __check_lines __page_lines': 'rocketchat.default.text',

@@ -23,6 +23,10 @@ export interface OnCallData {
   readonly heldUntil?: string | undefined;
   /** `low` for a message of a policy of low urgency. */
   readonly urgency?: string | undefined;
+  /** Who has reassigned the alerts to the policy that sends the message. */
+  readonly reassignedBy?: string | undefined;
+  /** The newest note on the firing alerts of the message. */
+  readonly note?: { readonly text: string; readonly author: string } | undefined;
 }
 
 /** What a shift notice says. The times are in RFC 3339, and `endsAt` is null if the shift has no end in sight. */
@@ -52,6 +56,8 @@ const JSON_NAMES = {
   Shift: 'shift',
   HeldUntil: 'heldUntil',
   Urgency: 'urgency',
+  ReassignedBy: 'reassignedBy',
+  Note: 'note',
 } as const satisfies Record<string, keyof OnCallData>;
 
 type Field = keyof typeof JSON_NAMES;
@@ -73,6 +79,13 @@ const SHIFT: GoStructType = {
   methods: DIGEST.methods,
   fields: ['Kind', 'StartsAt', 'EndsAt', 'Text'],
   jsonNames: { Kind: 'kind', StartsAt: 'startsAt', EndsAt: 'endsAt', Text: 'text' },
+};
+
+const NOTE: GoStructType = {
+  name: 'template.Note',
+  methods: DIGEST.methods,
+  fields: ['Text', 'Author'],
+  jsonNames: { Text: 'text', Author: 'author' },
 };
 
 /** Converts the data to a Go struct. A field that does not apply has its zero value, and `toJson` omits it. */
@@ -106,6 +119,8 @@ export function onCallValue(data: OnCallData, shown: ShownAlerts = {}): GoStruct
     }),
     HeldUntil: data.heldUntil ?? '',
     Urgency: data.urgency ?? '',
+    ReassignedBy: data.reassignedBy ?? '',
+    Note: new GoStruct(NOTE, { Text: data.note?.text ?? '', Author: data.note?.author ?? '' }),
   };
   return new GoStruct(type, {
     ...fields,

@@ -70,7 +70,8 @@ export const pagerduty = httpIntegration({
     const event = version1 ? eventV1 : eventV2;
     const build = (from: NotificationTexts, details: unknown): Buffer =>
       Buffer.from(goJson(event(delivery, settings, from, key, details)));
-    const details = renderedTrees({ ...DEFAULT_DETAILS, ...settings.details }, texts.text);
+    const rendered = renderedTrees({ ...DEFAULT_DETAILS, ...settings.details }, texts.text);
+    const details = new Map([...remarkDetails(texts), ...rendered]);
     let body = build(texts, details);
     if (body.length > EVENT_BYTES_MAX) {
       body = build(withShortTexts(texts), fewerDetails(details, texts));
@@ -123,6 +124,15 @@ const DEFAULT_DETAILS = {
   num_firing: '{{ .Alerts.Firing | len }}',
   num_resolved: '{{ .Alerts.Resolved | len }}',
 };
+
+/** Returns the newest note and who has reassigned the alerts, as details. They are not rendered, so a note is never read as YAML. */
+function remarkDetails({ data }: NotificationTexts): readonly (readonly [string, unknown])[] {
+  const { note, reassignedBy } = data.Tocsin ?? {};
+  return [
+    ...(note ? [['note', `${note.author}: ${note.text}`] as const] : []),
+    ...(reassignedBy ? [['reassigned_by', reassignedBy] as const] : []),
+  ];
+}
 
 function eventV2(
   { notification }: Delivery,

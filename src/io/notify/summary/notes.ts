@@ -19,13 +19,15 @@ export const NOTE_MIN = 60;
 /** Returns the sentence with the note, which is cut to `max` characters. The list is empty if there is no note. */
 export type NoteLines = (max: number) => readonly string[];
 
-/** Takes the newest note that the firing alerts had when the message was decided. A notice shows no note. */
-export function* noteLinesOf(
+/**
+ * Returns the newest note that the firing alerts had when the message was decided, and the alerts that have this note.
+ * Returns null if there is no note, or if the message is a notice.
+ */
+export function* newestNoteOf(
   { notification, state }: Summarized,
   firing: readonly NotifiedAlert[],
-  phrases: Phrases,
-): Steps<NoteLines> {
-  if (state === undefined || isNotice(notification.reason)) return () => [];
+): Steps<{ readonly note: Note; readonly alerts: readonly NotifiedAlert[] } | null> {
+  if (state === undefined || isNotice(notification.reason)) return null;
   const examined = firing.slice(0, EXAMINED_MAX);
   let newest: Note | undefined;
   let alerts: NotifiedAlert[] = [];
@@ -38,13 +40,23 @@ export function* noteLinesOf(
     if (note.at !== newest?.at || note.text !== newest.text) [newest, alerts] = [note, []];
     alerts.push(alert);
   }
-  if (newest === undefined) return () => [];
-  const { at, author, text } = newest;
+  return newest === undefined ? null : { note: newest, alerts };
+}
+
+export function* noteLinesOf(
+  delivery: Summarized,
+  firing: readonly NotifiedAlert[],
+  phrases: Phrases,
+): Steps<NoteLines> {
+  const [{ state }, newest] = [delivery, yield* newestNoteOf(delivery, firing)];
+  if (state === undefined || newest === null) return () => [];
+  const { alerts, note } = newest;
+  const { at, author, text } = note;
   const earlier = notesOf(state(), alerts[0]?.fingerprint ?? '').findLastIndex(
     (each) => each.at === at && each.text === text,
   );
   const position = earlier > 0 ? ` (the last of ${earlier + 1})` : '';
-  const isOnAll = alerts.length === examined.length;
+  const isOnAll = alerts.length === Math.min(firing.length, EXAMINED_MAX);
   const place = isOnAll ? '' : ` on ${phrases.places(yield* listingOf(alerts), 1)}`;
   return (max) => [`Note from ${oneLine(author)}${place}${position}: ${oneLine(text, max)}`];
 }

@@ -210,7 +210,11 @@ function requesterOf({ notification: { group, onCall, reason }, state }: Summari
   return onCall?.round === escalation.round && onCall.step === step ? oneLine(author) : '';
 }
 
-function reassignerOf({ notification: { firing, group, reason }, state }: Summarized): string {
+/** Returns who has reassigned the alerts to the policy that sends the message, or the empty string if nobody has. */
+export function reassignerOf({
+  notification: { firing, group, reason },
+  state,
+}: Summarized): string {
   if (reason !== 'escalation step' || !state || !get(state().groups, group)?.isReassignment)
     return '';
   const { firedIndex = 0, reassigned } = get(state().alerts, firing[0] ?? '') ?? {};
