@@ -21,6 +21,10 @@ export const forgetRequestSchema = z.strictObject({
     .describe(
       'The fingerprint of a firing alert that has `noDataSince`. Its own series are forgotten.',
     ),
+  recursive: z
+    .boolean()
+    .optional()
+    .describe('With `match`: also forgets every series below a path that matches, at any depth.'),
   all: z
     .boolean()
     .optional()
@@ -37,7 +41,9 @@ export const forgottenSchema = z.object({
     .array(z.object({ fingerprint: z.string(), labels }))
     .readonly()
     .describe(`At most ${ENDED_LISTED_MAX} of the alerts that have ended.`),
-  warnings: stringList.describe('Sentences about series that were kept, or that still report.'),
+  warnings: stringList.describe(
+    'Sentences about series that were kept, that are left below the path, or that still report.',
+  ),
 });
 
 export type ForgottenAnswer = z.infer<typeof forgottenSchema>;

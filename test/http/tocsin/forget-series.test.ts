@@ -224,3 +224,33 @@ it('a cluster whose upgrade is not finalized refuses', async () => {
   const { status, text } = await forget(desk, { match: 'a.disk' });
   expect([status, text]).toEqual([409, expect.stringContaining('tocsin members finalize')]);
 });
+
+describe('a host whose series have paths of different depths', () => {
+  const [DISK, LOAD, TAGGED] = ['c.web-7.df.free', 'c.web-7.load.load.short', 'c.web-7.up;dc=a'];
+  const OTHER = 'c.web-70.df.free';
+
+  async function withHost(): Promise<Desk> {
+    const desk = await deskWith(PLAIN);
+    await report(desk, { [DISK]: 1, [LOAD]: 1, [TAGGED]: 1, [OTHER]: 1 });
+    wait(desk, 20);
+    return desk;
+  }
+
+  it.each([
+    ['c.web-7.*.*', `2 series below c.web-7 are left: ${LOAD}`, 'exit 0'],
+    ['c.web-7', `3 series below c.web-7 are left: ${DISK}`, 'exit 1'],
+  ])('is told what %s leaves, and how to forget it', async (pattern, left, exit) => {
+    const output = await run(await withHost(), ['forget', pattern]);
+    for (const part of [left, TAGGED, "forget --recursive 'c.web-7'", exit])
+      expect(output).toContain(part);
+  });
+
+  it('is forgotten by one command, which asks before it forgets every series', async () => {
+    const desk = await withHost();
+    expect(await run(desk, ['forget', '--recursive', 'c'])).toContain('nothing was forgotten');
+    expect(await run(desk, ['forget', '--recursive', 'c.web-7'])).toBe(
+      'forgot 3 series, and ended no alert\nexit 0',
+    );
+    expect(seriesOf(desk)).toEqual([OTHER]);
+  });
+});

@@ -22,6 +22,7 @@ import { userName } from './change-flags.ts';
 
 interface ForgetFlags extends NodeFlags {
   readonly author: string;
+  readonly recursive?: true;
   readonly yes?: true;
 }
 
@@ -33,6 +34,7 @@ export function seriesCommand(io: CommandIo, stdin?: Keyboard): Command {
     .description('forget the series that match a pattern, and end their alerts')
     .argument('<pattern>', 'pattern as in a check, such as servers.web-1.*')
     .option('-a, --author <name>', 'name of the person who forgets the series', userName())
+    .option('-r, --recursive', 'also forget every series below a path that matches, at any depth')
     .option('-y, --yes', 'do not ask if the pattern matches every series')
     .action(async (pattern: string, flags: ForgetFlags) =>
       io.finish(await forgetSeries(pattern, flags, io, stdin ?? process.stdin)),
@@ -45,7 +47,7 @@ Forget the series of a host that has left, so that its alerts stop paging. Messa
 the alerts, and do not report a recovery. A series that reports again starts anew.
 
 A * matches within one element of the path:
-servers.web-1.* does not match servers.web-1.disk.used.
+servers.web-1.* does not match servers.web-1.disk.used. The output names the series that are left.
 
 Exit codes:
   0  success
@@ -54,7 +56,7 @@ Exit codes:
   4  the node is unreachable or unavailable; retry later
 
 Examples:
-  tocsin series forget 'servers.web-1.*'
+  tocsin series forget --recursive servers.web-1
   tocsin series forget 'servers.{web-1,web-2}.disk.*'`;
 
 async function forgetSeries(
@@ -64,7 +66,7 @@ async function forgetSeries(
   stdin: Keyboard,
 ): Promise<ExitCode> {
   const send = (all: boolean): Promise<NodeResponse<ForgottenAnswer>> => {
-    const body = { match, all, author: flags.author };
+    const body = { match, all, author: flags.author, recursive: flags.recursive };
     const request = { method: 'POST', path: `${TOCSIN_API}/series/forget`, body } as const;
     return askNode(request, forgottenSchema, flags);
   };

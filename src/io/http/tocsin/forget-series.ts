@@ -16,7 +16,13 @@ import {
   type ForgottenAnswer,
 } from '../../api/forgetting.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
-import { forgettable, forgottenBetween, idsMatching } from '../../queries/checks/forgetting.ts';
+import {
+  forgettable,
+  forgottenBetween,
+  idsBelow,
+  idsMatching,
+  leftWarnings,
+} from '../../queries/checks/forgetting.ts';
 import { nearestSeries } from '../../queries/checks/series-search.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { badRequest, problem, refusalResponse } from '../body/answers.ts';
@@ -32,6 +38,8 @@ const FORM = 'write {"match": PATTERN, "author": TEXT} or {"alert": FINGERPRINT,
 interface Selection {
   readonly ids: readonly number[];
   readonly subject: string;
+  /** Sentences about the series that the request leaves, although the user may have meant them too. */
+  readonly left: readonly string[];
 }
 
 export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
@@ -82,15 +90,19 @@ export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Pro
     entryTimes.add(proposed.at);
   }
   const forgotten = await work.steps(forgottenBetween(state, node.view().state, ids, entryTimes));
-  return c.json({ ...forgotten, warnings } satisfies ForgottenAnswer);
+  return c.json({
+    ...forgotten,
+    warnings: [...selection.left, ...warnings],
+  } satisfies ForgottenAnswer);
 }
 
 function readRequest(body: unknown): Parsed<ForgetRequest> {
   const parsed = forgetRequestSchema.safeParse(body);
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
-  const { alert, match } = parsed.data;
+  const { alert, match, recursive } = parsed.data;
   if ((alert === undefined) === (match === undefined))
     return bad('give either match or alert', FORM);
+  if (recursive === true && match === undefined) return bad('recursive needs match', FORM);
   if (match === '') return bad('match is empty', 'give a pattern such as servers.web-1.*');
   const author = readAuthor(parsed.data.author, 'say who forgets the series');
   return author.ok ? good({ ...parsed.data, author: author.value }) : author;
@@ -99,26 +111,28 @@ function readRequest(body: unknown): Parsed<ForgetRequest> {
 async function selectMatching(
   c: Context<HttpEnv>,
   state: State,
-  { all = false, match = '' }: ForgetRequest,
+  { all = false, match = '', recursive = false }: ForgetRequest,
 ): Promise<Selection | Response> {
   const glob = globOf(match);
   if (typeof glob === 'string') return problem(c, 400, glob);
-  const ids = await c.get('work').steps(idsMatching(state, glob));
+  const ids = await c.get('work').steps((recursive ? idsBelow : idsMatching)(state, glob));
+  const left = recursive ? [] : await c.get('work').steps(leftWarnings(state, glob, ids));
   if (ids.length === 0) {
     const nearest = await c.get('work').steps(nearestSeries(state, glob));
     const hasShards = state.senders.size > 0 || state.config?.command.config.shard !== undefined;
     const sentences = [
       `no series matches ${match}`,
+      ...left,
       ...(nearest.length === 0 ? [] : [`similar series: ${nearest.join(', ')}`]),
       ...(hasShards ? ['each shard has its own series, so ask the shards that have them'] : []),
     ];
     return problem(c, 404, sentences.join('; '));
   }
-  if (!all && glob.literal === null && ids.length === seriesTotal(state.facts)) {
+  if (!all && (recursive || glob.literal === null) && ids.length === seriesTotal(state.facts)) {
     const message = `${match} matches every series of the cluster, ${ids.length} in all`;
     return problem(c, NEEDS_CONFIRMATION, `${message}; to forget them, add "all": true`);
   }
-  return { ids, subject: match };
+  return { ids, left, subject: recursive ? `${match} and everything below it` : match };
 }
 
 async function selectOfAlert(
@@ -132,6 +146,6 @@ async function selectOfAlert(
     return problem(c, 404, `no firing alert has the fingerprint ${fingerprint}`);
   const name = alertName(alert.labels);
   const missing = await c.get('work').steps(noData.of(alert));
-  if (missing !== null) return { ids: missing.series, subject: `the series of ${name}` };
+  if (missing !== null) return { ids: missing.series, left: [], subject: `the series of ${name}` };
   return problem(c, 409, `${name} still gets data, or no check of this cluster raises it`);
 }

@@ -1,25 +1,70 @@
 /** Chooses the series that a request to forget may remove, and finds out afterwards what the request has done. */
 
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
-import type { Glob } from '../../../projections/match/glob.ts';
+import { globMatches, type Glob } from '../../../projections/match/glob.ts';
 import { forCandidates } from '../../../projections/series/matching-series.ts';
 import { readTimeOf } from '../../../projections/series/read-times.ts';
 import { mayForget } from '../../../projections/series/series-forgetting.ts';
 import { seriesGenerationOf } from '../../../projections/series/series-ids.ts';
 import type { State } from '../../../projections/state.ts';
-import { rowAt } from '../../../projections/store/pages.ts';
+import { rowAt, rowsOf } from '../../../projections/store/pages.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import { entries } from '../../../projections/store/table.ts';
 import { listeningTime } from '../../../projections/time/gaps.ts';
 import { labelsObject } from '../../../projections/views.ts';
 import { READ_AT } from '../../../projections/windows/samples.ts';
 import { ENDED_LISTED_MAX, type ForgottenAnswer } from '../../api/forgetting.ts';
+import { listText } from '../../lib/text/message-words.ts';
 import { durationText } from '../../lib/time/durations.ts';
 
 export function* idsMatching({ series }: State, glob: Glob): Steps<readonly number[]> {
   const ids: number[] = [];
   yield* forCandidates(series, [glob], (_, id) => void ids.push(id));
   return ids;
+}
+
+/** Returns the series whose path begins with elements that match `glob`. If the glob has no tags, any tags match. */
+export function* idsBelow({ series }: State, glob: Glob): Steps<readonly number[]> {
+  const ids: number[] = [];
+  for (const [id, name] of rowsOf(series)) {
+    yield;
+    const [path = ''] = name.split(';', 1);
+    const tags = glob.tags.length === 0 ? '' : name.slice(path.length);
+    if (globMatches(glob, path.split('.', glob.parts.length).join('.') + tags)) ids.push(id);
+  }
+  return ids;
+}
+
+/** The most series that the sentence about the remaining series names. Further series are only counted. */
+const LEFT_NAMED_MAX = 5;
+
+/**
+ * Returns a sentence that names the series which a pattern leaves below its path, or no sentence if it leaves none. The
+ * path of `collectd.web-7.*.*` is `collectd.web-7`.
+ */
+export function* leftWarnings(
+  state: State,
+  glob: Glob,
+  matched: readonly number[],
+): Steps<readonly string[]> {
+  const parts = glob.parts.slice(0, glob.parts.findLastIndex(({ text }) => text !== '*') + 1);
+  if (parts.length === 0) return [];
+  const below = yield* idsBelow(state, { ...glob, parts });
+  const names: string[] = [];
+  // Both lists are in the order of the ids, and `below` contains all of `matched`.
+  let next = 0;
+  for (const id of below) {
+    yield;
+    if (id === matched[next]) next++;
+    else if (names.push(rowAt(state.series, id) ?? '') === LEFT_NAMED_MAX) break;
+  }
+  const count = below.length - matched.length;
+  if (count === 0) return [];
+  const tags = glob.tags.map(({ name, value }) => `;${name}=${value.text}`).join('');
+  const path = parts.map(({ text }) => text).join('.') + tags;
+  return [
+    `${count} series below ${path} ${count === 1 ? 'is' : 'are'} left: ${listText(names, count)} (hint: to forget everything below that path, run \`tocsin series forget --recursive '${path}'\`)`,
+  ];
 }
 
 export interface Forgettable {
