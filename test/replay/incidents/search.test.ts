@@ -104,6 +104,17 @@ it.for(['hour=24', 'weekday=mon', 'tz=Mars', 'limit=1001', 'fingerprint=Down', '
   },
 );
 
+it('CSV begins with a byte order mark only on request', async () => {
+  const recording = await journal();
+  const textOf = async (query: string): Promise<string> =>
+    Buffer.from(await (await answer(recording, query)).arrayBuffer()).toString();
+
+  const plain = await textOf('csv=true');
+
+  expect(plain).toMatch(/^started,.*,lasted_seconds,to_ack_seconds\n/);
+  expect(await textOf('csv=true&bom=true')).toBe(`\uFEFF${plain}`);
+});
+
 it('tocsin incidents prints a table and CSV, also on a running node', async () => {
   const directory = await recorded(desk);
   const flags = ['--alert', 'Down', '--person', 'ana', '--hour', '0'];
@@ -116,5 +127,6 @@ it('tocsin incidents prints a table and CSV, also on a running node', async () =
   expect(lines[1]).toBe(
     `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | ${fingerprintOf(down('h1'))} | =Replaced the Cable`,
   );
-  expect(csv).toContain("'=Replaced the Cable");
+  expect(csv).toContain('last_owner,fingerprint,note,lasted_seconds,to_ack_seconds');
+  expect(csv).toContain("'=Replaced the Cable,600,60");
 });

@@ -90,6 +90,11 @@ export const INCIDENTS_OPERATION = {
       'Answers with CSV, as `tocsin incidents -o csv` prints it. The header `Tocsin-Unknown` then names the unknown parts of the range.',
       z.boolean(),
     ),
+    inQuery(
+      'bom',
+      'With `csv`: begins with a byte order mark, without which Excel does not read UTF-8.',
+      z.boolean(),
+    ),
     limitParameter('Maximum number of incidents, up to 1,000 (default: 100).'),
   ],
   answer: { ...json(foundIncidentsSchema), 'text/csv': null },

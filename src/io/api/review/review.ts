@@ -161,6 +161,11 @@ export const REVIEW_OPERATION = {
       "The time zone of dates and days alone. People's hours then follow their schedules.",
     ),
     inQuery('csv', 'Answers with this table as CSV.', z.enum(REVIEW_TABLES)),
+    inQuery(
+      'bom',
+      'With `csv`: begins with a byte order mark, without which Excel does not read UTF-8.',
+      z.boolean(),
+    ),
   ],
   answer: { ...json(reviewSchema), 'text/csv': null },
 } satisfies Operation;

@@ -6,6 +6,7 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { secondsCell } from '../../lib/text/csv.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { spanText } from '../../lib/time/time-text.ts';
 import type { ExitCode } from '../../daemon/process/exit.ts';
@@ -111,7 +112,9 @@ async function printNoise(
     await new Output(stderr).lines([`note: no alert of the range has a label ${unknown}`]);
   }
   const hasPeople = noise.rows.some(({ pages }) => pages !== undefined);
-  await new Output(stdout).lines(listLines('noise', columnsFor(by, hasPeople), noise.rows, output));
+  const shown = columnsFor(by, hasPeople);
+  const columns = output === 'csv' ? [...shown, ...shown.flatMap(secondsColumnOf)] : shown;
+  await new Output(stdout).lines(listLines('noise', columns, noise.rows, output));
   await new Output(stderr).lines(closingLines(findings, performance.now() - began));
   return exitOf(findings);
 }
@@ -126,6 +129,19 @@ function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<
   return by.includes('person')
     ? [...names, ...PERSON_COLUMNS, ...DELIVERY_COLUMNS]
     : [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS, ...PERSON_COLUMNS];
+}
+
+/** The duration of a row in milliseconds, by the title of the column that shows it. */
+const DURATIONS = new Map<string, (row: NoiseRow) => number | null>([
+  ['MEDIAN', ({ medianMs }) => medianMs],
+  ['QUIET-FOR', ({ quietForMs }) => quietForMs],
+  ['TO-ACK', ({ ackMedianMs = null }) => ackMedianMs],
+]);
+
+/** Returns the further column of CSV that gives a duration as a number. Returns no column if `column` is no duration. */
+function secondsColumnOf({ title }: Column<NoiseRow>): readonly Column<NoiseRow>[] {
+  const msOf = DURATIONS.get(title);
+  return msOf ? [{ title: `${title}-SECONDS`, text: (row) => secondsCell(msOf(row)) }] : [];
 }
 
 const PERSON_COLUMNS: readonly Column<NoiseRow>[] = [

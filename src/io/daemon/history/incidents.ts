@@ -1,7 +1,7 @@
 /** Answers `GET /history/incidents` from the journal. */
 
-import { csvHead, csvLine } from '../../lib/text/csv.ts';
-import { incidentColumns } from '../../replay/incidents/columns.ts';
+import { csvBody, csvHead, csvLine } from '../../lib/text/csv.ts';
+import { incidentColumns, SECONDS_COLUMNS } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -27,7 +27,7 @@ export async function incidents(
   const question = { range, isQuick: true, onProgress: asked.onProgress };
   const { found } = await searchIncidents(recording, terms.value, question);
   if (query.get('csv') !== 'true') return Response.json(found);
-  const columns = incidentColumns(terms.value.zone ?? null);
+  const columns = [...incidentColumns(terms.value.zone ?? null), ...SECONDS_COLUMNS];
   const lines = [
     csvHead(columns.map(({ title }) => title)),
     ...found.incidents.map((incident) => csvLine(columns.map(({ text }) => text(incident)))),
@@ -36,5 +36,5 @@ export async function incidents(
     'Content-Type': 'text/csv; charset=utf-8',
     ...(found.unknown.length > 0 && { 'Tocsin-Unknown': unknownHeader(found.unknown) }),
   };
-  return new Response(`${lines.join('\n')}\n`, { headers });
+  return new Response(csvBody(lines, query), { headers });
 }

@@ -2,6 +2,7 @@
 
 import { REVIEW_TABLES } from '../../api/review/review.ts';
 import type { Parsed } from '../../lib/parsed.ts';
+import { csvBody } from '../../lib/text/csv.ts';
 import { zoneNamed } from '../../lib/time/zone.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { parseRange, rangeIn } from '../../replay/recording/written-range.ts';
@@ -36,7 +37,7 @@ export async function review(recording: Recording, { asked, query }: Work): Prom
   if (!read.ok) return refusedPeriod(read);
   if (table === undefined) return Response.json(read.value.review);
   const headers = { 'Content-Type': 'text/csv; charset=utf-8' };
-  return new Response(`${csvLines(read.value.review, table).join('\n')}\n`, { headers });
+  return new Response(csvBody(csvLines(read.value.review, table), query), { headers });
 }
 
 function refusedPeriod({ hint, message }: Extract<Parsed<never>, { ok: false }>): Response {

@@ -1,6 +1,7 @@
 /** The columns of a list of incidents, for a terminal and for CSV. */
 
 import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
+import { secondsCell } from '../../lib/text/csv.ts';
 import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
 
 interface IncidentColumn {
@@ -26,8 +27,26 @@ export function incidentColumns(zone: string | null): readonly IncidentColumn[] 
   ];
 }
 
+/** The further columns of CSV, which give the durations as numbers. */
+export const SECONDS_COLUMNS: readonly IncidentColumn[] = [
+  {
+    title: 'LASTED-SECONDS',
+    text: ({ endedAt, startedAt }) => secondsCell(msBetween(startedAt, endedAt)),
+  },
+  {
+    title: 'TO-ACK-SECONDS',
+    text: ({ acknowledged, startedAt }) =>
+      secondsCell(msBetween(startedAt, acknowledged?.at ?? null)),
+  },
+];
+
+function msBetween(from: string, to: string | null): number | null {
+  return to === null ? null : Math.max(0, Date.parse(to) - Date.parse(from));
+}
+
 function spanBetween(from: string, to: string | null): string {
-  return to === null ? '' : spanText(Math.max(0, Date.parse(to) - Date.parse(from)));
+  const ms = msBetween(from, to);
+  return ms === null ? '' : spanText(ms);
 }
 
 function pagedText({ pages }: IncidentAnswer): string {

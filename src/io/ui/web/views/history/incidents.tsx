@@ -64,7 +64,13 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
   useEffect(() => {
     if (reads > 0) refresh();
   }, [reads]);
-  const csvPath = withQuery(PATH, { ...terms, ...range, limit: CSV_LIMIT, csv: 'true' });
+  const csvPath = withQuery(PATH, {
+    ...terms,
+    ...range,
+    limit: CSV_LIMIT,
+    csv: 'true',
+    bom: 'true',
+  });
   // While more incidents load, the list stays. After other terms, the former list would mislead.
   const found = isOld && step === 0 ? null : value;
   return (

@@ -26,5 +26,5 @@ export function incidentsLink(
 /** Returns the path of a table. It names the exact period, so that the file has the figures that the page shows. */
 export function csvPath({ periods, team, zone }: Review, csv: ReviewTable): string {
   const { from, to } = periods.current;
-  return withQuery(REVIEW_PATH, { from, to, team, days_tz: zone, csv });
+  return withQuery(REVIEW_PATH, { from, to, team, days_tz: zone, csv, bom: 'true' });
 }
