@@ -1,11 +1,52 @@
 /** What a running node prints from its own log for remote tools. */
 
+import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { toolLineSchema } from '../../src/io/api/history.ts';
 import { askTool } from '../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../src/io/cli/node-tools.ts';
+import { OPEN } from '../../src/io/http/auth/web-settings.ts';
+import { openDesk } from '../http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured, temporaryFolder } from './recording.ts';
+
+test('a client with the scope read gets no row of a table whose route needs admin', async () => {
+  const recording = incident();
+  recording.append({
+    kind: 'admin',
+    action: 'endSessions',
+    subject: 'gus',
+    detail: '',
+    actor: { kind: 'token', name: 'admin' },
+  });
+  const node = { directory: await recorded(recording), lastIndex: recording.log.length };
+  const token = (name: 'admin' | 'read') =>
+    [createHash('sha256').update(name).digest('hex'), { name, scopes: [name] }] as const;
+  const desk = await openDesk({
+    web: { ...OPEN, tokens: new Map([token('admin'), token('read')]) },
+  });
+  desk.askHistory = ({ url }) => {
+    const query = new URL(url, 'http://past').searchParams;
+    const closedTables = query.get('closed')?.split(',').filter(Boolean);
+    const { body, status } = runTool(query.getAll('arg'), { ...node, closedTables });
+    return Promise.resolve({ ok: true, status, headers: {}, body: body ?? new ReadableStream() });
+  };
+  const ask = (scope: string, line: string) => {
+    const args = `snapshot ${line}`.split(' ').map((arg) => `arg=${arg}`);
+    const headers = { authorization: `Bearer ${scope}` };
+    return desk.request(`/tocsin/v1/history/output?closed=&${args.join('&')}`, { headers });
+  };
+  const last = node.lastIndex;
+
+  for (const flags of ['--table alerts,audit', '--table=sessions', '--path audit/0/0'])
+    expect((await ask('read', `show ${last} ${flags}`)).status).toBe(403);
+  for (const line of [`show ${last}`, `show ${last} -o json`, `diff ${last - 1} ${last} -o json`]) {
+    expect((await ask('admin', line)).text).toContain('endSessions');
+    const { text } = await ask('read', line);
+    expect(text).toMatch(/are left out[^]*"exit":0/);
+    expect(text).not.toContain('endSessions');
+  }
+});
 
 test('entries that the node has not applied are not shown: they may never be committed', async () => {
   const desk = incident();

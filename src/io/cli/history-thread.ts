@@ -86,6 +86,7 @@ async function responseTo(
       checkpoint: asked.checkpoint,
       behind: behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) }),
       whyBehind,
+      closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
     });
   }
   const answered = await queries.answer(target.pathname, target.searchParams, asked);

@@ -5,6 +5,7 @@
 
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError } from 'commander';
+import { tableOf } from '../../projections/tables/snapshot-pages.ts';
 import type { ToolLine } from '../api/history.ts';
 import { EXIT, type ExitCode } from '../daemon/process/exit.ts';
 import type { Checkpoint } from '../replay/recording/checkpoints.ts';
@@ -26,6 +27,7 @@ export interface ToolNode {
   readonly lastIndex: number;
   readonly checkpoint?: Checkpoint;
   readonly behind?: Terminals['behind'];
+  readonly closedTables?: Terminals['closedTables'];
   /** Why the node has failed to catch up with the leader. Undefined if it has caught up, or was not asked to. */
   readonly whyBehind?: string | undefined;
 }
@@ -49,6 +51,11 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     const message = `${refused} cannot be used with --url: it is unknown, or requires a local data directory (hint: ${hint})`;
     return Response.json(message, { status: 400 });
   }
+  const closed = tablesNamedIn(args).find((table) => node.closedTables?.includes(table));
+  if (closed !== undefined)
+    return Response.json(`not authorized: the table ${closed} needs the scope admin`, {
+      status: 403,
+    });
   const lines = new PassThrough();
   // Wake a tool that waits for a client that has disconnected, so that the tool stops and closes its files.
   lines.once('close', () => lines.emit('drain'));
@@ -61,11 +68,12 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       decodeStrings: false,
       write: (chunk: unknown, _, done) => say(line(String(chunk)), done),
     });
-  const { behind, checkpoint, directory, lastIndex, whyBehind } = node;
+  const { behind, checkpoint, closedTables, directory, lastIndex, whyBehind } = node;
   const io = {
     lastIndex,
     behind,
     checkpoint,
+    closedTables,
     stdout: stream((out) => ({ out })),
     stderr: stream((err) => ({ err })),
   };
@@ -78,6 +86,14 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   });
   const body = Readable.toWeb(lines) as ReadableStream<Uint8Array>;
   return new Response(body, { headers: { 'Content-Type': 'application/x-ndjson' } });
+}
+
+/** Returns the tables that `--table` and `--path` name. A path begins with the name of its table. */
+function tablesNamedIn(args: readonly string[]): readonly string[] {
+  return args.flatMap((arg, i) => {
+    const [flag, value = args[i + 1] ?? ''] = /^--(?:table|path)(?:=(.*))?$/s.exec(arg) ?? [];
+    return flag === undefined ? [] : value.split(',').map((each) => tableOf(each.trim()));
+  });
 }
 
 /** Inserts the data directory into `args`, at the position where the tool expects it. */

@@ -19,6 +19,8 @@ export interface Terminals {
   readonly behind?: { readonly index: number; readonly at: number } | undefined;
   /** Set by a node that runs a tool for a client, to pause and cancel the tool. */
   readonly checkpoint?: Checkpoint | undefined;
+  /** The tables of the state that the client of that node may not read. */
+  readonly closedTables?: readonly string[] | undefined;
 }
 
 export interface CommandIo extends Terminals {

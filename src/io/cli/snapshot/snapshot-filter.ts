@@ -81,10 +81,17 @@ function parseTables(text: string): readonly TableName[] {
   );
 }
 
-/** Returns the filter that the flags describe. Exits with a usage error if they contradict each other. */
-export function filterOf({ table, where }: FilterFlags, command: Command): RowFilter {
+/**
+ * Returns the filter that the flags describe. It selects no row of the `closed` tables. Exits with a usage error if the
+ * flags contradict each other.
+ */
+export function filterOf(
+  { table, where }: FilterFlags,
+  command: Command,
+  closed: readonly string[],
+): RowFilter {
   const others = where === undefined ? [] : (table ?? []).filter((name) => !isAboutAlerts(name));
-  if (others.length === 0) return new RowFilter({ table, where });
+  if (others.length === 0) return new RowFilter({ table, where }, closed);
   return command.error(
     `error: --where selects rows about alerts, and ${others.join(', ')} has none; these have: ${ABOUT_ALERTS.join(', ')}`,
   );
@@ -102,6 +109,7 @@ export class RowFilter {
   readonly tables: readonly TableName[] | null;
   readonly #where: AlertQuery | null;
   readonly #read: ReadonlySet<string> | null;
+  readonly #closed: readonly string[];
   /** The keys of the rows that {@link select} has selected so far, by table. */
   readonly #keys: Readonly<Record<TableAboutAlerts, Set<string>>> = {
     breaches: new Set(),
@@ -116,7 +124,8 @@ export class RowFilter {
     notifications: new Set(),
   };
 
-  constructor({ table, where }: FilterFlags) {
+  constructor({ table, where }: FilterFlags, closed: readonly string[] = []) {
+    this.#closed = closed;
     this.tables = table ?? (where === undefined ? null : ABOUT_ALERTS);
     this.#where = where ?? null;
     if (this.tables === null) this.#read = null;
@@ -147,6 +156,7 @@ export class RowFilter {
 
   /** Whether rows of the page at `path` may be shown. */
   shows(path: string): boolean {
+    if (this.#closed.includes(tableOf(path))) return false;
     return this.tables === null || (this.tables as readonly string[]).includes(tableOf(path));
   }
 
@@ -224,16 +234,17 @@ export class RowFilter {
     }
   }
 
-  /** Returns the state with only the selected rows. Tables that do not concern alerts are left unchanged. */
+  /** Returns the state with only the selected rows. A table that does not concern alerts is kept, unless it is closed. */
   narrow(state: State): State {
-    if (this.#where === null) return state;
+    if (this.#where === null && this.#closed.length === 0) return state;
     return stateFrom([...pagesOf(state)].flatMap((each) => this.#keptOf(each)));
   }
 
   #keptOf(each: StatePage): readonly StatePage[] {
     const { page, path } = each;
     const table = tableOf(path);
-    if (!isAboutAlerts(table)) return [each];
+    if (this.#closed.includes(table)) return [];
+    if (this.#where === null || !isAboutAlerts(table)) return [each];
     const isKept = Array.from(rowsOfPage(path, page), ({ key }) => this.#keys[table].has(key));
     if (!isKept.includes(true)) return [];
     const { keys, rows } = page as KeysAndRows;

@@ -9,7 +9,7 @@ import type { CommandIo } from '../shared/command-io.ts';
 import { clockOf, POINT_HELP, zoneOption, type ZoneFlag } from '../history/range-options.ts';
 import { FORMATS, outputOption, type Format } from '../shared/render-table.ts';
 import { diffCommand } from './snapshot-diff.ts';
-import { filterOf, filterOptions, type FilterFlags } from './snapshot-filter.ts';
+import { filterOf, filterOptions, type FilterFlags, type RowFilter } from './snapshot-filter.ts';
 import { listCommand } from './snapshot-ls.ts';
 import type { SnapshotIo } from './snapshot-session.ts';
 import { showCommand } from './snapshot-show.ts';
@@ -22,6 +22,7 @@ interface Flags extends ZoneFlag, FilterFlags {
 
 export function snapshotCommand({
   checkpoint,
+  closedTables = [],
   finish,
   lastIndex,
   stderr,
@@ -34,6 +35,14 @@ export function snapshotCommand({
     checkpoint,
     now: Date.now,
     redact: redactSecrets,
+  };
+  const filterFor = (flags: Flags, command: Command): RowFilter => {
+    const filter = filterOf(flags, command, closedTables);
+    if (closedTables.length > 0 && filter.tables === null && flags.path === undefined)
+      stderr.write(
+        `note: the tables ${closedTables.join(', ')} are left out, because they need the scope admin\n`,
+      );
+    return filter;
   };
   const ls = sub('ls', 'list the snapshots, newest first')
     .argument('<data-dir>', DATA_DIR)
@@ -56,7 +65,7 @@ export function snapshotCommand({
     .addOption(zoneOption())
     .action(async (dataDir: string, index: string, flags: Flags) => {
       const { output: format, path = null } = flags;
-      const [clock, filter] = [clockOf(flags), filterOf(flags, show)];
+      const [clock, filter] = [clockOf(flags), filterFor(flags, show)];
       finish(await showCommand({ dataDir, index, path, filter, format, clock }, io));
     });
   const diff: Command = sub(
@@ -69,7 +78,7 @@ export function snapshotCommand({
     .addOption(zoneOption())
     .action(async (dataDir: string, from: string, to: string, flags: Flags) => {
       const { output: format } = flags;
-      const [clock, filter] = [clockOf(flags), filterOf(flags, diff)];
+      const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
       finish(await diffCommand({ dataDir, from, to, filter, format, clock }, io));
     });
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
