@@ -3,6 +3,8 @@
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { warnOfLinkPrefix } from '../../src/io/daemon/config/link-prefix.ts';
+import { teamGroupWarnings } from '../../src/io/daemon/config/login-warnings.ts';
+import { reloadFiles } from '../../src/io/daemon/config/reload-files.ts';
 import { WebAccess } from '../../src/io/daemon/config/web-access.ts';
 import { scratch } from '../blackbox/program.ts';
 import { patientClock } from '../support/patient-clock.ts';
@@ -68,7 +70,12 @@ it.each([
     );
     const { lines, logger } = recorder();
     const access = await WebAccess.open(file, { clock: patientClock, logger });
-    await access.reload();
+    const config = { path: 'c.yml', reload: () => Promise.resolve({ ok: true } as const) };
+    const reloaded = await reloadFiles(config, access);
+    const expected = words === null ? undefined : [expect.stringContaining(words)];
+    expect(reloaded).toEqual({ ok: true, warnings: expected });
+    const teams = [{ name: 'db', people: [], groups: [group] }];
+    expect(teamGroupWarnings(teams, access.settings)).toEqual(expected ?? []);
     const warnings = lines.filter((line) => line.includes('never matches'));
     expect(warnings).toEqual(
       words === null ? [] : [0, 1].map(() => expect.stringContaining(words)),

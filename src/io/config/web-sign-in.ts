@@ -144,21 +144,22 @@ export function proxyAuthOf(written: ProxyAuthSection): ProxyAuthSettings {
   };
 }
 
+/** Returns why the proxy can never name this group, with the fix. Returns undefined if it can. */
+export function whyGroupNeverArrives(
+  group: string,
+  { groupsHeader, groupsSeparator }: ProxyAuthSettings,
+): string | undefined {
+  if (groupsHeader === null)
+    return 'no header is read for groups: name that header in proxy_auth.groups_header';
+  if (group.includes(groupsSeparator))
+    return `${groupsHeader} is split at "${groupsSeparator}": let the proxy send short names, or another separator that you write in proxy_auth.groups_separator`;
+  return group === group.trim() ? undefined : 'it begins or ends with a space: remove that space';
+}
+
 /** Returns a warning for each group in `proxy_auth.grants` that can never arrive from the proxy. */
-export function proxyGrantWarnings({
-  grants,
-  groupsHeader,
-  groupsSeparator,
-}: ProxyAuthSettings): readonly string[] {
-  const reasonOf = (group: string): string | undefined => {
-    if (groupsHeader === null)
-      return 'no header is read for groups: name that header in proxy_auth.groups_header';
-    if (group.includes(groupsSeparator))
-      return `${groupsHeader} is split at "${groupsSeparator}": let the proxy send short names, or another separator that you write in proxy_auth.groups_separator`;
-    return group === group.trim() ? undefined : 'it begins or ends with a space: remove that space';
-  };
-  return grants.flatMap(({ by, value }) => {
-    const reason = by === 'group' ? reasonOf(value) : undefined;
+export function proxyGrantWarnings(proxyAuth: ProxyAuthSettings): readonly string[] {
+  return proxyAuth.grants.flatMap(({ by, value }) => {
+    const reason = by === 'group' ? whyGroupNeverArrives(value, proxyAuth) : undefined;
     return reason === undefined
       ? []
       : `the group "${value}" in proxy_auth.grants never matches, because ${reason}`;

@@ -73,7 +73,7 @@ import {
   refusalOfOverrides,
   scheduleWarnings,
 } from './on-call-definitions.ts';
-import { loginWarnings } from './login-warnings.ts';
+import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
 import { tokenTeamWarnings } from './token-teams.ts';
 import { definitionRefusal } from './versioned-settings.ts';
 
@@ -208,6 +208,10 @@ export class DefinitionChanges implements Definitions {
       ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
       ...(await scheduleWarnings(before, changes, now, clock)),
       ...prepared.warnings,
+      ...teamGroupWarnings(
+        changes.flatMap(({ definition }) => definition?.model.teams ?? []),
+        this.#modules.webSettings(),
+      ),
       ...loginWarnings(
         changes.map(({ definition }) => definition?.model.receivers),
         this.#modules.webSettings(),

@@ -1,9 +1,10 @@
 /**
- * Warns of a person's `login` that does not suit the web configuration of this node. The two are in different files, and
- * either can change while the node runs.
+ * Warns of a person's `login`, or a team's `groups`, that do not suit the web configuration of this node. They are in
+ * different files, and either file can change while the node runs.
  */
 
-import type { Receiver } from '../../../commands/config/config.ts';
+import type { Config, Receiver } from '../../../commands/config/config.ts';
+import { whyGroupNeverArrives } from '../../config/web-sign-in.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 import type { NodeHandle } from '../../ports/node.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
@@ -26,6 +27,21 @@ export function loginWarnings(
   });
 }
 
+/** Returns a warning for each group of a team that the proxy can never name. With `oidc`, the provider may name it. */
+export function teamGroupWarnings(
+  teams: Config['teams'] = [],
+  { oidc, proxyAuth }: Pick<WebSettings, 'oidc' | 'proxyAuth'>,
+): readonly string[] {
+  if (proxyAuth === null || oidc !== null) return [];
+  return teams.flatMap(({ groups, name }) =>
+    groups.flatMap((group) => {
+      const reason = whyGroupNeverArrives(group, proxyAuth);
+      const place = `the group ${JSON.stringify(group)} of the team ${JSON.stringify(name)}`;
+      return reason === undefined ? [] : `${place} never matches, because ${reason}`;
+    }),
+  );
+}
+
 interface Modules {
   readonly node: Pick<NodeHandle, 'view'>;
   readonly clock: Pick<Clock, 'after'>;
@@ -41,12 +57,16 @@ export function watchLogins(
   let checked: readonly unknown[] = [];
   let logged = new Set<string>();
   const check = (): void => {
-    const [people, settings] = [node.view().state.config?.command.config.receivers, webSettings()];
-    if (people !== checked[0] || settings !== checked[1]) {
-      const warnings = new Set(loginWarnings(people ?? [], settings));
+    const { receivers: people, teams } = node.view().state.config?.command.config ?? {};
+    const settings = webSettings();
+    if (people !== checked[0] || settings !== checked[1] || teams !== checked[2]) {
+      const warnings = new Set([
+        ...loginWarnings(people ?? [], settings),
+        ...teamGroupWarnings(teams, settings),
+      ]);
       for (const warning of warnings)
         if (!logged.has(warning)) logger.warn('configuration', { warning });
-      [checked, logged] = [[people, settings], warnings];
+      [checked, logged] = [[people, settings, teams], warnings];
     }
     cancel = clock.after(CHECK_EVERY_MS, check);
   };

@@ -17,7 +17,10 @@ export async function reloadFiles(
   if (web === null) return config.reload();
   const ofWeb = await web.reload();
   const ofConfig = await config.reload();
-  if (ofConfig.ok && ofWeb.ok) return ofConfig;
+  if (ofConfig.ok && ofWeb.ok) {
+    const warnings = [...(ofConfig.warnings ?? []), ...(ofWeb.warnings ?? [])];
+    return warnings.length === 0 ? ofConfig : { ok: true, warnings };
+  }
   const message = [
     ...reportOf(`${config.path} (--config)`, ofConfig),
     ...reportOf(`${web.path} (--web-config)`, ofWeb),

@@ -146,14 +146,19 @@ export class WebAccess {
     if (!this.#isClosed) this.#use(read.settings);
     await this.#warn(read.warnings);
     this.#modules.logger.info('web configuration applied', { file: this.#file });
-    return { ok: true };
+    const warnings = [...read.warnings, ...this.#grantWarnings()];
+    return { ok: true, ...(warnings.length > 0 && { warnings }) };
+  }
+
+  #grantWarnings(): readonly string[] {
+    const { proxyAuth } = this.#settings;
+    return proxyAuth === null ? [] : proxyGrantWarnings(proxyAuth);
   }
 
   #warn(warningsOfFile: readonly string[]): Promise<void> {
     for (const warning of warningsOfFile)
       this.#modules.logger.warn('web configuration', { warning });
-    const { proxyAuth } = this.#settings;
-    for (const warning of proxyAuth === null ? [] : proxyGrantWarnings(proxyAuth))
+    for (const warning of this.#grantWarnings())
       this.#modules.logger.warn('a grant matches nobody', { file: this.#file, warning });
     const what = 'a key or token of the web configuration';
     return warnOfReaders(what, this.#secretFiles, this.#modules.logger);
