@@ -6,6 +6,7 @@ import { carryState } from '../../src/io/daemon/merge/carry-over.ts';
 import { realClock } from '../../src/io/daemon/process/system-ports.ts';
 import type { Proposed } from '../../src/io/ports/ingest.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
+import { ABSENCES } from '../../src/commands/on-call/overrides.ts';
 import { overridesOf } from '../../src/projections/on-call/schedules/overrides.ts';
 import { readableCommands } from '../../src/projections/readable-commands.ts';
 import { entries } from '../../src/projections/store/table.ts';
@@ -332,6 +333,21 @@ test('overrides come in their order, unless they were cancelled or replaced here
     errors: [{ override: 'cancelled' }, { override: 'replaced' }],
   });
   expect(overridesOf(present.state, 'ops').map(({ id }) => id)).toEqual(['later', 'b', 'a']);
+});
+
+test('an absence is carried over, and an override that was created after it still beats it', async () => {
+  const { now } = desk();
+  const absence = { person: 'ann', startsAt: now, endsAt: now + 3_600_000 };
+  const over = (id: string, person: string) => overrideOf(id, person, now, absence.endsAt);
+  const old = desk().append(over('before', 'ann')).at('0:10');
+  old.append({ ...over('away', 'bo'), schedule: ABSENCES, absence, coveredShifts: [] });
+  old.at('0:20').append(over('after', 'ann'));
+  const present = desk();
+  await merge(old, present);
+  expect(overridesOf(present.state, 'primary').map(({ despite }) => despite)).toEqual([
+    undefined,
+    ['away'],
+  ]);
 });
 
 test('an override with several people is carried over whole, or not at all before version 10', async () => {

@@ -3,6 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
+import { ABSENCES } from '../../src/commands/on-call/overrides.ts';
 import { testCommand } from '../../src/io/cli/check/test.ts';
 import { Captured, record, temporaryFolder } from '../cli/recording.ts';
 import { readConfig } from '../../src/io/config/read.ts';
@@ -27,7 +28,7 @@ async function run(...args: readonly string[]) {
 }
 
 /** Runs a test in which one alert begins at `10m` and must page `person` alone. */
-async function runWith(overrides: string, person: string) {
+async function runWith(overrides: string, person: string, absences = '') {
   const folder = await temporaryFolder();
   const file = path.join(folder, 'tests.yml');
   await writeFile(path.join(folder, 'tocsin.yml'), CONFIG);
@@ -41,6 +42,7 @@ tests:
   - name: overrides
     alerts: [{at: 10m, labels: {alertname: Down}}]
     overrides: [${overrides}]
+    absences: [${absences}]
     end: 11m
     expect: {pages: [{to: ${person}}], none: [${others.join()}]}`,
   );
@@ -81,6 +83,17 @@ test.each([
   expect((await runWith(overrides, 'ana')).text).toContain(reason);
 });
 
+test.each([
+  ['', 'cy'],
+  [of('ana'), 'cy'],
+  [of('ana', 'created: 1m'), 'ana'],
+])(
+  'with an absence of ana and the overrides [%s], the alert pages %s',
+  async (overrides, person) => {
+    expect((await runWith(overrides, person, '{person: ana, cover: cy}')).code).toBe(0);
+  },
+);
+
 test('a recorded test has the overrides of its range, including an override that began earlier', async () => {
   const read = readConfig(CONFIG, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error('the configuration is refused');
@@ -99,7 +112,14 @@ test('a recorded test has the overrides of its range, including an override that
   desk.at('7:00').append(override('cancelled', 'cy', minutes(7), minutes(600)));
   page('B', '8:00', '8:30');
   desk.at('10:00').append({ kind: 'cancelOverride', schedule: 'primary', id: 'cancelled' });
-  page('C', '13:00', '13:30').at('20:00');
+  page('C', '13:00', '13:30').at('15:00');
+  const absence = { person: 'ana', startsAt: minutes(15), endsAt: minutes(600) };
+  desk.append({
+    ...override('away', 'ben', minutes(15), minutes(600)),
+    schedule: ABSENCES,
+    absence,
+  });
+  page('D', '16:00', '16:30').at('20:00');
   const [data, folder] = [await temporaryFolder(), await temporaryFolder()];
   await record(data, { batches: desk.log });
   const file = path.join(folder, 'monday.yml');
@@ -113,5 +133,11 @@ test('a recorded test has the overrides of its range, including an override that
     '{schedule: primary, person: ben, at: 0s, for: 8m}',
     '{schedule: primary, person: cy, at: 3m, created: 3m, cancelled: 6m}',
   ]);
-  expect(text.match(/to: \w+(?=.*escalation step)/g)).toEqual(['to: ben', 'to: cy', 'to: ana']);
+  expect(text.match(/to: \w+(?=.*escalation step)/g)).toEqual([
+    'to: ben',
+    'to: cy',
+    'to: ana',
+    'to: ben',
+  ]);
+  expect(text).toContain('{person: ana, cover: ben, at: 11m, created: 11m}');
 });

@@ -390,6 +390,29 @@ describe('tocsin oncall', () => {
       expect(await run(`override ${line}`)).toMatchObject({ exit: 0, stderr: '' });
   });
 
+  it('enters, lists and ends an absence, whose days are days of the local calendar', async () => {
+    const schedules = [
+      { name: 'berlin', zone: 'Europe/Berlin', rotations: [rotation({ start: NOON })] },
+    ];
+    const { url } = await openDesk({}, { receivers: PEOPLE, schedules });
+    const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
+    const { stdout } = await run('away ana --cover cy --start 2024-03-08 --end 2024-03-08');
+    expect(stdout).toContain(
+      'ana is on call in berlin from 2024-03-09T00:00:00+01:00 until 2024-03-12T12:00',
+    );
+    // The clocks go forward on 31 March.
+    await run('away ben --cover cy --start 2024-03-25 -d 1w');
+    expect((await run('absences')).stdout).toMatch(
+      /ana +cy +2024-03-08T00:00:00\+01:00 +2024-03-09T00:00:00\+01:00 .*\n.* ben +cy +\S+ +2024-04-01T00:00:00\+02:00/,
+    );
+    expect(await run('override berlin ben --start 2024-03-26 -d 1h --dry-run')).toMatchObject({
+      stdout: expect.stringContaining('dry run'),
+      stderr: expect.stringMatching(/^warning: "ben" is away .* until 2024-04-01T00:00/),
+    });
+    expect((await run('back ana')).exit).toBe(0);
+    expect((await run('back ana')).stderr).toContain('ana has no running or coming absence');
+  });
+
   it('warns that an override in the past changes no shift', async () => {
     const { url } = await open();
     const flags = ['--start', hours(-3), '-d', '1h', '--url', url, '--timeout', '1m'];

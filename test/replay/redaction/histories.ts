@@ -10,7 +10,11 @@ import {
   UNREADABLE_STATUS,
 } from '../../../src/commands/notifications/delivery.ts';
 import { OBSTACLES } from '../../../src/commands/notifications/obstacles.ts';
-import { OVERRIDE_KEEP_MS, overridePeopleFields } from '../../../src/commands/on-call/overrides.ts';
+import {
+  ABSENCES,
+  OVERRIDE_KEEP_MS,
+  overridePeopleFields,
+} from '../../../src/commands/on-call/overrides.ts';
 import { PAGE_ALERT_NAME } from '../../../src/commands/on-call/pages.ts';
 import { withSender } from '../../../src/commands/input/senders.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
@@ -76,6 +80,7 @@ function acknowledge(company: Company): void {
 }
 
 function override(company: Company): void {
+  if (company.one(true, false)) absence(company);
   const startsAt = company.desk.now + company.one(0, 2 * MINUTE);
   const times = { startsAt, endsAt: startsAt + company.one(4, 90) * MINUTE };
   const people = [...new Set([company.name('people'), company.name('people')])];
@@ -90,6 +95,23 @@ function override(company: Company): void {
     comment: TEXT,
     actor: ACTOR,
     ...company.maybe({ absence: { person: company.name('people'), ...times } }),
+  });
+}
+
+function absence(company: Company): void {
+  if (!hasRule(company.desk.state, 'storedAbsences')) return;
+  const times = { startsAt: company.desk.now, endsAt: company.desk.now + 90 * MINUTE };
+  const cover = { person: company.name('people'), ...times };
+  company.append({
+    kind: 'override',
+    schedule: ABSENCES,
+    id: company.random.uuid(),
+    ...cover,
+    forgetAt: times.endsAt + OVERRIDE_KEEP_MS,
+    author: company.name('people'),
+    comment: TEXT,
+    absence: { person: company.name('people'), ...times },
+    coveredShifts: [{ id: company.random.uuid(), schedule: company.name('schedules'), ...cover }],
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
 import { rewrite } from '../../../src/io/daemon/journal/folder.ts';
 import { rebuild } from '../../../src/io/daemon/journal/rebuild.ts';
 import { listJournal } from '../../../src/io/replay/journal/files.ts';
@@ -136,4 +137,23 @@ describe('after an override, a successor, renames, an edited interval and a dele
     expect(await lines('09T12', '11T00')).toEqual(['unknown 10T00 11T00']);
     expect(await lines('10T06', '11T00', { now: at('12T00') })).toEqual([]);
   });
+});
+
+it('keeps the shifts that a cover has served after the absence is ended', async () => {
+  const absence = { person: 'ana', startsAt: at('05T10'), endsAt: at('05T18') };
+  const away = { ...override('a', 'ben', absence.startsAt, absence.endsAt), absence };
+  const own = deskWith(file())
+    .until(at('05T09'))
+    .append({ ...away, schedule: ABSENCES });
+  own.until(at('05T12')).append({ kind: 'cancelOverride', schedule: ABSENCES, id: 'a' });
+  const directory = await temporaryFolder();
+  await record(directory, { batches: own.until(at('05T20')).push({ alertname: 'Disk' }).log });
+  const opened = await openRecording(directory);
+  if (!opened.ok) throw new Error(opened.message);
+  const lines = linesOf(opened.recording, '05T09', '05T19').finally(() => opened.recording.close());
+  expect(await lines).toEqual([
+    'primary 05T09 05T10 ana',
+    'primary 05T10 05T12 ben',
+    'primary 05T12 05T19 ana',
+  ]);
 });
