@@ -173,6 +173,22 @@ describe('the record', () => {
   const whyNot = async (desk: Desk, alertname: string, name: string): Promise<string> =>
     (await ask(explainCommand, await recorded(desk), alertname, '--why-not', name)).text;
 
+  test('says why a catch-all has the alert of a team, and how far each policy has got', async () => {
+    const source = `${FILE.replace('escalation: operations, ', '').replace(
+      'escalations:',
+      `  - {name: former, rotations: [{people: [cyrus], start: 2020-01-06T00:00, end: 2020-02-03T00:00, shift: 1w}]}
+escalations:
+  - {name: payments, steps: [{notify: [chatroom], wait: 3m}, {notify: [former]}]}`,
+    )}subscriptions:
+  - {name: rest, matchers: ['alertname=~".+"'], escalation: operations, otherwise: true}
+  - {name: payments, matchers: ['alertname=Disk'], escalation: payments}
+`;
+    const folder = await recorded(deskWith(source).push({ alertname: 'Disk' }).at('7:00'));
+    const { text } = await ask(explainCommand, folder, 'Disk', '--why-not', 'benedict');
+    expect(text).toContain("it went to the catch-all's policy operations too, because its team");
+    expect(text).toContain('step 2 has not come; the next step is at 2026-01-05T00:10');
+  });
+
   test('blames an `after` only until it has passed', async () => {
     const source = FILE.replace('group_by: [alertname]', 'group_by: []');
     const desk = deskWith(source).push({ alertname: 'Disk' }).at('1:00');

@@ -41,3 +41,24 @@ test("an alert that no policy pages keeps Alertmanager's texts", async () => {
   );
   expect(ledger).toMatch(/#ops post 1 {2}\[FIRING:1\] DiskFull \(db-1 warning\)\n$/);
 });
+
+test("the catch-all reads why it is woken for another team's alert, and one reply stops the pages", async () => {
+  const { ledger, woken } = await play(
+    {
+      '02:50': removePolicyOfRoute,
+      '03:00': (week) => week.fires(disk('critical')),
+      '03:02': (week) => week.repliesBySms('ana'),
+      '03:40': null,
+    },
+    {
+      policy: '\n  - {name: payments, steps: [{notify: [former]}]}',
+      schedule:
+        '{name: former, rotations: [{people: [dia], start: 2020-01-06T00:00, end: 2020-02-03T00:00, shift: 1w}]}',
+      sections: `subscriptions:
+  - {name: rest, matchers: [severity=critical], escalation: ops, otherwise: true}
+  - {name: payments, matchers: [alertname=DiskFull], escalation: payments}`,
+    },
+  );
+  expect(woken).toEqual(['03:00 ana']);
+  expect(ledger).toMatch(/ana SMS .*You get this because its own team could not be reached/);
+});

@@ -16,6 +16,8 @@ const personAt = (number: string): string => PEOPLE[Number(number.at(-1))] ?? nu
 export interface Setup {
   /** Further keys of the policy, such as `ack_hold: 1h`. */
   readonly policy?: string;
+  /** A further schedule, as a map on one line. */
+  readonly schedule?: string;
   /** The steps of the policy, in place of its usual steps. */
   readonly steps?: string;
   /** Whether warnings take a second policy, `can-wait`, which has low urgency and notifies the primary. */
@@ -91,7 +93,7 @@ people:
 ${people.map((name) => `  - {name: ${name}, slack_id: U${name.toUpperCase()}, ${keysOf(name)}}`).join('\n')}
 schedules:
   - {name: primary, announce: ${setup.announce ?? '{}'}, rotations: ${rotation(people)}}
-  - {name: secondary, rotations: ${rotation([...people.slice(1), ...people.slice(0, 1)])}}
+  - {name: secondary, rotations: ${rotation([...people.slice(1), ...people.slice(0, 1)])}}${setup.schedule === undefined ? '' : `\n  - ${setup.schedule}`}
 escalations:
   - name: ops
     steps: ${steps}

@@ -105,7 +105,9 @@ export type ReassignRequest = z.infer<typeof reassignRequestSchema>;
 export const reassignAnswerSchema = z.object({
   reassigned: stringList.describe('The fingerprints of the alerts.'),
   to: z.string(),
-  notifies: stringList.describe('The people and receivers that the first step notifies.'),
+  notifies: stringList.describe(
+    'The people and receivers that are notified now, by the first step and by any step that follows without a wait.',
+  ),
 });
 
 export type ReassignAnswer = z.infer<typeof reassignAnswerSchema>;

@@ -4,6 +4,7 @@
  */
 
 import { ACK_ENDED, isAckNotice, isNotice } from '../../../commands/notifications/decisions.ts';
+import { configOf, routeOfGroup, routingOf } from '../../../projections/match/routing.ts';
 import type { Notification, NotifiedAlert } from '../../../projections/state.ts';
 import { groupByInSteps } from '../../../projections/store/collections.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -52,6 +53,8 @@ export interface Story {
   readonly requester: string;
   /** Who has reassigned the alerts to the policy that sends the message. Empty if nobody has. */
   readonly reassigner: string;
+  /** Whether a step of a catch-all sends the message, and only because the team of its alerts could wake nobody. */
+  readonly isForOtherTeam: boolean;
   readonly note: NoteLines;
   /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
   readonly expiredAcks: ExpiredAcks | undefined;
@@ -127,6 +130,7 @@ export function* storyOf(delivery: Summarized): Steps<Story> {
     noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
     requester: requesterOf(delivery),
     reassigner: reassignerOf(delivery),
+    isForOtherTeam: isForOtherTeam(delivery),
     note: yield* noteLinesOf(delivery, firing, phrases),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
@@ -224,6 +228,13 @@ export function reassignerOf({
     : '';
 }
 
+function isForOtherTeam({ notification: { firing, group, reason }, state }: Summarized): boolean {
+  if (reason !== 'escalation step' || !state || firing.length === 0) return false;
+  const [now, row] = [state(), get(state().groups, group)];
+  if (!row || !firing.every((key) => get(now.alerts, key)?.isWithCatchAll)) return false;
+  return routingOf(configOf(now).command.config).yielding.isOtherwise(routeOfGroup(now, row));
+}
+
 type Authors = ReadonlyMap<string, string>;
 
 /** Returns the alerts by their author. The alerts that nobody has acknowledged are under the empty name. */
@@ -316,6 +327,8 @@ export function ownerLines(story: Story): readonly string[] {
     return [`Your acknowledgement ran out.${pages}`];
   }
   if (owners === '' && requester !== '') return [`${requester} has escalated this to you.`];
+  if (owners === '' && story.isForOtherTeam)
+    return ['You get this because its own team could not be reached.'];
   if (owners === '') return reassigner === '' ? [] : [`${reassigner} has reassigned this to you.`];
   if (reason === 'taken over')
     return [`${owners} has taken over from you. Later pages still go to whoever is on call.`];

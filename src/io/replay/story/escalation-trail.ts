@@ -92,12 +92,17 @@ export class EscalationTrail {
   #integrations: EscalationProgress['integrations'] = [];
   #ack: EscalationProgress['ack'];
   #reassigned: EscalationProgress['reassigned'];
+  /** The last step of each policy. An alert that is with its catch-all escalates under two policies at once. */
+  readonly #lastByPolicy = new Map<string | undefined, EscalationProgress['last']>();
+  #isWithCatchAll = false;
   /** The comment of the last acknowledgement in the history. */
   #comment = '';
 
   /** Starts a new episode of the alert, with the acknowledgement and the escalation that `state` has for it. */
   begin(state: AlertingState, fingerprint: string): void {
     this.#last = null;
+    this.#lastByPolicy.clear();
+    this.#isWithCatchAll = false;
     this.#reached.clear();
     this.#integrations = [];
     this.#ack = get(state.acks, fingerprint);
@@ -112,12 +117,14 @@ export class EscalationTrail {
   observe(state: AlertingState | null, fingerprint: string): void {
     const alert = state === null ? undefined : get(state.alerts, fingerprint);
     if (state === null || alert?.resolved !== false) return;
+    this.#isWithCatchAll = alert.isWithCatchAll === true;
     const running = alert.groups
       .flatMap((key) => get(state.groups, key) ?? [])
       .flatMap((group) => (escalatesIn(alert, group) ? (group.escalation ?? []) : []))
       .filter(({ pause }) => pause === undefined);
     if (running.length === 0) return;
     this.#last = running[0] ?? null;
+    for (const each of running) this.#lastByPolicy.set(each.name, each);
     this.#integrations = running.flatMap(({ reached }) => reached);
     this.#note(running.flatMap(reachedOf));
   }
@@ -161,6 +168,7 @@ export class EscalationTrail {
     else if (event.what === 'rerouted') this.#reassigned = undefined;
     if (event.what === 'step') {
       this.#last = event;
+      this.#lastByPolicy.set(event.escalation, event);
       this.#note(event.reached);
       return stepLine(event);
     }
@@ -184,7 +192,6 @@ export class EscalationTrail {
     if (config === undefined) return null;
     const name = routingOf(config).receivers.has(asked) ? asked : receiverOf(asked);
     const course = {
-      last: this.#last,
       reached: [...this.#reached.values()],
       integrations: this.#integrations,
       ack: this.#ack,
@@ -193,12 +200,25 @@ export class EscalationTrail {
     };
     const chosen = this.#reassigned && routingOf(config).pages.reassignment(this.#reassigned.to, 0);
     const all = [...(chosen ? [chosen.route] : []), ...this.#routes].flatMap(
-      (route) => unreachedBlocker(config, route, { asked, name }, course) ?? [],
+      (route) =>
+        unreachedBlocker(
+          config,
+          route,
+          { asked, name },
+          { ...course, last: this.#lastOf(route) },
+        ) ?? [],
     );
     const unnamed = this.#routes.flatMap(
       (route) => unnamedBlocker(config, route, name, course.reached) ?? [],
     );
     return all[0] ?? unnamed[0] ?? null;
+  }
+
+  /** Returns the last step that the policy of a route has taken, or null if no escalation is running. */
+  #lastOf({ escalation }: Route): EscalationProgress['last'] {
+    if (!this.#isWithCatchAll || this.#last === null) return this.#last;
+    // A team's policy that never started has found nobody in any step, so all its steps count as passed.
+    return this.#lastByPolicy.get(escalation) ?? { ...this.#last, round: Infinity };
   }
 
   /** Whether no escalation is running and nobody has acknowledged the alert. */

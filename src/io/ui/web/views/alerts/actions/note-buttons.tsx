@@ -93,7 +93,7 @@ function NoteForm(props: NoteFormProps) {
       } else {
         const body = { ...given, to, comment: text };
         const answer = await send<ReassignAnswer>('POST', 'tocsin/v1/alerts/reassign', body);
-        showMessage(`Reassigned to ${to}. Its first step notifies ${answer?.notifies.join(', ')}.`);
+        showMessage(`Reassigned to ${to}. It now notifies ${answer?.notifies.join(', ')}.`);
       }
       if (given.author !== knownAuthor()) author.value = given.author;
       props.onSaved?.();
