@@ -133,7 +133,7 @@ export function notifiedBy(
 }
 
 /** Like {@link targetsOf}, but leaves out the integrations that have an obstacle. */
-function reachableIn(
+export function reachableIn(
   staff: Staff,
   policy: EscalationPolicy,
   step: number,

@@ -1,10 +1,9 @@
 /** Says whom a new page by hand notifies at once, and whom next if nobody acknowledges it. */
 
 import { configOf } from '../../../projections/match/routing.ts';
-import { obstaclesOf } from '../../../projections/notifications/obstacles.ts';
 import { policyOf } from '../../../projections/on-call/directory.ts';
 import type { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../../projections/on-call/step-targets.ts';
+import { reachableIn, skipsWait } from '../../../projections/on-call/step-targets.ts';
 import type { State } from '../../../projections/state.ts';
 import type { PageCourse } from '../../api/pages.ts';
 import { listText } from '../../lib/text/message-words.ts';
@@ -13,34 +12,33 @@ import { durationText, SECOND_MS } from '../../lib/time/durations.ts';
 /** The most names that the text has for one step. */
 const NAMES_MAX = 5;
 
+const NOBODY_TEXT = 'Reaches nobody now.';
+
 /** Follows the steps of one round. Each step reads its schedules at its own time, because a shift may end before. */
 export function pageCourse(state: State, onCall: OnCallNow, to: string): PageCourse {
   const { config } = configOf(state).command;
   const policy = policyOf(config, to);
+  if (policy === undefined) return { notifies: [], next: null, text: NOBODY_TEXT };
   let notifies: readonly string[] = [];
   let next: PageCourse['next'] = null;
   let afterMs = 0;
-  for (const [i, { waitMs }] of policy?.steps.entries() ?? []) {
+  for (const [i, { waitMs }] of policy.steps.entries()) {
     const staff = { state, onCall: afterMs === 0 ? onCall : onCall.at(onCall.now + afterMs) };
-    const names = (policy === undefined ? [] : targetsOf(staff, policy, i + 1))
-      .filter(([{ integrations }]) =>
-        integrations.some((each) => obstaclesOf(state, each).length === 0),
-      )
-      .map(([{ name }]) => name);
+    const names = reachableIn(staff, policy, i + 1).map(({ name }) => name);
     const others = names.filter((name) => !notifies.includes(name));
     if (afterMs === 0) notifies = [...notifies, ...others];
     else if (others.length > 0) {
       next = { notifies: others, afterSeconds: afterMs / SECOND_MS };
       break;
     }
-    // A step that can reach nobody does not wait.
-    if (names.length > 0) afterMs += waitMs ?? config.route.repeatIntervalMs;
+    if (names.length > 0 && !skipsWait(staff, policy, i + 1))
+      afterMs += waitMs ?? config.route.repeatIntervalMs;
   }
-  return { notifies, next, text: courseText({ notifies, next }, policy?.urgency === 'low') };
+  return { notifies, next, text: courseText({ notifies, next }, policy.urgency === 'low') };
 }
 
 function courseText({ next, notifies }: Omit<PageCourse, 'text'>, isQuiet: boolean): string {
-  if (notifies.length === 0) return 'Reaches nobody now.';
+  if (notifies.length === 0) return NOBODY_TEXT;
   const namesText = (names: readonly string[]): string =>
     listText(names.slice(0, NAMES_MAX), names.length);
   const first = `${isQuiet ? 'Sends only a quiet message to' : 'Pages'} ${namesText(notifies)} now`;
