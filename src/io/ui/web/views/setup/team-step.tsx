@@ -2,14 +2,12 @@
 
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../api/definitions.ts';
-import type { ListedShift } from '../../../../api/schedules.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
-import { Time } from '../../components/time/time.tsx';
 import { go, linkTo } from '../../core/router.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { hasOnlyOtherPolicies, onCallText, untestedText, type Cluster } from './cluster.ts';
@@ -31,6 +29,7 @@ import {
   type StoredTeam,
   type Team,
 } from './team.ts';
+import { Outcome, ownBackupText, peopleOf, waitText } from './team-outcome.tsx';
 import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [
@@ -44,8 +43,6 @@ const WEEKDAYS = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Satur
 );
 
 const WAITS = ['5m', '10m', '15m', '30m'];
-
-const waitText = (wait: string): string => wait.replace(/^(\d+)m$/, '$1 minutes');
 
 export function TeamStep({ cluster }: { readonly cluster: Cluster }) {
   // While the form saves, the schedules and the policy do not fit together. The step then keeps what it had before.
@@ -399,65 +396,6 @@ function TurnList({ isSaved, onCall, onChange, onCode, team: { turns } }: TurnLi
         );
       })}
     </ol>
-  );
-}
-
-function peopleOf(shift: ListedShift | undefined): string {
-  return namesText(shift?.people ?? []);
-}
-
-/** Returns a warning if the secondary schedule has only people who are on call in the primary schedule too. */
-function ownBackupText([primary, secondary]: readonly (ListedShift | undefined)[]): string | null {
-  const backups = secondary?.people ?? [];
-  if (backups.length === 0 || !backups.every((name) => primary?.people.includes(name))) return null;
-  const is = backups.length > 1 ? 'are' : 'is';
-  return `${namesText(backups)} ${is} on call and also next in turn, so nobody else is paged.`;
-}
-
-interface OutcomeProps {
-  readonly team: Team;
-  readonly stored: Team | null;
-  /** The running shifts of the primary and the secondary schedule. */
-  readonly running: readonly (ListedShift | undefined)[];
-}
-
-/** Says what a page would do now, and whether saving gives the running shift to somebody else. */
-function Outcome({ running, stored, team }: OutcomeProps) {
-  const [now] = team.turns.people;
-  const before = stored?.turns.people[0] ?? now;
-  const wait = waitText(team.wait);
-  const [first, second = first] = running;
-  const whom = (shift: ListedShift | undefined) => (
-    <>
-      <bdi>{peopleOf(shift)}</bdi>
-      {shift?.override !== undefined && (
-        <>
-          {' '}
-          (an override that ends <Time at={shift.endsAt} />)
-        </>
-      )}
-    </>
-  );
-  return (
-    <p class="outlook" role="status">
-      A page goes to {whom(first)}
-      {peopleOf(second) === peopleOf(first) ? (
-        `, and repeats every ${wait} until it is acknowledged.`
-      ) : (
-        <>
-          . Without an answer in {wait}, it goes to the next in turn, {whom(second)}. It repeats
-          until one of them acknowledges.
-        </>
-      )}{' '}
-      {stored === null &&
-        'For an hour after that, the same alert on further hosts of the same environment causes only quiet messages.'}
-      {before !== now && (
-        <strong>
-          {' '}
-          Saving takes the running shift from <bdi>{before}</bdi>.
-        </strong>
-      )}
-    </p>
   );
 }
 
