@@ -220,3 +220,17 @@ test('Twilio refuses the token: the push message pages, and Ana is told of the f
     "
   `);
 });
+
+test('a page by hand to the primary schedule climbs to somebody else, also while the backup covers', async () => {
+  const cover = { person: 'ben', endsAt: '2024-03-06T05:00:00Z', author: 'ben' };
+  const page = { to: 'primary', summary: 'Customers cannot pay', author: 'support' };
+  const { woken } = await play(
+    {
+      '02:30': (week) => week.posts('/tocsin/v1/schedules/primary/overrides', cover),
+      '03:00': (week) => week.posts('/tocsin/v1/pages', page),
+      '03:12': null,
+    },
+    ONLY_PUSH,
+  );
+  expect(woken).toEqual(['03:00 ben', '03:10 cem']);
+});

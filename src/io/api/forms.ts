@@ -30,6 +30,12 @@ export const schedulePreviewSchema = z.object({
   schedule: z
     .record(z.string(), z.unknown())
     .describe('The schedule, with the keys of the file. It gets the overrides of its `name`.'),
+  backedUp: z
+    .looseObject({ name: z.string() })
+    .optional()
+    .describe(
+      'A draft of the schedule that `schedule` backs up. It takes the place of `backs_up`.',
+    ),
   from: time.optional().describe('Default: now.'),
   to: time.optional().describe('Default: 4 weeks after `from`.'),
 });

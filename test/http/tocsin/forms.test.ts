@@ -165,7 +165,21 @@ describe('the preview of a schedule', () => {
     expect(desk.node.view().index).toBe(index);
   });
 
+  test('passes over the person who is on call in a draft that it backs up', async () => {
+    const { define, desk } = await open();
+    for (const name of ['ann', 'ben']) await define(`people/${name}`, HOOK);
+    const schedule = { rotations: [{ ...ROTATION, people: ['ann', 'ben'] }] };
+    const backedUp = { name: 'primary', rotations: [{ ...ROTATION, people: ['ann'] }] };
+
+    const shifts = (await desk.post(preview, { schedule, backedUp })).json() as {
+      person: string;
+    }[];
+
+    expect(new Set(shifts.map(({ person }) => person))).toEqual(new Set(['ben']));
+  });
+
   test.each([
+    [{ schedule: {}, backedUp: {} }, 'the body must be'],
     [{}, 'the body must be'],
     [{ schedule: { rotations: [ROTATION] } }, 'rotations[0].people[0]'],
     [{ schedule: {}, from: 'soon' }, 'from'],

@@ -110,7 +110,18 @@ it.skipIf(CHROMIUM === '')(
       'dan ben cem ana',
       'ben cem dan ana',
     ]);
-    await button('Undo').click();
+    await textOf(page.getByRole('region', { name: 'Absences' })).toMatch(/ana .* covered by dan/);
+
+    // An override that names the absent person waits for a confirmation.
+    await button('Override').click();
+    await dialog.getByRole('button', { name: 'ana', exact: true }).click();
+    await textOf(dialog).toMatch(/"ana" is away .* Put ana on call anyway/);
+    await expectUsableOnScreens(page);
+    expect(await shifts('primary')).toBe('dan ben cem ana');
+    await page.keyboard.press('Escape');
+    await button('Cancel absence').scrollIntoViewIfNeeded();
+    await expectUsableOnScreens(page);
+    await button('Cancel absence').click();
     await expectMessage(page, 'The absence is cancelled.');
 
     await open('on-call?show=people&open=ben');
@@ -143,6 +154,20 @@ it.skipIf(CHROMIUM === '')(
     await expectUsableOnScreens(page);
     const link = page.getByRole('link', { name: 'Edit secondary and primary together' });
     expect(await link.getAttribute('href')).toBe('#/setup/team?schedule=secondary');
+
+    // One button keeps a backup: in the form, and when the backup takes an override.
+    await button('Let secondary take the next person').click();
+    await textOf(page.locator('main')).not.toContain('their own backup');
+    await button('Save').click();
+    await expectMessage(page, 'The schedule secondary is saved');
+    await open('on-call/primary');
+    await put('schedules/secondary', weekly('dan', 'cem', 'eva', 'ana'));
+    await button('Override').click();
+    await dialog.getByRole('button', { name: 'dan', exact: true }).click();
+    await textOf(dialog).toContain('page the same person');
+    await expectUsableOnScreens(page);
+    await button('Let secondary take the next person').click();
+    await expectMessage(page, 'The backup is then cem.');
     // The leaver's page may ask for the person once more before it closes.
     expect(complaints.filter((each) => !each.includes('status of 404'))).toEqual([]);
   },

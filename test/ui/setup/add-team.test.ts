@@ -210,7 +210,9 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await api('tocsin/v1/definitions/schedules/secondary/rename', 'POST', { name: 'backup' });
     const { button, look, step } = await open('gita', '#/setup/team?schedule=primary');
     await button('Add ines').click();
-    await textOf(step).toMatch(/"ana" is away from .*, but is on call in "(primary|backup)"/);
+    await textOf(step).toMatch(
+      /"ana" is away from .*, so "hugo" takes their shift in "(primary|backup)"/,
+    );
     await look('team-absence');
   });
 
@@ -236,7 +238,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     );
     const { look, page } = await open('ana', '#/on-call?show=me');
     const rows = page.getByRole('region', { name: 'My absences' }).getByRole('listitem');
-    await textOf(rows.first()).toContain('covered in primary and secondary');
+    await textOf(rows.first()).toContain('covered by hugo');
     await look('my-absences');
     await rows.first().getByRole('button', { name: 'Cancel absence' }).click();
     await expect.poll(() => rows.count()).toBe(1);

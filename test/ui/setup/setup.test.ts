@@ -428,10 +428,10 @@ receivers:
     );
     await textOf(step).not.toContain('on call now');
     await look('override');
-    // If cleo replaces new-ben in the rotation, she is her own backup.
+    // If cleo replaces new-ben in the rotation, nobody is left as her backup, because her override has relieved ana.
     await button('Add cleo').click();
     await step.getByRole('button', { name: 'Take new-ben out of the rotation' }).click();
-    await textOf(step).toContain('cleo is on call and also next in turn, so nobody else is paged.');
+    await textOf(step).toContain('cleo has no backup now.');
     await goTo('Sources');
     await textOf(step).toContain('without a sound. Only alerts with env!="staging" page.');
     await page.getByRole('checkbox', { name: /^Leave out/ }).uncheck();

@@ -1,6 +1,8 @@
 /** Serves what the forms of the web interface need: their fields, the shifts of a draft, and the guided setup. */
 
 import type { Context } from 'hono';
+import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
+import { configOf } from '../../../projections/match/routing.ts';
 import { storedIn } from '../../../projections/on-call/schedules/overrides.ts';
 import { rosterOf } from '../../../projections/on-call/schedules/shifts.ts';
 import { hasRule, type Rule } from '../../../projections/rules.ts';
@@ -102,7 +104,7 @@ export function formRoutes(
 }
 
 async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const { localTimeIn, node, random } = modules;
+  const { localTimeIn, node } = modules;
   const asked = schedulePreviewSchema.safeParse(c.get('body'));
   if (!asked.success) {
     return problem(c, 400, 'the body must be {"schedule": {…}}, optionally with "from" and "to"');
@@ -111,16 +113,35 @@ async function postSchedulePreview(c: Context<HttpEnv>, modules: HttpModules): P
   if (!from.ok) return badRequest(c, from);
   const to = asked.data.to === undefined ? undefined : readInstant('to', asked.data.to);
   if (to?.ok === false) return badRequest(c, to);
-  // Validate the draft under an unused name. Its own name may be missing, or may belong to a schedule of the file.
-  const { name, ...value } = asked.data.schedule;
-  const draft = await validatedDraft(c, modules, { kind: 'schedules', name: random.uuid(), value });
-  if (draft instanceof Response) return draft;
+  const { backedUp: primaryKeys, schedule: keys } = asked.data;
+  const schedule = await draftSchedule(c, modules, keys);
+  if (schedule instanceof Response) return schedule;
+  const primary = primaryKeys && (await draftSchedule(c, modules, primaryKeys));
+  if (primary instanceof Response) return primary;
   const { state } = node.view();
-  const [config, schedule] = [state.config?.command.config, draft.model.schedules];
-  if (config === undefined || schedule === undefined) throw new Error('a draft has no schedule');
-  const named = typeof name === 'string' && name !== '' ? { ...schedule, name } : schedule;
-  const roster = rosterOf(config, named, storedIn(state), localTimeIn);
+  const { config } = configOf(state).command;
+  const others = config.schedules?.filter(({ name }) => name !== primary?.name) ?? [];
+  const roster = rosterOf(
+    primary === undefined ? config : { ...config, schedules: [...others, primary] },
+    primary === undefined ? schedule : { ...schedule, backsUp: primary.name },
+    storedIn(state),
+    localTimeIn,
+  );
   const shifts = await c.get('work').steps(shiftsBetween(roster, from.value, to?.value));
   if (!shifts.ok) return badRequest(c, shifts);
   return jsonList(c, shifts.value.map(shiftJson));
+}
+
+/** Validates a draft under an unused name. Its own name may be missing, or may belong to a schedule of the file. */
+async function draftSchedule(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  { name, ...value }: Readonly<Record<string, unknown>>,
+): Promise<OnCallSchedule | Response> {
+  const unused = modules.random.uuid();
+  const draft = await validatedDraft(c, modules, { kind: 'schedules', name: unused, value });
+  if (draft instanceof Response) return draft;
+  const schedule = draft.model.schedules;
+  if (schedule === undefined) throw new Error('a draft has no schedule');
+  return typeof name === 'string' && name !== '' ? { ...schedule, name } : schedule;
 }

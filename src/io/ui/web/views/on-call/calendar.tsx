@@ -92,7 +92,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
       <li key={day} aria-current={day === today ? 'date' : undefined}>
         <h3>{dayText(day)}</h3>
         {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end, isServed }) => {
-          const { override, people, person, unknown } = shift;
+          const { away, override, people, person, unknown } = shift;
           // Until the past has arrived, the running shift is cut at the present, which is not its real start.
           const begins =
             start >= dayStart && !(start === shifts[0]?.start && page === 0 && end > present);
@@ -125,7 +125,8 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
               {person === null && <Icon name={unknown ? 'question' : 'warning'} />}
               {begins && <span>{hourText(start)}</span>}
               <Names people={people} nobody={unknown ? 'unknown' : 'nobody'} />
-              {override !== undefined && (
+              {away && <bdi class="soft">for {away.map((each) => each.person).join(', ')}</bdi>}
+              {override !== undefined && !away && (
                 <span title="Override">
                   <Icon name="edit" />
                   <span class="hidden-text">override</span>

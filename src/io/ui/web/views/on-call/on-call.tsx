@@ -31,6 +31,7 @@ import { PeopleLinks } from './names.tsx';
 import { hasShifts, MyShifts } from './my-shifts.tsx';
 import './on-call.css';
 import { OpenPages, PageButton } from './pages.tsx';
+import { Absences } from './people/absences.tsx';
 import { People } from './people.tsx';
 import { PersonPage } from './person.tsx';
 import { Policies } from './policies.tsx';
@@ -197,6 +198,7 @@ function Now({ path, query }: Route) {
           isAsked={chosen.name === path[0]}
         />
       )}
+      {value !== null && <Absences title="Absences" onCall={value} />}
       {value?.schedules.length === 0 && (
         <Empty title="No schedule yet">
           <p>

@@ -1,7 +1,7 @@
 /** The dialog that creates an override of a schedule. */
 
 import { useState } from 'preact/hooks';
-import type { ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
+import type { AddedOverride, ListedShift, ScheduleDetails } from '../../../../api/schedules.ts';
 import { knownAuthor, withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -17,6 +17,7 @@ import { zoneName } from '../../core/time.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { onCallText, OverrideItem, pathOf, postOverride } from './overrides.tsx';
 import { AwayDialog } from './people/dialogs.ts';
+import { Warnings } from './people/preview.tsx';
 
 type Span = readonly [startsAt: number, endsAt: number];
 
@@ -33,6 +34,14 @@ const PEOPLE_MAX = 12;
 const LOADED_MS_MAX = 400 * 86_400_000;
 
 const COUNTS = ['One person', 'Several people', 'Nobody'] as const;
+
+/** An override that waits for the user's confirmation, because of the warnings in its preview. */
+interface Held {
+  /** The times and the replaced person for which the preview holds. */
+  readonly choice: string;
+  readonly takers: readonly string[];
+  readonly preview: AddedOverride;
+}
 
 interface DialogProps extends Draft {
   readonly schedule: ScheduleDetails;
@@ -52,6 +61,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
   const [isAway, setAway] = useState(false);
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
+  const [held, setHeld] = useState<Held | null>(null);
   const [start, end] = span;
   const loaded = useShiftsIn(schedule, span);
   const shifts = loaded.value ?? (shift ? [shift] : []);
@@ -68,7 +78,8 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
   const staying = onCall.filter((name) => name !== replaced);
   const current = schedule.overrides.find(({ id }) => id === shift?.override);
   const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
-  const give = (takers: readonly string[]): void => {
+  const choice = JSON.stringify([span, replaced]);
+  const give = (takers: readonly string[], isConfirmed = false): void => {
     if (end <= start) return setProblem('The end must be after the start.');
     if (replaced !== null && affected.length === 0)
       return setProblem(`${replaced} is not on call in this time.`);
@@ -82,10 +93,14 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
       setBusy(true);
       const only = replaced === null ? {} : { replaces: replaced };
       const posted = { people: takers, ...times, ...only, author, comment };
-      postOverride(schedule, posted, outcome).then(onClose, (error) => {
-        setProblem(messageOf(error));
-        setBusy(false);
-      });
+      const hold = (preview: AddedOverride): void => setHeld({ choice, preview, takers });
+      postOverride(schedule, posted, outcome, isConfirmed ? undefined : hold).then(
+        (isCreated) => (isCreated ? onClose() : setBusy(false)),
+        (error) => {
+          setProblem(messageOf(error));
+          setBusy(false);
+        },
+      );
     });
   };
   /** Whether giving the time to this person alone would put nobody new on call. */
@@ -161,6 +176,14 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
           isDisabled={isBusy || (end > start && !loaded.isCurrent)}
           onGive={give}
         />
+        {held?.choice === choice && (
+          <div class="travel" role="alert">
+            <Warnings {...held.preview} onKeyAdded={() => give(held.takers)} />
+            <Button kind="danger" disabled={isBusy} onClick={() => give(held.takers, true)}>
+              <bdi>Put {namesText(held.takers)} on call anyway</bdi>
+            </Button>
+          </div>
+        )}
         <Problem message={problem ?? loaded.problem} />
         {current && (
           <ul class="overrides">
@@ -209,7 +232,7 @@ interface TakersProps {
   readonly onGive: (takers: readonly string[]) => void;
 }
 
-/** Chooses who takes over. A click on one person creates the override at once. Several people or nobody need a second click. */
+/** Chooses who takes over. A click on one person creates the override at once, unless the server warns. Several people or nobody need a second click. */
 function Takers({ gap, isDisabled, isOnCallAnyway, offered, onGive }: TakersProps) {
   const [count, setCount] = useState<(typeof COUNTS)[number]>('One person');
   const [chosen, setChosen] = useState<readonly string[]>([]);

@@ -29,28 +29,49 @@ export function onCallText(people: readonly string[]): string {
 /** The number of the server's warnings that the confirmation shows. More would cover the page. */
 const WARNINGS_MAX = 3;
 
+/** Matches the server's warnings about a person who is away, and about a person who is their own backup. */
+const NEEDS_CONFIRMATION = / is away | page the same person/;
+
 /**
  * Creates an override, and confirms it in a message that begins with `outcome`. With `replaces`, the server creates as
  * many overrides as it needs to replace only that person.
+ *
+ * With `hold`, an override that names an absent person or removes the backup is not created, and `hold` gets its preview.
+ * Resolves to whether the override was created.
  */
 export async function postOverride(
   schedule: ScheduleDetails,
   { people, ...rest }: NewOverride,
   outcome: string,
-): Promise<void> {
+  hold?: (preview: AddedOverride) => void,
+): Promise<boolean> {
   // During an upgrade, a member of an earlier release knows only `person`.
   const who = people.length === 1 ? { person: people[0] } : { people };
-  const answer = await send<AddedOverride>('POST', `${pathOf(schedule)}/overrides`, {
-    ...who,
-    ...rest,
-  });
+  const post = (dryRun: boolean) =>
+    send<AddedOverride>('POST', `${pathOf(schedule)}/overrides`, {
+      ...who,
+      ...rest,
+      ...(dryRun && { dryRun }),
+    });
+  let answer = await post(hold !== undefined);
+  // Only a dry run has no id.
+  if (answer?.id === '') {
+    if (answer.warnings?.some((each) => NEEDS_CONFIRMATION.test(each))) {
+      hold?.(answer);
+      return false;
+    }
+    answer = await post(false);
+  }
   const added = answer?.overrides ?? [{ ...rest, id: answer?.id ?? '' }];
   const caveat = (answer?.warnings ?? []).slice(0, WARNINGS_MAX).join('; and ');
   const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
+  const changed = answer?.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
+  const backup = changed === undefined ? '' : ` The backup is then ${namesText(changed.people)}.`;
   showMessage(
-    `${outcome} from ${momentText(from)} until ${momentText(until)}${caveat === '' ? '' : `, but ${caveat}`}.`,
+    `${outcome} from ${momentText(from)} until ${momentText(until)}${caveat === '' ? '' : `, but ${caveat}`}.${backup}`,
     { isProblem: caveat !== '', undo: () => cancel(schedule, added) },
   );
+  return true;
 }
 
 async function remove(schedule: ScheduleDetails, added: readonly AddedOverride[]): Promise<void> {
@@ -131,7 +152,8 @@ interface OverridesProps {
 
 export function Overrides({ schedule, present }: OverridesProps) {
   const coming = schedule.overrides
-    .filter(({ endsAt }) => Date.parse(endsAt) > present)
+    // The shifts that a stored absence covers are listed once, as that absence.
+    .filter(({ absence, endsAt }) => Date.parse(endsAt) > present && absence?.id === undefined)
     .toSorted((a, b) => a.startsAt.localeCompare(b.startsAt));
   const [shown, more] = useShowMore(coming, 10, 'override');
   if (coming.length === 0) return null;

@@ -1,4 +1,4 @@
-/** Asks the server who would be on call with some turns, so that overrides count. */
+/** Asks the server who would be on call with some turns, so that overrides and absences count. */
 
 import type { OnCallPreview } from '../../../../api/forms.ts';
 import type { ListedShift } from '../../../../api/schedules.ts';
@@ -6,6 +6,7 @@ import { request } from '../definitions/editor/requests.ts';
 import { useAnswer, type Answer } from '../definitions/editor/use-answer.ts';
 import type { Cluster } from './cluster.ts';
 import { scheduleOf, secondaryTurns, shiftMs, type Turns } from './rotation.ts';
+import { takesBackupKey } from './team.ts';
 
 /** The fewest and the most turns for which shifts are asked. Between these limits, everybody's turn is shown. */
 const [TURNS_MIN, TURNS_MAX] = [4, 12];
@@ -17,16 +18,17 @@ const [TURNS_MIN, TURNS_MAX] = [4, 12];
 export function useComingShifts(
   turns: Turns,
   names: readonly string[],
-  { onCall }: Cluster,
+  cluster: Cluster,
 ): readonly (readonly ListedShift[])[] | null {
   const drafts = draftsOf(turns, names);
-  const key = drafts.length === 0 ? null : JSON.stringify([drafts, onCall]);
+  const key = drafts.length === 0 ? null : JSON.stringify([drafts, cluster.onCall]);
   const count = Math.min(TURNS_MAX, Math.max(TURNS_MIN, turns.people.length));
   const { isBusy, value } = useAnswer(key, 0, (signal) => {
     const to = new Date(Date.now() + count * shiftMs(turns.shift)).toISOString();
     return Promise.all(
-      drafts.map((schedule) => {
-        const options = { body: { schedule, to }, signal };
+      drafts.map((schedule, i) => {
+        const backup = i === 1 && takesBackupKey(names, cluster) && { backedUp: drafts[0] };
+        const options = { body: { schedule, to, ...backup }, signal };
         return request<ListedShift[]>('POST', 'tocsin/v1/schedule-preview', options);
       }),
     );
@@ -34,7 +36,7 @@ export function useComingShifts(
   return isBusy ? null : value;
 }
 
-/** Asks who would be on call with these turns while they are away, also after the end of the coming shifts. */
+/** Asks who would get a shift with these turns while they are away, also after the end of the coming shifts. */
 export function useAbsenceWarnings(
   turns: Turns,
   names: readonly string[],

@@ -11,25 +11,17 @@ export function peopleOf(shift: ListedShift | undefined): string {
   return namesText(shift?.people ?? []);
 }
 
-/** Returns a warning if the secondary schedule has only people who are on call in the primary schedule too. */
-export function ownBackupText([primary, secondary]: readonly (ListedShift | undefined)[]):
-  | string
-  | null {
-  const backups = secondary?.people ?? [];
-  if (backups.length === 0 || !backups.every((name) => primary?.people.includes(name))) return null;
-  const is = backups.length > 1 ? 'are' : 'is';
-  return `${namesText(backups)} ${is} on call and also next in turn, so nobody else is paged.`;
-}
-
 interface OutcomeProps {
   readonly team: Team;
   readonly stored: Team | null;
+  /** Whether the policy has further steps after the two schedules. */
+  readonly hasLaterSteps: boolean;
   /** The running shifts of the primary and the secondary schedule. */
   readonly running: readonly (ListedShift | undefined)[];
 }
 
 /** Says what a page would do now, and whether saving gives the running shift to somebody else. */
-export function Outcome({ running, stored, team }: OutcomeProps) {
+export function Outcome({ hasLaterSteps, running, stored, team }: OutcomeProps) {
   const [now] = team.turns.people;
   const before = stored?.turns.people[0] ?? now;
   const wait = waitText(team.wait);
@@ -49,13 +41,18 @@ export function Outcome({ running, stored, team }: OutcomeProps) {
     <p class="outlook" role="status">
       A page goes to {whom(first)}
       {peopleOf(second) === peopleOf(first) ? (
-        `, and repeats every ${wait} until it is acknowledged.`
+        hasLaterSteps ? (
+          '.'
+        ) : (
+          `, and repeats every ${wait} until it is acknowledged.`
+        )
       ) : (
         <>
-          . Without an answer in {wait}, it goes to the next in turn, {whom(second)}. It repeats
-          until one of them acknowledges.
+          . Without an answer in {wait}, it goes to the next in turn, {whom(second)}.
+          {!hasLaterSteps && ' It repeats until one of them acknowledges.'}
         </>
       )}{' '}
+      {hasLaterSteps && 'Then the later steps of the policy follow. '}
       {stored === null &&
         'For an hour after that, the same alert on further hosts of the same environment causes only quiet messages.'}
       {before !== now && (

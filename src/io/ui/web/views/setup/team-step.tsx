@@ -29,7 +29,7 @@ import {
   type StoredTeam,
   type Team,
 } from './team.ts';
-import { Outcome, ownBackupText, peopleOf, waitText } from './team-outcome.tsx';
+import { Outcome, peopleOf, waitText } from './team-outcome.tsx';
 import { PhoneTest } from './test-step.tsx';
 
 const SHIFTS = [
@@ -159,7 +159,6 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
   const absences = useAbsenceWarnings(team.turns, names);
   const canSave = !isBusy && !absences.isBusy && people.length > 0;
   const running = coming && coming.map(([now]) => now);
-  const ownBackup = ownBackupText(running ?? []);
   const save = async (): Promise<void> => {
     onSaving();
     await saveTeam(team, names, cluster).finally(cluster.refresh);
@@ -177,6 +176,12 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
         <Note tone="warn">
           The backup is not the next person in turn at present. Saving gives the schedule{' '}
           <bdi>{names[1]}</bdi> the turns that the calendar below shows.
+        </Note>
+      )}
+      {stored?.lacksBackupKey && (
+        <Note tone="info">
+          Saving makes <bdi>{names[1]}</bdi> take the next person whenever the backup is on call
+          already.
         </Note>
       )}
       {stored?.hasRepeatedTurns && (
@@ -243,18 +248,16 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
             onInput={setWait}
           />
         </div>
-        {running !== null && <Outcome team={team} stored={stored} running={running} />}
-        {people.length > 1 && <ComingShifts shifts={coming} />}
-        <ServerWarnings warnings={absences.value ?? []} />
-        {ownBackup !== null && (
-          <Note tone="warn">
-            <bdi>{ownBackup}</bdi> To keep a backup, change the order, or{' '}
-            <a href={linkTo(['on-call', names[1] ?? ''], { override: 'new' })}>
-              add an override in <bdi>{names[1]}</bdi>
-            </a>
-            .
-          </Note>
+        {running !== null && (
+          <Outcome
+            hasLaterSteps={stepsOf(cluster.policy).length > 2}
+            team={team}
+            stored={stored}
+            running={running}
+          />
         )}
+        {people.length > 1 && <ComingShifts shifts={coming} secondary={names[1] ?? ''} />}
+        <ServerWarnings warnings={absences.value ?? []} />
         {!isSaved && (
           <p class="soft">
             <bdi>{savingText(team, names, cluster)}</bdi>{' '}

@@ -1,5 +1,6 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
+import type { DefinitionItem } from '../../../../api/definitions.ts';
 import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
 import { namesText, textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';
@@ -32,13 +33,16 @@ export interface StoredTeam extends Team {
   readonly isOutOfStep?: true;
   /** Present if a person has several turns, as after a colleague has left. Saving gives each person one turn. */
   readonly hasRepeatedTurns?: true;
+  /** Present if the secondary schedule lacks the key `backs_up`, as in a team of an earlier release. Saving adds the key. */
+  readonly lacksBackupKey?: true;
 }
 
 /**
  * Returns the rotation that the first two steps of the cluster's policy page. Returns null if there is no policy, or if
  * saving the setup's fields would lose something that was written elsewhere.
  */
-export function storedTeam({ policy, schedules }: Cluster, at: number): StoredTeam | null {
+export function storedTeam(cluster: Cluster, at: number): StoredTeam | null {
+  const { policy, schedules } = cluster;
   const steps = stepsOf(policy).slice(0, 2);
   const wait = steps[0]?.wait;
   if (policy?.owner !== 'api' || wait === undefined) return null;
@@ -55,12 +59,30 @@ export function storedTeam({ policy, schedules }: Cluster, at: number): StoredTe
     second === undefined
       ? people.length === 1
       : JSON.stringify(second) === JSON.stringify(secondaryTurns(turns));
+  const names = steps.map(({ notify = [] }) => notify[0] ?? '');
+  const lacksKey =
+    second !== undefined && named(schedules, names[1])?.definition['backs_up'] === undefined;
   return {
     turns: { ...turns, people },
     wait,
     ...(!isInStep && { isOutOfStep: true }),
     ...(primary.size < turns.people.length && { hasRepeatedTurns: true }),
+    ...(lacksKey && takesBackupKey(names, cluster) && { lacksBackupKey: true }),
   };
+}
+
+/**
+ * Whether saving gives the secondary schedule the key `backs_up` with the primary schedule. The server refuses the key until
+ * the upgrade is finalized, and in a chain of backups. A key that names another schedule stays.
+ */
+export function takesBackupKey(
+  [primary, secondary]: readonly string[],
+  { progress, schedules }: Cluster,
+): boolean {
+  const isInTheWay = ({ definition: { backs_up: backedUp }, name }: DefinitionItem): boolean =>
+    backedUp !== undefined &&
+    (name === primary || backedUp === secondary || (name === secondary && backedUp !== primary));
+  return !progress.omittedKeys.includes('backs_up') && !schedules.some(isInTheWay);
 }
 
 /** Returns the rotation that the setup proposes at the instant `at`. In the first run, the user has the first shift. */
@@ -131,7 +153,8 @@ export async function saveTeam(
     const over = named(schedules, name) ?? null;
     const schedule = scheduleOf(i === 0 ? turns : secondaryTurns(turns));
     const keys = over?.definition ?? withSafeDefaults('schedules', ownerKeys(cluster), progress);
-    await cluster.write('schedules', name, { ...keys, ...schedule }, over);
+    const backup = i === 1 && takesBackupKey(names, cluster) && { backs_up: names[0] };
+    await cluster.write('schedules', name, { ...keys, ...schedule, ...backup }, over);
   }
   const keys =
     policy?.definition ??

@@ -6,9 +6,11 @@
 import { useRef, useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../../api/definitions.ts';
 import type { FormKind, MovedShift, OnCallPreview } from '../../../../../api/forms.ts';
+import type { BackupOffer } from '../../../../../api/schedules.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { momentText } from '../../../core/days.ts';
 import { linkTo } from '../../../core/router.ts';
+import { BackupButton, saveBackupKey } from '../backup-button.tsx';
 import type { Editing } from '../editor/editing.ts';
 import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
@@ -55,12 +57,13 @@ export type RunningShift = ReturnType<typeof useRunningShift>;
 export function useRunningShift(editing: Editing) {
   const { base, edits: definition, isChanged, kind, name, refusals } = editing;
   const [isDeferring, setDeferring] = useState(true);
+  const [addedKeys, setAddedKeys] = useState(0);
   /** The warning with which the last save was held back. Saving again confirms that warning. */
   const confirmed = useRef('');
   const canMove = base !== null && (kind === 'schedules' || kind === 'time_intervals');
   const draft = kind === 'schedules' ? withoutBlanks(definition) : definition;
   // A refused save asks again, because a shift may have ended since the last answer.
-  const key = canMove && isChanged && draft ? JSON.stringify([draft, refusals]) : null;
+  const key = canMove && isChanged && draft ? JSON.stringify([draft, refusals, addedKeys]) : null;
   const { isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
     askPreview({ kind, name, definition: draft }, signal),
   );
@@ -73,6 +76,12 @@ export function useRunningShift(editing: Editing) {
     name,
     /** The people whom saving would make their own backup. */
     ownBackups: (deferred ?? value)?.ownBackups ?? [],
+    /** Adds the key `backs_up`: to the draft if the offer is about the edited schedule, and otherwise at once. */
+    addBackupKey: (offer: BackupOffer): Promise<void> | void =>
+      offer.schedule === name
+        ? editing.change((before) => ({ ...before, backs_up: offer.backsUp }))
+        : saveBackupKey(offer),
+    onKeyAdded: (): void => setAddedKeys(addedKeys + 1),
     absenceWarnings: (deferred ?? value)?.absenceWarnings ?? [],
     /** When the new list of people would apply, or undefined if no list needs to wait. */
     deferredFrom: value?.deferred?.from,
@@ -138,11 +147,12 @@ export function RunningShiftNotice({ shift }: { readonly shift: RunningShift }) 
   );
 }
 
-/** Warns that two steps of a policy would page the same person, and offers to edit both rotations together. */
-function OwnBackupNotice({ shift: { name, ownBackups } }: { readonly shift: RunningShift }) {
+/** Warns that two steps of a policy would page the same person, and offers the key `backs_up`, or to edit both rotations together. */
+function OwnBackupNotice({ shift }: { readonly shift: RunningShift }) {
+  const { addBackupKey, name, onKeyAdded, ownBackups } = shift;
   const [first] = ownBackups;
   if (first === undefined) return null;
-  const { from, other, policy } = first;
+  const { from, offer, other, policy } = first;
   const people = [...new Set(ownBackups.map(({ person }) => person))];
   return (
     <p class="notice tone-warn" role="status">
@@ -152,6 +162,7 @@ function OwnBackupNotice({ shift: { name, ownBackups } }: { readonly shift: Runn
           Saving makes {namesText(people)} their own backup: two steps of the policy {policy} would
           page the same person, first on {momentText(from)}.
         </bdi>{' '}
+        {offer && <BackupButton offer={offer} add={addBackupKey} onAdded={onKeyAdded} />}{' '}
         {other !== null && (
           <a href={linkTo(['setup', 'team'], { schedule: name })}>
             Edit <bdi>{name}</bdi> and <bdi>{other}</bdi> together

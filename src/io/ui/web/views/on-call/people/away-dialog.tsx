@@ -8,7 +8,6 @@ import { Dialog } from '../../../components/dialog.tsx';
 import { Help } from '../../../components/help.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { showError } from '../../../components/show-error.ts';
 import { Note } from '../../../components/signs.tsx';
 import { TimeField } from '../../../components/time/time-field.tsx';
 import { messageOf } from '../../../core/data.ts';
@@ -20,6 +19,9 @@ import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { useOnCall } from '../data.ts';
 import { cancelAbsence } from './absences.tsx';
 import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
+
+const NOT_STORED =
+  'Nothing is saved: an absence without a shift can be stored only once the upgrade is finalized.';
 
 type Span = readonly [startsAt: number, endsAt: number];
 
@@ -38,9 +40,10 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
   const [cover, setCover] = useState('');
   const [isSaving, setSaving] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
+  const [addedKeys, setAddedKeys] = useState(0);
   const path = personPath(person, 'away');
   const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
-  const key = cover === '' || end <= start ? null : JSON.stringify([cover, times]);
+  const key = cover === '' || end <= start ? null : JSON.stringify([cover, times, addedKeys]);
   const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) => {
     const body: PostedAway = { ...times, cover, author: 'preview', dryRun: true };
     return request<AwayAnswer>('POST', path, { body, signal });
@@ -49,8 +52,11 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
     setSaving(true);
     send<AwayAnswer>('POST', path, { ...times, cover, author } satisfies PostedAway).then(
       (saved) => {
+        const id = saved?.id;
         const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
-        showMessage(text, { undo: () => cancelAbsence(saved?.overrides ?? []).catch(showError) });
+        if (id) showMessage(text, { undo: () => cancelAbsence({ id, person }) });
+        else if (saved?.overrides.length) showMessage(text);
+        else showMessage(NOT_STORED, { isProblem: true });
         onClose();
       },
       (failure) => {
@@ -59,7 +65,6 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
       },
     );
   };
-  const hasShifts = value !== null && value.overrides.length > 0;
   return (
     <Dialog title={person === knownAuthor() ? 'I am away' : `${person} is away`} onClose={onClose}>
       <div class="travel absence">
@@ -83,25 +88,27 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
         {end <= start && <Note tone="warn">The end must be after the start.</Note>}
         {cover === '' && (
           <p class="soft">
-            The cover takes the shifts of <bdi>{person}</bdi> in every schedule. Nobody else's
-            shifts change. Choose a person to see the calendar.
+            The cover takes the shifts of <bdi>{person}</bdi> in every schedule, also after later
+            edits. Choose a person to see the calendar.
           </p>
         )}
         {value !== null && (
           <div class="travel" aria-busy={isBusy} aria-live="polite">
-            {!hasShifts && (
+            {value.overrides.length === 0 && (
               <Note tone="info">
-                <bdi>{person}</bdi> has no shift in this time, so there is nothing to save.
+                At present, <bdi>{person}</bdi> has no shift in this time.
               </Note>
             )}
-            <Warnings warnings={value.warnings} />
+            {value.partlyCovered?.map(({ endsAt, schedule, startsAt }) => (
+              <Note key={schedule + startsAt} tone="info">
+                <bdi>
+                  {person} stays on call in {schedule}
+                </bdi>{' '}
+                from {momentText(startsAt)} until {momentText(endsAt)}.
+              </Note>
+            ))}
+            <Warnings {...value} onKeyAdded={() => setAddedKeys(addedKeys + 1)} />
             <ResultingCalendars calendars={value.schedules} marked={cover} />
-            {hasShifts && (
-              <p class="soft small">
-                Saving creates overrides, and later edits do not move them. If a rotation changes
-                before the absence ends, cancel the absence, and enter it again.
-              </p>
-            )}
           </div>
         )}
         <Problem message={problem ?? (error ? messageOf(error) : onCall.problem)} />
@@ -111,7 +118,7 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
           <Button
             kind="primary"
             needs="silence"
-            disabled={!hasShifts || isBusy || isSaving}
+            disabled={value === null || isBusy || isSaving}
             onClick={() => withAuthor(save)}
           >
             Save

@@ -29,7 +29,9 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const [isSaving, setSaving] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   const path = personPath(person, 'leave');
-  const { error, isBusy, value } = useAnswer(successor || null, PAUSE_MS, (signal) =>
+  const [addedKeys, setAddedKeys] = useState(0);
+  const key = successor === '' ? null : `${addedKeys} ${successor}`;
+  const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
     request<LeaveAnswer>('POST', path, { body: { successor, dryRun: true }, signal }),
   );
   const save = (): void => {
@@ -69,7 +71,7 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
                 </li>
               ))}
             </ul>
-            <Warnings warnings={value.warnings} />
+            <Warnings {...value} onKeyAdded={() => setAddedKeys(addedKeys + 1)} />
             <ResultingCalendars calendars={value.schedules} marked={successor} />
           </div>
         )}

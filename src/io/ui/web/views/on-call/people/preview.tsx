@@ -2,12 +2,13 @@
 
 import { useState } from 'preact/hooks';
 import type { ResultingCalendar } from '../../../../../api/people/absences.ts';
-import type { OnCallAnswer } from '../../../../../api/schedules.ts';
+import type { AddedOverride, OnCallAnswer } from '../../../../../api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { spanOf, Week } from '../../../components/time/week.tsx';
 import { dayOf, daysAfter, mondayOf, startOf } from '../../../core/days.ts';
 import { zoneName } from '../../../core/time.ts';
+import { BackupButton } from '../../definitions/backup-button.tsx';
 import { sentence } from '../../definitions/editor/problems.ts';
 import './people.css';
 
@@ -62,14 +63,22 @@ export function ColleagueField({ onCall, onChange, person, title, value }: Colle
   );
 }
 
-/** Shows the server's warnings, each with its hint as a second sentence. */
-export function Warnings({ warnings }: { readonly warnings: readonly string[] }) {
+interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warnings'> {
+  /** Called when the user has added the key `backs_up`, so that the preview is out of date. */
+  readonly onKeyAdded: () => void;
+}
+
+/** Shows the server's warnings, each with its hint as a second sentence. A button replaces the hint to add `backs_up`. */
+export function Warnings({ backupOffers = [], onKeyAdded, warnings = [] }: WarningsProps) {
   return (
     <>
       {warnings.map((warning) => (
         <Note key={warning} tone="warn">
-          <bdi>{warningText(warning)}</bdi>
+          <bdi>{warningText(warning.replace(/ \(hint: add `backs_up.*/s, ''))}</bdi>
         </Note>
+      ))}
+      {backupOffers.map((offer) => (
+        <BackupButton key={offer.schedule} offer={offer} onAdded={onKeyAdded} />
       ))}
     </>
   );
