@@ -208,7 +208,7 @@ export const ACK_OPERATIONS = {
     path: '/alerts/reassign',
     scope: 'silence',
     summary:
-      'Gives firing alerts to another policy, and takes its first step now. The status is 409 if an alert is silenced or inhibited, or if the policy reaches nobody or has a lower urgency.',
+      'Gives firing alerts to another policy, and takes its first step now. The status is 409 if an alert is silenced, if it is inhibited by an alert that is not selected, or if the policy can wake nobody or has a lower urgency.',
     body: json(reassignRequestSchema),
     answer: json(reassignAnswerSchema),
   },
