@@ -19,6 +19,12 @@ export const RULES = {
   ...RULES_OF_11,
 
   // Holds and bundles
+  /** Alike alerts differ only in the labels that name a machine: see `alerts/machines.ts`. */
+  alikeMachines: { since: 12 },
+  /** A set of a bundle is one problem, and a bundle names only as many sets as its channel can say whole. */
+  bundledProblems: { since: 12 },
+  /** A page about problems that its channel has named in the last hour waits up to five minutes for a bundle. */
+  knownProblemsWait: { since: 12 },
 
   // Policies and teams
   /**

@@ -1,6 +1,6 @@
 /** Checks that no alert stays held after its hold has gone. */
 
-import { labelValue } from '../../src/commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '../../src/commands/labels.ts';
 import { escalatesIn, policyOfGroup } from '../../src/projections/on-call/directory.ts';
 import { hasRule } from '../../src/projections/rules.ts';
 import type { State } from '../../src/projections/state.ts';
@@ -8,6 +8,14 @@ import { get } from '../../src/projections/store/table.ts';
 import type { Ack } from '../../src/projections/tables/on-call/acks.ts';
 
 const ENVIRONMENT = ['env', 'environment', 'stage', 'cluster', 'namespace', 'region'];
+
+const MAY_NAME_MACHINE = ['instance', 'host', 'hostname', 'node', 'uid', 'id', 'pod', 'series'];
+
+function agreeBeyondMachine(a: Labels, b: Labels): boolean {
+  return [...labelPairs(a), ...labelPairs(b)].every(
+    ([name]) => MAY_NAME_MACHINE.includes(name) || labelValue(a, name) === labelValue(b, name),
+  );
+}
 
 /** Whether each group of the alert that has a policy has a hold on it, which lasts as long as `ack`. */
 export function isHeldByGroups(state: State, fingerprint: string, { expiresAt }: Ack): boolean {
@@ -21,13 +29,14 @@ export function isHeldByGroups(state: State, fingerprint: string, { expiresAt }:
     escalating.length > 0 &&
     escalating.every(({ ackHolds = [] }) =>
       ackHolds.some(
-        ({ alertname, environment = [], severity, until }) =>
+        ({ alertname, environment = [], severity, sharedLabels, until }) =>
           alertname === labelValue(labels, 'alertname') &&
           severity === labelValue(labels, 'severity') &&
           (!hasRule(state, 'alikeEnvironments') ||
             ENVIRONMENT.every(
-              (name) => labelValue(environment, name) === labelValue(labels, name),
+              (name) => labelValue(sharedLabels ?? environment, name) === labelValue(labels, name),
             )) &&
+          (!hasRule(state, 'alikeMachines') || agreeBeyondMachine(sharedLabels ?? [], labels)) &&
           expiresAt <= until,
       ),
     )

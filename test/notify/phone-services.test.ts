@@ -76,6 +76,24 @@ async function viaNtfy(keys: string, delivery: Partial<Delivery>, server = ntfy(
   return { body, requests, result };
 }
 
+test.for([
+  [4_096, true],
+  [400, false],
+] as const)(
+  'a bundle has a button only if ntfy takes all its lines: %i bytes',
+  async ([max, hasButton]) => {
+    const alerts = [...'ABCDE'].map((name) => alert({ alertname: name.repeat(80) }));
+    const sets = alerts.map((each) => ({ state: 'open', count: 1, examples: [each.fingerprint] }));
+    const counts = { open: 5, held: 0, acknowledged: 0, resolved: 0, ended: 0 };
+    const onCall = { person: 'ana', bundle: { sets, counts } };
+    const bundle = notification({ alerts, onCall, reason: 'bundle', carries: ['1.0', '1.1'] });
+    const { body } = await viaNtfy(NTFY, { ackUrl: LINK, notification: bundle }, ntfy(max));
+    expect(String(body['message']).includes('E'.repeat(80))).toBe(hasButton);
+    expect('actions' in body).toBe(hasButton);
+    expect(body['message']).toContain(LINK);
+  },
+);
+
 describe('an SMS', () => {
   test('names the alert and has the link, which the outcome does not have', async () => {
     const { form, result, url } = await viaTwilio(SMS, paged('“/var” – 99 %'));

@@ -30,6 +30,8 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it acts only on alerts that withEndOwedTo has marked, under its own guard of this rule',
   'alikeEnvironments in switchVersion (2)':
     'it converts holds, which begin with version 10, so a switch to an earlier version than 11 finds none',
+  'alikeMachines in tickHolds':
+    'without this rule, a held alert cannot change its likeness, so the review of such an alert changes nothing',
   'strandedOverrideNotices in reloadWatches':
     'the same condition also needs movedShiftNotices, which has the same reducer version',
   'steps in trackReading':

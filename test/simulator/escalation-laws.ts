@@ -23,7 +23,7 @@ import type { Transition } from '../../src/projections/transitions.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
-import { BUNDLE_WAIT_MS, BundleLaws } from './on-call/bundle-laws.ts';
+import { BundleLaws } from './on-call/bundle-laws.ts';
 import { ClimbingLaw } from './on-call/climbing-law.ts';
 import { HoldLaws } from './on-call/hold-laws.ts';
 import { NoticeLaws } from './on-call/notice-laws.ts';
@@ -162,7 +162,7 @@ export class EscalationLaws {
       if (offTickAt(state && get(state.groups, key)) < now - LATE_MS_MAX)
         throw new LawBroken(NEXT_STEP, `${key} is overdue`);
       for (const [integration, since] of undelivered) {
-        if (since < now - DELIVERED_WITHIN_MS - (this.#bundles.hasWaits ? BUNDLE_WAIT_MS : 0))
+        if (since < now - DELIVERED_WITHIN_MS - this.#bundles.waitMsMax)
           throw new LawBroken(NOT_LOST, `${key} has not reached ${integration}`);
       }
     }

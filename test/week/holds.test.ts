@@ -73,10 +73,10 @@ test('Ana answers during a dip of a minute: the reply says that the return is he
 test('the pod of an acknowledged alert is replaced: nobody is paged', async () => {
   const { ledger, woken } = await play(
     {
-      '03:00': (week) => week.fires(pod('web-a')),
+      '03:00': (week) => week.fires(pod('web-7d9f8b6c5d-x2k4l')),
       '03:02': (week) => week.repliesBySms('ana'),
-      '03:07': (week) => week.heals(pod('web-a')),
-      '03:08': (week) => week.fires(pod('web-b')),
+      '03:07': (week) => week.heals(pod('web-7d9f8b6c5d-x2k4l')),
+      '03:08': (week) => week.fires(pod('web-7d9f8b6c5d-q8wzn')),
       '03:40': null,
     },
     HOLD,

@@ -1,8 +1,8 @@
 /** Selects the alerts of a bundle that an answer is about. */
 
 import { BUNDLE } from '../../commands/notifications/decisions.ts';
+import { problemKeyOf } from '../../projections/bundles/problems.ts';
 import { escalatesIn, policyOfGroup } from '../../projections/on-call/directory.ts';
-import { likenessKey, likenessOf } from '../../projections/on-call/held-alerts.ts';
 import { isSilent } from '../../projections/on-call/urgency.ts';
 import type { Notification, State } from '../../projections/state.ts';
 import { groupByInSteps } from '../../projections/store/collections.ts';
@@ -19,13 +19,13 @@ export function isBundleLink({ group }: AckLink): boolean {
   return group === BUNDLE_HASH;
 }
 
-/** Returns the part that has an alert and all alerts like it. The part stays the same when that alert ends. */
+/** Returns the part that has all alerts with the problem of one alert. The part stays the same when that alert ends. */
 export function setPart(state: State, fingerprint: string): string {
-  const labels = get(state.alerts, fingerprint)?.labels ?? [];
-  return `set-${nameHash(likenessKey(likenessOf(state, { labels })))}`;
+  const alert = get(state.alerts, fingerprint) ?? { labels: [], annotations: [] };
+  return `set-${nameHash(problemKeyOf(state, alert))}`;
 }
 
-/** Divides alerts into the sets of alike alerts, by {@link setPart}. */
+/** Divides alerts into one set for each problem, by {@link setPart}. */
 export function setsAmong(
   state: State,
   alerts: readonly string[],

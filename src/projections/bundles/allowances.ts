@@ -3,7 +3,7 @@
  *
  * Each channel has one allowance for pages, and one for quiet messages and resolutions. A notification beyond its
  * allowance stays owed until a minute after the channel's last message of that kind. `bundles.ts` then sends all waiting
- * notifications together.
+ * notifications together. A page without news waits longer, so that a long incident does not ring every minute.
  */
 
 import { channelTraits } from '../../commands/config/channel-traits.ts';
@@ -17,20 +17,26 @@ import { hasRule } from '../rules.ts';
 import type { Notification, State } from '../state.ts';
 import type { Allowance, Allowances } from '../tables/on-call/allowances.ts';
 import type { Transaction } from '../transaction.ts';
+import { hasNews, NAMED_KEEP_MS, namedAfter } from './news.ts';
 
 /** The number of messages that a channel with a full allowance sends singly. */
 const ALLOWANCE = { messages: 5, calls: 2 };
 /** A channel regains one message of its allowance in this time. */
 const REGAIN_MS = 3 * 60_000;
-/** The time from a channel's last message to its bundle. No notification waits longer. */
+/** The time from a channel's last message to its bundle. Only a page without news waits longer. */
 export const BUNDLE_AFTER_MS = 60_000;
+/** The longest time from a channel's last page to its next page without news. */
+const PAUSE_MS_MAX = 5 * 60_000;
 
 /** A digest has a limit of its own, and a shift notice is not about alerts. */
 const NEVER_BUNDLED: readonly Reason[] = ['digest', 'shift', BUNDLE];
 
 export type AllowanceKind = Exclude<keyof Allowances, 'wakeAt'>;
 
-type Content = Pick<Notification, 'firing' | 'group' | 'integration' | 'onCall' | 'reason'>;
+type Content = Pick<
+  Notification,
+  'alerts' | 'firing' | 'group' | 'integration' | 'onCall' | 'reason'
+>;
 
 export function allowanceKindOf(row: Pick<Notification, 'onCall' | 'reason'>): AllowanceKind {
   return isSilent(row) ? 'quiet' : 'pages';
@@ -48,27 +54,71 @@ export function chargeAllowance(
   const integration = bundlingIntegration(tx, content);
   if (integration === undefined) return undefined;
   const kind = allowanceKindOf(content);
+  const allowance = tx.get('allowances', content.integration)?.[kind];
+  const { fullAt = 0, lastAt = 0, pauseMs = BUNDLE_AFTER_MS } = allowance ?? {};
+  const afterMinute = Math.max(tx.at, lastAt + BUNDLE_AFTER_MS);
+  const shortenedForNews = (until: number): number =>
+    until > afterMinute && pauseMs > BUNDLE_AFTER_MS && hasNews(tx, allowance, content.alerts)
+      ? afterMinute
+      : until;
   // Each tick replaces an undelivered notification. That must neither prolong a wait, nor use up the allowance of a
   // channel that is down.
-  if (replaced !== undefined && allowanceKindOf(replaced) === kind) return replaced.waitsUntil;
-  const { fullAt = 0, lastAt = 0 } = tx.get('allowances', content.integration)?.[kind] ?? {};
+  if (replaced !== undefined && allowanceKindOf(replaced) === kind)
+    return replaced.waitsUntil && shortenedForNews(replaced.waitsUntil);
   const fullAtAfter = Math.max(fullAt, tx.at) + REGAIN_MS;
-  const size = isCall(integration) ? ALLOWANCE.calls : ALLOWANCE.messages;
-  if (fullAtAfter - tx.at > size * REGAIN_MS) return Math.max(tx.at, lastAt + BUNDLE_AFTER_MS);
-  store(tx, content.integration, kind, { fullAt: fullAtAfter, lastAt: tx.at });
-  return undefined;
+  const refillMs = refillMsOf(integration);
+  if (fullAtAfter - tx.at <= refillMs) {
+    const { pauseMs: _pauseMs, ...rested } = allowance ?? {};
+    const kept = fullAt <= tx.at ? rested : allowance;
+    store(tx, content.integration, kind, { ...kept, fullAt: fullAtAfter, lastAt: tx.at });
+    return undefined;
+  }
+  // The allowance regains no page during the longest wait. It begins to refill when the waiting pages leave.
+  const fullAtAfterWait = tx.at + PAUSE_MS_MAX + refillMs - REGAIN_MS;
+  if (slowsDown(tx, kind) && fullAt < fullAtAfterWait)
+    store(tx, content.integration, kind, { ...allowance, fullAt: fullAtAfterWait, lastAt });
+  return shortenedForNews(Math.max(tx.at, lastAt + pauseMs));
+}
+
+/** Returns the time in which an empty allowance becomes full. */
+function refillMsOf(integration: Integration): number {
+  return (isCall(integration) ? ALLOWANCE.calls : ALLOWANCE.messages) * REGAIN_MS;
+}
+
+function slowsDown(tx: Transaction, kind: AllowanceKind): boolean {
+  return kind === 'pages' && hasRule(tx, 'knownProblemsWait');
 }
 
 /** Records that a notification has stopped waiting, so that the next bundle leaves a minute from now at the earliest. */
-export function recordDeparture(tx: Transaction, row: Notification): void {
+export function recordDeparture(tx: Transaction, row: Notification, through: Integration): void {
   const kind = allowanceKindOf(row);
-  const { fullAt = 0 } = tx.get('allowances', row.integration)?.[kind] ?? {};
-  store(tx, row.integration, kind, { fullAt, lastAt: tx.at });
+  const allowance = tx.get('allowances', row.integration)?.[kind];
+  const fullAt = slowsDown(tx, kind) ? tx.at + refillMsOf(through) : (allowance?.fullAt ?? 0);
+  store(tx, row.integration, kind, { ...allowance, fullAt, lastAt: tx.at });
+}
+
+/**
+ * Records the problems that a page or a bundle has named, once its service has taken it. If the message was beyond the
+ * allowance and had no news, the next page without news waits twice as long.
+ */
+export function recordNamed(tx: Transaction, row: Notification): void {
+  const isBundle = row.carries !== undefined;
+  if (!slowsDown(tx, allowanceKindOf(row))) return;
+  if (!isBundle && bundlingIntegration(tx, row) === undefined) return;
+  const allowance = tx.get('allowances', row.integration)?.pages ?? { fullAt: 0, lastAt: 0 };
+  const hasWaited = isBundle || row.waitsUntil !== undefined;
+  const pauseMs = Math.min(PAUSE_MS_MAX, 2 * (allowance.pauseMs ?? BUNDLE_AFTER_MS));
+  store(tx, row.integration, 'pages', {
+    ...allowance,
+    ...(hasWaited && !hasNews(tx, allowance, row.alerts) && { pauseMs }),
+    named: namedAfter(tx, allowance, row.alerts),
+  });
 }
 
 function store(tx: Transaction, key: string, kind: AllowanceKind, allowance: Allowance): void {
   const before = tx.get('allowances', key);
-  const wakeAt = Math.max(before?.wakeAt ?? 0, allowance.fullAt);
+  const forgottenAt = (allowance.named?.at(-1)?.at ?? -Infinity) + NAMED_KEEP_MS;
+  const wakeAt = Math.max(before?.wakeAt ?? 0, allowance.fullAt, forgottenAt);
   if (before === undefined && wakeAt <= tx.at) return;
   if (before !== undefined) tx.clearTimer('foldTimers', `allowance:${key}`, before.wakeAt);
   tx.setTimer('foldTimers', `allowance:${key}`, wakeAt);

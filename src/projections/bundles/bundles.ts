@@ -35,8 +35,10 @@ import {
   BUNDLE_AFTER_MS,
   bundlingIntegration,
   recordDeparture,
+  recordNamed,
 } from './allowances.ts';
 import { bundleContent, bundledAlertsOf, type BundledAlert } from './contents.ts';
+import { mediumOf } from './problems.ts';
 
 const OVERTAKEN: GivenUp = { cause: 'alerts changed', replacedBy: null };
 
@@ -73,7 +75,8 @@ export function* attemptOrBundle(tx: Transaction, command: Attempt): Steps<void>
   const row = tx.get('notifications', command.notification);
   const isNext = row !== undefined && isWaitingForBundle(row) && command.try === row.tries + 1;
   // An edit may have turned bundles off since the notification began to wait.
-  if (!isNext || bundlingIntegration(tx, row) === undefined) return attempt(tx, command);
+  const integration = isNext ? bundlingIntegration(tx, row) : undefined;
+  if (!isNext || integration === undefined) return attempt(tx, command);
   const ids: string[] = [];
   const rows: Notification[] = [];
   const alerts: BundledAlert[] = [];
@@ -92,10 +95,13 @@ export function* attemptOrBundle(tx: Transaction, command: Attempt): Steps<void>
   const [first, ...others] = rows;
   // If the notification of this attempt was given up, the leader sends nothing. The others leave with a later attempt.
   if (first === undefined || !ids.includes(command.notification)) return;
-  recordDeparture(tx, row);
+  recordDeparture(tx, row, integration);
   if (others.length === 0) return attempt(tx, command);
   const bundle = tx.newNotificationId();
-  const content = { ...(yield* bundleContent(tx, [first, ...others], alerts)), carries: ids };
+  const content = {
+    ...(yield* bundleContent(tx, [first, ...others], alerts, mediumOf(integration))),
+    carries: ids,
+  };
   const isCopy = rows.some(({ uncertain }) => uncertain);
   oweNotification(tx, bundle, content, { doubt: undefined, repeatIntervalMs: 0, isCopy });
   attempt(tx, { ...command, notification: bundle, try: 1 });
@@ -160,6 +166,8 @@ export function* outcomeOfMessage(tx: Transaction, command: Outcome): Steps<void
   yield* outcome(tx, command);
   const after = tx.get('notifications', id);
   if (before === undefined || after === undefined || after === before) return;
+  const isTaken = command.result === 'delivered' || command.result === 'accepted';
+  if (isTaken && before.status === 'trying') recordNamed(tx, before);
   if (before.carries === undefined) return waitIfChannelIsDown(tx, id, after);
   for (const carried of before.carries) {
     yield* tx.yieldWithTimers('foldTimers');

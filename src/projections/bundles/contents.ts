@@ -1,6 +1,6 @@
 /**
- * Builds the content of a bundle: its alerts, in sets of alike alerts. The bundle names the first sets, and only counts
- * the other alerts.
+ * Builds the content of a bundle: its alerts, in one set for each problem. The bundle names the first sets, and only
+ * counts the other alerts.
  */
 
 import { labelValue } from '../../commands/labels.ts';
@@ -10,20 +10,28 @@ import { rankOfSeverity } from '../intakes/severities.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import type { NotificationContent } from '../notifications/creation.ts';
 import { escalatesIn } from '../on-call/directory.ts';
-import { likenessKey, likenessOf } from '../on-call/held-alerts.ts';
 import { isResolution } from '../on-call/urgency.ts';
+import { hasRule } from '../rules.ts';
 import type { Notification, NotifiedAlert } from '../state.ts';
 import { groupByInSteps } from '../store/collections.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
 import { BUNDLED_STATES, type BundledSet, type OnCallContext } from '../tables/notifications.ts';
 import type { Transaction } from '../transaction.ts';
 import { allowanceKindOf } from './allowances.ts';
+import { newsTestOf } from './news.ts';
+import {
+  hasSpaceFor,
+  problemKeyOf,
+  shortestLineOf,
+  statePrefixOf,
+  type Medium,
+} from './problems.ts';
 
 /** The most sets that a bundle names. More would not fit into an SMS, and nobody could follow them in a call. */
 const NAMED_SETS_MAX = 5;
 /** The most alerts of a set whose labels and annotations a bundle keeps for its text. */
 const EXAMPLES_MAX = 3;
-/** This many characters of a summary tell the problems of an intake apart. */
+/** Without the fold rule `bundledProblems`, this many characters of a summary tell the problems of an intake apart. */
 const PROBLEM_MAX = 160;
 
 /** An alert of a waiting notification, as it is now. */
@@ -69,7 +77,7 @@ export function* bundledAlertsOf(
 interface AlertSet extends Pick<BundledSet, 'author' | 'state'> {
   readonly alertname: string;
   readonly gravity: number;
-  readonly alerts: NotifiedAlert[];
+  readonly alerts: [NotifiedAlert, ...NotifiedAlert[]];
 }
 
 /** Returns the content of the bundle of `rows`, which have these `alerts`. Both lists begin with the longest wait. */
@@ -77,12 +85,18 @@ export function* bundleContent(
   tx: Transaction,
   rows: readonly [Notification, ...Notification[]],
   alerts: readonly BundledAlert[],
+  medium: Medium,
 ): Steps<NotificationContent> {
   const [{ integration, receiver }] = rows;
   const isQuiet = allowanceKindOf(rows[0]) === 'quiet';
   const counts = { open: 0, held: 0, acknowledged: 0, resolved: 0, ended: 0 };
   const all = yield* setsOf(tx, alerts);
-  const chosen = yield* setsToName(all.filter((set) => isQuiet || !hasEnded(set)));
+  const candidates = all.filter((set) => isQuiet || !hasEnded(set));
+  const isNews = newsTestOf(tx, isQuiet ? undefined : tx.get('allowances', integration)?.pages);
+  const ranked = (yield* rankedSets(candidates, isNews)).slice(0, NAMED_SETS_MAX);
+  const isByProblem = hasRule(tx, 'bundledProblems');
+  const fitting = isByProblem ? setsThatFit(ranked, medium) : ranked;
+  const chosen = candidates.filter((set) => fitting.includes(set));
   const [firing, resolved, unnamed]: [string[], string[], string[]] = [[], [], []];
   for (const set of all) {
     const isNamed = chosen.includes(set);
@@ -91,9 +105,7 @@ export function* bundleContent(
     const list = hasEnded(set) ? resolved : isNamed ? firing : unnamed;
     for (const { fingerprint } of set.alerts) yield void list.push(fingerprint);
   }
-  const named: AlertSet[] = [];
-  for (const [i, set] of chosen.entries())
-    named.push(...(yield* byProblem(set, NAMED_SETS_MAX - named.length - (chosen.length - i - 1))));
+  const named = isByProblem ? chosen : yield* onSpareLines(chosen);
   const examples = named.map((set) => set.alerts.slice(0, EXAMPLES_MAX));
   const sets = named.map(({ alerts: { length }, author, state }, i): BundledSet => {
     const fingerprints = (examples[i] ?? []).map(({ fingerprint }) => fingerprint);
@@ -124,7 +136,7 @@ export function* bundleContent(
   };
 }
 
-/** Returns the sets of alike alerts: the open alerts first, then the gravest, then the smallest, then the oldest. */
+/** Returns one set for each problem: the open alerts first, then the gravest, then the smallest, then the oldest. */
 function* setsOf(tx: Transaction, alerts: readonly BundledAlert[]): Steps<readonly AlertSet[]> {
   const sets = new Map<string, AlertSet>();
   // An alert can be in several groups, and so in several notifications.
@@ -133,12 +145,11 @@ function* setsOf(tx: Transaction, alerts: readonly BundledAlert[]): Steps<readon
     yield;
     if (seen.has(alert.fingerprint)) continue;
     seen.add(alert.fingerprint);
-    const likeness = likenessOf(tx, { labels: alert.labels });
-    const key = JSON.stringify([status.state, status.author, likenessKey(likeness)]);
-    const { alertname, severity } = likeness;
-    const set = sets.get(key) ?? { ...status, alertname, gravity: gravityOf(severity), alerts: [] };
-    sets.set(key, set);
-    set.alerts.push(alert);
+    const key = JSON.stringify([status.state, status.author, problemKeyOf(tx, alert)]);
+    if (sets.get(key)?.alerts.push(alert) !== undefined) continue;
+    const gravity = gravityOf(labelValue(alert.labels, 'severity'));
+    const alertname = labelValue(alert.labels, 'alertname');
+    sets.set(key, { ...status, alertname, gravity, alerts: [alert] });
   }
   return yield* sortInSteps(
     [...sets.values()],
@@ -155,31 +166,53 @@ function hasEnded({ state }: AlertSet): boolean {
 }
 
 /**
- * Returns the sets that a bundle names, in their given order. Among equally urgent sets, each `alertname` gets a place
- * before any gets a second. Otherwise one problem in five namespaces would hide all other problems.
+ * Returns the sets in the order in which they get a line. Among equally urgent sets, news comes first. Then each `alertname`
+ * gets a line before any gets a second. Otherwise one problem in five namespaces would hide all other problems.
  */
-function* setsToName(sets: readonly AlertSet[]): Steps<readonly AlertSet[]> {
+function* rankedSets(
+  sets: readonly AlertSet[],
+  isNews: (alert: NotifiedAlert) => boolean,
+): Steps<readonly AlertSet[]> {
   const turns = new Map<string, number>();
-  const ranked: { set: AlertSet; turn: number; place: number }[] = [];
+  const ranked: { set: AlertSet; known: number; turn: number; place: number }[] = [];
   for (const [place, set] of sets.entries()) {
-    const key = `${set.state} ${set.gravity} ${set.alertname}`;
+    const known = isNews(set.alerts[0]) ? 0 : 1;
+    const key = `${known} ${set.state} ${set.gravity} ${set.alertname}`;
     const turn = turns.get(key) ?? 0;
     turns.set(key, turn + 1);
-    yield void ranked.push({ set, turn, place });
+    yield void ranked.push({ set, known, turn, place });
   }
   const sorted = yield* sortInSteps(
     ranked,
-    (a, b) => compareUrgency(a.set, b.set) || a.turn - b.turn || a.place - b.place,
+    (a, b) =>
+      compareUrgency(a.set, b.set) || a.known - b.known || a.turn - b.turn || a.place - b.place,
   );
-  const first = sorted.slice(0, NAMED_SETS_MAX).sort((a, b) => a.place - b.place);
-  return first.map(({ set }) => set);
+  return sorted.map(({ set }) => set);
+}
+
+/** Returns as many of the first sets as the message has space for, and at least one. */
+function setsThatFit(sets: readonly AlertSet[], medium: Medium): readonly AlertSet[] {
+  const lines = sets.map(
+    (set) => statePrefixOf(set) + shortestLineOf(set.alerts.length, set.alerts[0]),
+  );
+  return sets.filter((_, i) => i === 0 || hasSpaceFor(medium, lines.slice(0, i + 1)));
+}
+
+type Line = Omit<AlertSet, 'alerts'> & { readonly alerts: readonly NotifiedAlert[] };
+
+/** Without the fold rule `bundledProblems`, a set of an intake can have several problems. Gives them the spare lines. */
+function* onSpareLines(chosen: readonly AlertSet[]): Steps<readonly Line[]> {
+  const named: Line[] = [];
+  for (const [i, set] of chosen.entries())
+    named.push(...(yield* byProblem(set, NAMED_SETS_MAX - named.length - (chosen.length - i - 1))));
+  return named;
 }
 
 /**
- * Divides a set into at most `lines` parts, because the alerts of an intake can be about different problems. The rarest
- * problems get a part each. The last part has all other alerts, and begins with the most common problem.
+ * Divides a set into at most `lines` parts. The rarest problems get a part each. The last part has all other alerts, and
+ * begins with the most common problem.
  */
-function* byProblem(set: AlertSet, lines: number): Steps<readonly AlertSet[]> {
+function* byProblem(set: AlertSet, lines: number): Steps<readonly Line[]> {
   const problems = yield* groupByInSteps(set.alerts, problemOf);
   const parts = yield* sortInSteps([...problems.values()], (a, b) => a.length - b.length);
   const rest = parts

@@ -4,7 +4,7 @@ import type { SetReducers } from '../../commands/cluster/membership.ts';
 import { countCheckAlerts } from '../alerts/deferrals.ts';
 import { upgradeConditions } from '../legacy/upgrade.ts';
 import { shortenImported } from '../notifications/imported.ts';
-import { narrowHoldsToEnvironments } from '../on-call/ack-holds.ts';
+import { narrowHolds } from '../on-call/ack-holds.ts';
 import { setReducers, type Build } from '../reducers.ts';
 import { hasRule, type Rule } from '../rules.ts';
 import type { Steps } from '../store/steps.ts';
@@ -15,7 +15,7 @@ export function* switchVersion(tx: Transaction, command: SetReducers, build: Bui
   setReducers(tx, command, build);
   const isNew = (rule: Rule): boolean => !hasRule(before, rule) && hasRule(tx, rule);
   if (isNew('steps')) yield* upgradeConditions(tx);
-  if (isNew('alikeEnvironments')) yield* narrowHoldsToEnvironments(tx);
+  if (isNew('alikeEnvironments') || isNew('alikeMachines')) yield* narrowHolds(tx);
   yield* shortenImported(tx);
   yield* countCheckAlerts(tx);
 }

@@ -1,7 +1,7 @@
 /**
  * Begins and ends holds. Under a policy with `ack_hold`, an acknowledgement by hand covers the incident for a bounded
  * time: it begins a hold, which acknowledges the alike alerts of the group that fire later. Alerts are alike if they
- * have the same `alertname` and `severity`, and the same environment: see `likenessOf`.
+ * differ only in the machine that they name: see `likenessOf`.
  *
  * A hold is stored in the row of its group, and needs no timer: the acknowledgement of each held alert expires at the
  * end of the hold, and the alert then escalates like any alert whose acknowledgement has expired.
@@ -9,6 +9,7 @@
 
 import type { Flush } from '../../commands/notifications/decisions.ts';
 import { groupOf } from '../match/routing.ts';
+import { hasRule } from '../rules.ts';
 import type { Alert, Group } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../store/steps.ts';
@@ -207,6 +208,9 @@ export function* tickHolds(tx: Transaction, { firing, group: key, muted }: Flush
     if (ack === undefined || alert === undefined || !escalatesIn(alert, group)) continue;
     if (ack.isHeld === true && silenced.has(fingerprint)) releaseAlert(tx, fingerprint);
     const hold = holdsByLikeness.get(likenessKey(likenessOf(tx, alert)));
+    // A new summary can turn a held alert into another problem.
+    if (hold === undefined && ack.isHeld === true && hasRule(tx, 'alikeMachines'))
+      yield* reviewHeld(tx, [fingerprint]);
     if (hold === undefined || (ack.isHeld === true && isMuted.has(fingerprint))) continue;
     // An acknowledgement from before the hold belongs to an earlier incident.
     if (ack.at >= hold.since || begunBy.has(fingerprint)) alive.add(hold);
@@ -240,24 +244,26 @@ export function followHoldAuthors(
 }
 
 /**
- * Narrows the running holds when the fold rule `alikeEnvironments` takes effect. Each hold keeps only the environments of
- * the alerts that began it, so the held alerts of other environments page.
+ * Narrows the running holds when a fold rule changes which alerts are alike. Each hold keeps only the likenesses of the
+ * alerts that began it, so all other held alerts page.
  */
-export function* narrowHoldsToEnvironments(tx: Transaction): Steps<void> {
+export function* narrowHolds(tx: Transaction): Steps<void> {
   const holding = yield* tx.selected('groups', ({ ackHolds }) => ackHolds !== undefined);
   for (const [key, group] of holding) {
     const holds: AckHold[] = [];
-    for (const hold of group.ackHolds ?? []) holds.push(...(yield* splitByEnvironment(tx, hold)));
+    for (const hold of group.ackHolds ?? []) holds.push(...(yield* splitByLikeness(tx, hold)));
     tx.put('groups', key, withPart(group, 'ackHolds', holds.slice(0, ACK_HOLDS_MAX)));
   }
   if (holding.size > 0) yield* reviewAllHeld(tx);
 }
 
 /**
- * Returns one hold for each environment of the alerts that began `hold`. If the state has forgotten these alerts, the hold
- * stays as it is, and so covers only alerts without an environment.
+ * Returns one hold for each likeness of the alerts that began `hold`. If the state has forgotten these alerts, nothing
+ * says what the author has acknowledged, and the hold ends. Reducer version 11 keeps such a hold.
  */
-function* splitByEnvironment(tx: Transaction, hold: AckHold): Steps<readonly AckHold[]> {
+function* splitByLikeness(tx: Transaction, hold: AckHold): Steps<readonly AckHold[]> {
+  const isByMachine = hasRule(tx, 'alikeMachines');
+  const { environment: _environment, ...terms } = hold;
   const parts = new Map<string, AckHold & { readonly begunBy: string[] }>();
   for (const fingerprint of hold.begunBy) {
     yield;
@@ -265,11 +271,18 @@ function* splitByEnvironment(tx: Transaction, hold: AckHold): Steps<readonly Ack
     if (alert === undefined) continue;
     const likeness = likenessOf(tx, alert);
     const part = parts.get(likenessKey(likeness));
+    // The announced alerts count for the whole group, so one copy of that list is enough.
+    const announced = isByMachine && parts.size > 0 ? [] : hold.announced;
     if (part !== undefined) part.begunBy.push(fingerprint);
     else if (parts.size < ACK_HOLDS_MAX)
-      parts.set(likenessKey(likeness), { ...hold, ...likeness, begunBy: [fingerprint] });
+      parts.set(likenessKey(likeness), {
+        ...terms,
+        ...likeness,
+        announced,
+        begunBy: [fingerprint],
+      });
   }
-  return parts.size === 0 ? [hold] : [...parts.values()];
+  return parts.size === 0 && !isByMachine ? [hold] : [...parts.values()];
 }
 
 /** Replaces the holds of a group with `kept`, and releases the alerts of the other holds. */

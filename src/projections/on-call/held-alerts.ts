@@ -4,12 +4,14 @@
  */
 
 import {
+  fingerprint as hashOf,
   labelPairs,
   labelsFrom,
   labelValue,
   sameLabels,
   type Labels,
 } from '../../commands/labels.ts';
+import { ID_LABELS, summaryWithoutMachine, withoutMachine } from '../alerts/machines.ts';
 import { hasRule } from '../rules.ts';
 import type { Alert, Group, State } from '../state.ts';
 import { compareStrings } from '../store/compare-strings.ts';
@@ -24,11 +26,36 @@ import { escalatesIn, policyOfGroup } from './directory.ts';
 /** The labels that commonly tell staging from production, or one site from another. */
 const ENVIRONMENT_LABELS = ['cluster', 'env', 'environment', 'namespace', 'region', 'stage'];
 
-/** The labels in which alike alerts agree. */
-export type Likeness = Pick<AckHold, 'alertname' | 'environment' | 'severity'>;
+/** What alike alerts have in common. */
+export type Likeness = Pick<
+  AckHold,
+  'alertname' | 'environment' | 'severity' | 'sharedLabels' | 'summaryHash'
+>;
 
-/** Returns the likeness of an alert. Without `origin`, the id that an intake has given the alert is ignored. */
+/** Returns the likeness of an alert. Alerts are alike if they report the same problem, on any machine. */
 export function likenessOf(
+  state: Pick<State, 'reducers'>,
+  alert: Pick<Alert, 'annotations' | 'labels' | 'origin'>,
+): Likeness {
+  if (!hasRule(state, 'alikeMachines')) return broadLikenessOf(state, alert);
+  const { labels } = alert;
+  // The sender of an intake may number its problems with `id` or `uid`. Only the summary then says what is wrong.
+  const hasId = ID_LABELS.some((name) => labelValue(labels, name) !== '');
+  const summary = hasId ? summaryWithoutMachine(alert) : '';
+  return {
+    alertname: labelValue(labels, 'alertname'),
+    severity: labelValue(labels, 'severity'),
+    sharedLabels: withoutMachine(labels),
+    ...(summary !== '' && { summaryHash: hashOf([summary]) }),
+  };
+}
+
+/**
+ * Returns only the name, the severity and the environment of an alert. Bundles and the search of incidents compare alerts
+ * by these, and so do holds without the fold rule `alikeMachines`. Without `origin`, the id that an intake has given the
+ * alert is ignored.
+ */
+export function broadLikenessOf(
   state: Pick<State, 'reducers'>,
   { labels, origin }: Pick<Alert, 'labels'> & Partial<Pick<Alert, 'origin'>>,
 ): Likeness {
@@ -53,13 +80,17 @@ export function areAlike(a: Likeness, b: Likeness): boolean {
   return (
     a.alertname === b.alertname &&
     a.severity === b.severity &&
-    sameLabels(a.environment ?? [], b.environment ?? [])
+    a.summaryHash === b.summaryHash &&
+    sameLabels(a.sharedLabels ?? a.environment ?? [], b.sharedLabels ?? b.environment ?? [])
   );
 }
 
 /** Returns a text that is the same exactly for alike alerts and their holds. */
-export function likenessKey({ alertname, environment = [], severity }: Likeness): string {
-  return JSON.stringify([alertname, severity, ...environment]);
+export function likenessKey(likeness: Likeness): string {
+  const { alertname, environment = [], severity, sharedLabels, summaryHash = '' } = likeness;
+  return JSON.stringify(
+    sharedLabels ? [summaryHash, sharedLabels] : [alertname, severity, ...environment],
+  );
 }
 
 /** Returns the time at which a hold ends, unless something ends it earlier. */

@@ -89,14 +89,18 @@ export interface Group {
 }
 
 /**
- * A hold acknowledges the alerts of its group that have its `alertname`, `severity` and `environment`: see
+ * A hold acknowledges the alerts of its group that agree with it in the first five fields: see `likenessOf` and
  * `on-call/ack-holds.ts`.
  */
 export interface AckHold {
   readonly alertname: string;
   readonly severity: string;
-  /** The labels, such as `env`, that name the environment of the alerts. Absent if the alerts have no such label. */
+  /** Only in reducer version 11: the labels, such as `env`, that name the environment of the alerts, if they have any. */
   readonly environment?: Labels;
+  /** Since reducer version 12: the labels of the alerts, without the parts that name a machine. */
+  readonly sharedLabels?: Labels;
+  /** For the alerts of an intake that have the label `id` or `uid`: a hash of their summary without host and numbers. */
+  readonly summaryHash?: string;
   readonly author: string;
   readonly comment: string;
   readonly since: number;

@@ -106,7 +106,7 @@ export interface OnCallContext {
   readonly digest?: { readonly groups: number; readonly firing: number; readonly resolved: number };
   /** For a shift notice, what it says about `person` and `schedule`. */
   readonly shift?: ShiftNotice;
-  /** For a bundle, the sets of alike alerts that it names, and the number of all its alerts in each state. */
+  /** For a bundle, the sets that it names, each for one problem, and the number of all its alerts in each state. */
   readonly bundle?: {
     readonly sets: readonly BundledSet[];
     readonly counts: Readonly<Record<BundledState, number>>;

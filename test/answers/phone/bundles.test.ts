@@ -1,13 +1,14 @@
 /** What a bundle says, and what its code and its link answer. */
 
 import { describe, expect, test } from 'vitest';
-import { get } from '../../../src/projections/store/table.ts';
+import { labelValue } from '../../../src/commands/labels.ts';
+import { entries, get } from '../../../src/projections/store/table.ts';
 import { NOON } from '../../http/harness.ts';
 import { ANA, EXTERNAL, PhoneDesk } from './phone-desk.ts';
 
 /** Five single pages have used up ana's allowance. Then these alerts fire, and a minute passes. */
-async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z') {
-  const phone = await PhoneDesk.open(keys);
+async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z', reducers?: number) {
+  const phone = await PhoneDesk.open(keys, reducers);
   for (const name of 'VWXYZ') await phone.fire(name);
   const acked = await phone.desk.post('/tocsin/v1/acks', {
     filter: `{alertname=~"[${answered}]"}`,
@@ -108,6 +109,109 @@ describe('the text of a bundle', () => {
     const { twiml } = phone.twilio.calls.at(-1);
     expect(twiml).toContain('10 alerts are firing.');
     expect(twiml).toContain('2 more alerts firing, which a key does not cover.');
+  });
+});
+
+const ofIntake = (summaries: readonly string[], more = {}) =>
+  summaries.map((summary, i) => ({
+    alertname: 'zabbix',
+    intake: 'zabbix',
+    intake_id: `z${i}`,
+    summary,
+    ...more,
+  }));
+
+/** Returns the summaries of the alerts that the latest bundle's code, key or button answers. */
+function covered({ state }: PhoneDesk): readonly string[] {
+  const [, bundle] = [...entries(state.notifications)].find(([, row]) => row.carries) ?? [];
+  return bundle.firing.map((each) => labelValue(get(state.alerts, each).annotations, 'summary'));
+}
+
+describe('a bundle answers only the problems that its lines name', () => {
+  const OTHERS = ['One', 'Two', 'Three', 'Four'].map((alertname) => ({ alertname }));
+  const STORM = [
+    ...ofIntake([...Array(8).fill('Host is unreachable'), 'Database is corrupt']),
+    ...OTHERS,
+  ];
+  const five = (text: string) => ofIntake([...'ABCDE'].map((letter) => `${text} ${letter}!`));
+
+  test('if a storm at an intake has another problem in it', async () => {
+    const { acknowledged, phone, text } = await bundled(STORM);
+    expect(text).toMatch(/Database is corrupt[^]*8 more alerts firing/);
+    await phone.lead();
+    expect(await phone.text(ANA, phone.twilio.codeOf(ANA))).toContain('8 other alerts keep');
+    expect(await acknowledged()).toHaveLength(5);
+  });
+
+  test('but in reducer version 11 it answers all alerts of the intake', async () => {
+    expect(covered((await bundled(STORM, '', 'V-Z', 11)).phone)).toHaveLength(13);
+  });
+
+  test('and so does the button of a set on its page', async () => {
+    const { acknowledged, path, phone } = await bundled(STORM);
+    const part = /part=([\w-]+)">8 alerts/.exec((await phone.desk.get(path)).text)?.[1] ?? '';
+    await post(phone, path, { part });
+    expect(await acknowledged()).toHaveLength(8);
+  });
+
+  test.for([
+    ['Disk of db1 is 91% full', 'Disk of db22 is 99.5% full', 1],
+    ['alpha: no ping', 'beta: no ping', 1],
+    ['S3 is down', 'EC2 is down', 2],
+    [`${'x'.repeat(170)} is slow`, `${'x'.repeat(170)} is lost`, 2],
+  ] as const)(
+    'where summaries differ in more than the host and numbers: case %#',
+    async ([a, b, count]) => {
+      const alerts = ofIntake([a, b]).map((each, i) => ({ ...each, host: ['alpha', 'beta'][i] }));
+      const { phone } = await bundled([...alerts, { alertname: 'B' }]);
+      const [, bundle] =
+        [...entries(phone.state.notifications)].find(([, row]) => row.carries) ?? [];
+      expect(bundle.onCall.bundle.sets).toHaveLength(count + 1);
+    },
+  );
+
+  test.for([
+    ['long lines', 'word '.repeat(30).trim(), 918],
+    ['Japanese', 'データベースが応答しません。担当者は至急状況を確認してください', 320],
+    ['one long Japanese line', 'デ'.repeat(100), 320],
+  ] as const)('in an SMS with %s', async ([, summary, max]) => {
+    const { phone, text } = await bundled([...five(summary), { alertname: 'B', severity: 'info' }]);
+    expect(text.length).toBeLessThanOrEqual(max);
+    expect(covered(phone).length).toBeOneOf([1, 2, 3, 4]);
+    for (const each of covered(phone)) expect(text).toContain(each);
+    expect(text).toContain(`${6 - covered(phone).length} more alerts firing`);
+  });
+
+  test('in a call, whose speech is limited in bytes', async () => {
+    const alerts = [...five('デ'.repeat(100)), { alertname: 'B', severity: 'info' }];
+    const { phone } = await bundled(alerts, 'type: call');
+    const { twiml } = phone.twilio.calls.at(-1);
+    for (const each of covered(phone)) expect(twiml).toContain(each);
+    expect(twiml).toContain('which a key does not cover');
+  });
+});
+
+describe('a pictograph does not change the alphabet of an SMS', () => {
+  test.for([
+    ['[Shop] [🔴 Down] timeout', '[Shop] [Down] timeout'],
+    ['⚠️ Disk ❗ is full', 'FIRING A: Disk is full'],
+    ['call👩‍🚒now 🇩🇪 OK → CRIT', 'call now OK -> CRIT'],
+  ])('in a page: %s', async ([summary, sent]) => {
+    const phone = await PhoneDesk.open();
+    await phone.fire('A', summary);
+    expect(phone.twilio.textsTo(ANA)[0]).toContain(sent);
+  });
+
+  test('in a bundle, which then names all five problems', async () => {
+    const summaries = [...'ABCDE'].map(
+      (name) => `[Shop ${name}] [🔴 Down] timeout of 48000ms exceeded`,
+    );
+    const { phone, text } = await bundled([
+      ...ofIntake(summaries),
+      { alertname: 'B', severity: 'info' },
+    ]);
+    expect(text).toMatch(/^[\n -~]+$/);
+    expect(covered(phone)).toHaveLength(5);
   });
 });
 

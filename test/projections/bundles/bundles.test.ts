@@ -35,16 +35,10 @@ describe('the allowance', () => {
   });
 
   it('regains one page every three minutes, and sends a bundle of one as a page', () => {
-    const desk = storm(stormDesk(), 0, 6).at('3:00');
-    storm(desk, 6, 9).at('4:10');
-    storm(desk, 9, 10).at('5:30');
-    expect(got(desk)).toEqual([
-      ...pages(5, '0:00'),
-      '1:00 page',
-      '3:00 page',
-      '4:00 bundle of 2',
-      '5:00 page',
-    ]);
+    const desk = storm(stormDesk(), 0, 5).at('3:00');
+    storm(desk, 5, 8).at('4:10');
+    storm(desk, 8, 9, { alertname: 'New' }).at('5:30');
+    expect(got(desk)).toEqual([...pages(5, '0:00'), '3:00 page', '4:00 bundle of 2', '5:00 page']);
   });
 
   it('lets a page leave at once if the last message is over a minute old', () => {
@@ -52,11 +46,10 @@ describe('the allowance', () => {
     expect(got(desk).at(-1)).toBe('1:30 page');
   });
 
-  it('is full again after a quarter of an hour, and leaves no row', () => {
+  it('is full again after a quarter of an hour', () => {
     const desk = storm(stormDesk(), 0, 5);
     for (let i = 0; i < 5; i++) ack(desk, problem(i));
-    expect(desk.at('15:00').state.allowances.size).toBe(0);
-    expect(got(storm(desk, 5, 10)).slice(5)).toEqual(pages(5, '15:00'));
+    expect(got(storm(desk.at('15:00'), 5, 10)).slice(5)).toEqual(pages(5, '15:00'));
   });
 
   it('is not used up by the ticks of a page that a channel does not take', () => {

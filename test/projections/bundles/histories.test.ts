@@ -17,7 +17,7 @@ const event = fc.oneof(
   fc.tuple(fc.constant('answer'), fc.constantFrom(500, 'dies before', 'dies after')),
 );
 
-it('tells the person of every alert that stays open, and lets no page wait for over a minute', () => {
+it('tells the person of every alert that stays open, and lets no page wait for over five minutes', () => {
   let bundles = 0;
   const property = fc.property(fc.array(event, { minLength: 5, maxLength: 25 }), (events) => {
     const push = channel('ntfy', { topic: 'ana' }, { sendResolved: true });
@@ -37,9 +37,9 @@ it('tells the person of every alert that stays open, and lets no page wait for o
       if (kind === 'failover') desk.dies().restarts();
       desk.leads('node-2');
     }
-    desk.answers('ana/ntfy[0]').answers('ana/ntfy[1]').wait('7m');
+    desk.answers('ana/ntfy[0]').answers('ana/ntfy[1]').wait('11m');
     for (const [, row] of entries(desk.state.notifications))
-      expect((row.waitsUntil ?? 0) - row.decidedAt).toBeLessThanOrEqual(MINUTE);
+      expect((row.waitsUntil ?? 0) - row.decidedAt).toBeLessThanOrEqual(5 * MINUTE);
     const told = new Set(
       desk.notifications.flatMap(({ alerts, id: sent, integration, reason }) => {
         if (!integration.startsWith('ana/')) return [];

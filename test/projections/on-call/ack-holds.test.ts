@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
-import { labelValue } from '../../../src/commands/labels.ts';
+import { labelsFrom, labelValue } from '../../../src/commands/labels.ts';
 import { ACK_HOLDS_MAX } from '../../../src/projections/on-call/ack-holds.ts';
 import { entries, get } from '../../../src/projections/store/table.ts';
 import { receiver, route } from '../../support/scenario-config.ts';
@@ -83,6 +83,85 @@ describe('the environment of a hold', () => {
     const later = [host('h3', STAGING), host('h4', PRODUCTION), host('h5', { env: 'test' })];
     for (const each of later) desk.push(each);
     expect(later.map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, true, undefined]);
+  });
+});
+
+describe('the same problem on another machine', () => {
+  const down = (more: object) => ({ alertname: 'Down', ...more });
+  const isHeldAfter = (first: object, second: object, reducers?: number) => {
+    const desk = new Desk({ config: holding(), ...(reducers && { reducers }) });
+    ack(desk.push(down(first)).at('1:00'), down(first)).push(down(second));
+    const reason = desk
+      .at('4:00')
+      .notifications.findLast(({ integration }) => integration.startsWith('ana/'))?.reason;
+    const isHeld = ackOf(desk, down(second))?.isHeld === true;
+    expect(reason).toBe(isHeld ? 'covered by acknowledgement' : 'escalation step');
+    return isHeld;
+  };
+
+  it.for([
+    ...['host', 'hostname', 'node', 'uid', 'id'].map((name) => [name, 'a', 'b']),
+    ['instance', 'web-1:9100', '10.0.0.2:9100'],
+    ['pod', 'web-7d9f8b6c5d-x2k4l', 'web-5f6d7c8b9-bcdfg'],
+    ['pod', 'db-0', 'db-12'],
+    ['pod', 'node-exporter-x2k4l', 'node-exporter-q8wzn'],
+    ['pod', 'backup-29460120-x2k4l', 'backup-29460180-q8wzn'],
+    ['series', 'prod.servers.web1.cpu', 'prod.servers.db.cpu'],
+    ['series', 'collectd.a.load', 'collectd.b.load'],
+    ['series', 'cpu;dc=fra;host=a', 'cpu;dc=fra;host=b'],
+  ])('is held: %s is %s or %s', ([name, a, b]) => {
+    expect(isHeldAfter({ job: 'web', [name]: a }, { job: 'web', [name]: b })).toBe(true);
+  });
+
+  it.for([
+    ['tier', 'staging', 'prod'],
+    ['job', 'wiki', 'checkout'],
+    ['mountpoint', '/tmp', '/var'],
+    ['instance', 'https://wiki.example.com', 'https://shop.example.com'],
+    ['instance', 'example.com/wiki', 'example.com/shop'],
+    ['pod', 'wiki-7d9f8b6c5d-x2k4l', 'checkout-7d9f8b6c5d-x2k4l'],
+    ['pod', 'shop-cache', 'shop-proxy'],
+    ['pod', 'shop-frontend-x2k4l', 'shop-payments-q8wzn'],
+    ['pod', 'proxy-https-x2k4l', 'proxy-smtps-q8wzn'],
+    ['pod', 'shard-1-0', 'shard-2-0'],
+    ['series', 'staging.web1.errors', 'prod.web1.errors'],
+    ['series', 'servers.a.df-root', 'servers.a.df-var'],
+    ['series', 'cpu;dc=fra;host=a', 'cpu;dc=ams;host=a'],
+  ])('is not assumed: %s is %s or %s', ([name, a, b]) => {
+    expect(isHeldAfter({ [name]: a }, { [name]: b })).toBe(false);
+  });
+
+  it('is assumed for any other label in reducer version 11', () => {
+    expect(isHeldAfter({ job: 'wiki' }, { job: 'checkout' }, 11)).toBe(true);
+  });
+
+  it('needs the same summary at an intake that numbers its problems, also after an update', () => {
+    const item = (uid: string) => host(uid, { intake: 'tool', intake_id: 'group', uid });
+    const desk = new Desk({ config: holding() });
+    const says = (uid: string, summary: string) => {
+      const labels = labelsFrom(Object.entries(item(uid)));
+      const times = { startsAt: desk.now, endsAt: 0, generatorUrl: '' };
+      const alerts = [{ labels, annotations: ['summary', summary], ...times }];
+      return desk.append({ kind: 'alerts', source: 'shard', alerts });
+    };
+    ack(says('a', 'Disk of a is 91% full').at('1:00'), item('a'));
+    says('b', 'Disk of b is 95.5% full');
+    says('c', 'Database is corrupt').at('4:00');
+    expect(['b', 'c'].map((uid) => ackOf(desk, item(uid))?.isHeld)).toEqual([true, undefined]);
+    expect(ackOf(says('b', 'Disk of b has failed').at('7:00'), item('b'))).toBeUndefined();
+  });
+
+  it('is all that a running hold keeps at the switch to version 12', () => {
+    const [wiki, checkout] = [
+      { job: 'wiki', env: 'prod' },
+      { job: 'checkout', env: 'prod' },
+    ];
+    const desk = new Desk({ config: holding(), reducers: 11 }).push(host('h1', wiki)).at('1:00');
+    ack(desk, host('h1', wiki)).push(host('h2', checkout)).push(host('h3', wiki)).at('7:00');
+    desk.append({ kind: 'reducers', version: 12 }).restarts().push(host('h4', wiki)).at('7:01');
+    const alerts = [host('h2', checkout), host('h3', wiki), host('h4', wiki)];
+    expect(alerts.map((each) => ackOf(desk, each)?.isHeld)).toEqual([undefined, true, true]);
+    expect(messages(desk).at(-1)).toContain('7:00 ana | escalation step');
   });
 });
 

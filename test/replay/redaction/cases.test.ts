@@ -40,6 +40,26 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-zoe, privat-ana], wait
     return checkExport(desk, { from });
   });
 
+  test('holds the same pods, series and URLs as the original', () => {
+    const desk = deskOf(`${PAGING}
+people: [{name: privat-ana, webhook_configs: [${HOOK}]}]
+escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wait: 1h}]}]`);
+    const values = {
+      pod: ['privat-x2k4l', 'privat-q8wzn', 'privat-db-0', 'privat-cache'],
+      series: ['servers.privat-1.privat', 'servers.privat-2.privat', 'privat-1.privat'],
+      instance: ['privat-1:80', 'privat-2:80', 'https://privat.example.com'],
+    };
+    for (const [name, [first, ...others]] of Object.entries(values)) {
+      const labels = { alertname: `Privat${name}`, [name]: first };
+      const terms = { author: 'privat-ana', comment: '', durationMs: null, before: 1_000 };
+      desk.push(labels).wait('1m');
+      desk.append({ kind: 'ack', alerts: [fingerprint(Object.entries(labels).flat())], ...terms });
+      for (const value of others) desk.push({ ...labels, [name]: value });
+    }
+    expect(desk.state.acks.size).toBe(6);
+    return checkExport(desk, { from: from === 1 ? 1 : 9 });
+  });
+
   test.for([0, 70])(
     'remembers what a receiver was told before a reload took its route away, with %i more labels',
     (count) => {

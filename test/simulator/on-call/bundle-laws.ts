@@ -1,18 +1,22 @@
 /**
- * Checks that no notification waits for a bundle for over a minute, that a bundle loses no open alert of its
- * notifications, and that each of these notifications gets the outcome of the bundle.
+ * Checks that no news waits for a bundle for over a minute, that a bundle loses no open alert of its notifications,
+ * and that each of these notifications gets the outcome of the bundle.
  */
 
+import { labelValue } from '../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../src/io/ports/node.ts';
 import type { State } from '../../../src/projections/state.ts';
 import { get } from '../../../src/projections/store/table.ts';
 import { LawBroken } from '../checker.ts';
 
-export const BUNDLE_WAIT_MS = 60_000;
+const NEWS_WAIT_MS = 60_000;
+const KNOWN_WAIT_MS = 5 * 60_000;
 
 export class BundleLaws {
-  /** Whether any notification has waited for a bundle. */
-  hasWaits = false;
+  /** The longest wait for a bundle so far. It is at least a minute once any notification has waited. */
+  waitMsMax = 0;
+  /** Each integration with each `alertname` that it has tried to send. */
+  readonly #named = new Set<string>();
   readonly #count: (condition: string) => void;
 
   constructor(count: (condition: string) => void) {
@@ -23,9 +27,16 @@ export class BundleLaws {
   applied({ transitions }: AppliedEntry, state: State | undefined): void {
     const changes = transitions.filter((each) => each.kind === 'notification');
     for (const { acceptance, id, outcome, row } of changes) {
-      this.hasWaits ||= row.waitsUntil !== undefined;
-      if ((row.waitsUntil ?? 0) > row.decidedAt + BUNDLE_WAIT_MS)
-        throw new LawBroken('no page waits for over a minute', id);
+      const names = row.alerts.map(
+        ({ labels }) => `${row.integration} ${labelValue(labels, 'alertname')}`,
+      );
+      const waitMs = (row.waitsUntil ?? 0) - row.decidedAt;
+      const isNew = row.status === 'owed' && row.tries === 0;
+      const limitMs = names.some((each) => this.#named.has(each)) ? KNOWN_WAIT_MS : NEWS_WAIT_MS;
+      if (isNew && waitMs > limitMs) throw new LawBroken('no news waits for over a minute', id);
+      if (row.waitsUntil !== undefined)
+        this.waitMsMax = Math.max(this.waitMsMax, NEWS_WAIT_MS, waitMs);
+      if (row.status === 'trying') for (const each of names) this.#named.add(each);
       if (row.carries === undefined) continue;
       const carried = changes.filter((each) => each.row.bundle === id);
       const result = (acceptance ?? outcome)?.result;

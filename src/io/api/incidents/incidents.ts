@@ -76,7 +76,10 @@ export const INCIDENTS_OPERATION = {
     inQuery('text', 'Words that all occur in the title, labels, summary, description or notes.'),
     inQuery('filter', 'The name of an alert, or matchers on its labels.', several),
     inQuery('fingerprint', 'The fingerprint of an alert.'),
-    inQuery('like', 'The labels of an alert, as `{alertname="A"}`. Selects the alike alerts.'),
+    inQuery(
+      'like',
+      'The labels of an alert, as `{alertname="A"}`. Selects the alerts with the same name, severity and environment.',
+    ),
     inQuery('person', 'A person who was paged, acknowledged or wrote a note.', several),
     inQuery('policy', 'A policy of the alert.', several),
     inQuery('urgency', 'Only the incidents that the review counts.', z.enum(['high'])),

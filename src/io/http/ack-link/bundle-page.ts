@@ -1,7 +1,7 @@
 /**
- * Renders the page behind the link of a bundle. It lists all alerts of the bundle by sets of alike alerts, with a button
- * to acknowledge all of them, one set, or one alert. Each set and each alert links to the ordinary page, which has the
- * other actions.
+ * Renders the page behind the link of a bundle. It lists all alerts of the bundle in one set for each problem, with a
+ * button to acknowledge all of them, one set, or one alert. Each set and each alert links to the ordinary page, which
+ * has the other actions.
  */
 
 import { labelValue, type Labels } from '../../../commands/labels.ts';

@@ -2,8 +2,11 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelPairs, labelsFromList, labelValue, type Labels } from '../../../commands/labels.ts';
+import { isOfIntake } from '../../../projections/alerts/machines.ts';
 import { integrationOfSeries } from '../../../projections/tables/failures.ts';
 import { oneLine } from './message-words.ts';
+
+export { isOfIntake };
 
 /** Of each of these three lists, a place shows the first label that the alert has. */
 const WORKLOADS = 'deployment statefulset daemonset job_name persistentvolumeclaim pod'.split(' ');
@@ -38,11 +41,6 @@ const CANDIDATES_MAX = 32;
 
 /** The labels that an intake adds to its alerts. They identify or route an alert, and say nothing of its place. */
 const ADDED_BY_INTAKE = [INTAKE_LABEL, INTAKE_ID_LABEL, 'priority', 'tags', 'team'];
-
-/** Whether an alert came through an intake. Messages go by the labels, because the alert's row may be gone. */
-export function isOfIntake(labels: Labels): boolean {
-  return labelValue(labels, INTAKE_ID_LABEL) !== '' && labelValue(labels, INTAKE_LABEL) !== '';
-}
 
 function withoutIntakeLabels(labels: Labels): Labels {
   if (!isOfIntake(labels)) return labels;

@@ -72,8 +72,12 @@ export const ntfy = httpIntegration({
         const head = fittedHead({ topic, title: unlessEmpty(title), ...extras }, max, texts);
         const messageBytes = Math.max(MESSAGE_BYTES_MIN, max - bytesOf(head));
         const message = cutMessage(texts, 'message', whole, inJsonBytes(messageBytes));
+        // The button of a bundle answers all its lines, so a message that has lost lines must not have the button.
+        const hasLostLines = notification.carries !== undefined && message !== whole;
+        if (hasLostLines) texts.adjustments.add('button left out (too long)');
+        const actions = hasLostLines ? undefined : head.actions;
         return {
-          ...jsonMessage({ ...head, message }, bearerHeader(token)),
+          ...jsonMessage({ ...head, actions, message }, bearerHeader(token)),
           secrets: [token, topic],
           readable: { title: head.title ?? '', text: message },
         };

@@ -1,9 +1,16 @@
 /**
- * Words a bundle. Every text names each set of alike alerts that a code, a key or a button answers, however short the
+ * Words a bundle. Every text names each problem that a code, a key or a button answers, however short the
  * channel wants its texts. The other alerts are only counted.
  */
 
 import { labelPairs } from '../../../commands/labels.ts';
+import { senderSummaryOf } from '../../../projections/alerts/machines.ts';
+import {
+  hasSpaceFor,
+  shortestLineOf,
+  statePrefixOf,
+  type Medium,
+} from '../../../projections/bundles/problems.ts';
 import { environmentOf } from '../../../projections/on-call/held-alerts.ts';
 import { isSilent } from '../../../projections/on-call/urgency.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
@@ -17,12 +24,12 @@ import { counted } from '../../lib/text/counted.ts';
 import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import { oneLine, sentence } from '../../lib/text/message-words.ts';
 import type { Summary } from '../template-data.ts';
-import { codeLine, fitsShortSms } from '../twilio/sms.ts';
+import { codeLine, fitsLongSms, fitsShortSms } from '../twilio/sms.ts';
 import { noteLinesOf, withLongestNote } from './notes.ts';
-import { firstFitting, listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
+import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import type { Summarized } from './sections.ts';
 
-/** A text takes the first of these extents that fits. The last extent is used even if it does not fit. */
+/** A text takes the first of these extents that fits. If none fits, it has the shortest line of each set. */
 const EXTENTS: readonly Extent[] = [
   { alerts: 3, characters: 160 },
   { alerts: 2, characters: 80 },
@@ -30,12 +37,12 @@ const EXTENTS: readonly Extent[] = [
   { alerts: 1, characters: 0 },
 ];
 const SPEECH: Extent = { alerts: 1, characters: 80 };
-/** With five sets of this length, a bundle still fits into a message of Pushover. */
-const SET_TEXT_MAX = 150;
+/** The summary tells the problems of an intake apart, so each extent shows this many characters of it. */
+const SUMMARY_MAX = 160;
+/** A line is cut to this length in a title, and if the message has no space even for its shortest lines. */
+const CUT_LINE_MAX = 140;
 /** The most characters of the environment of a set, so that the problem still fits into the set's text. */
 const ENVIRONMENT_MAX = 50;
-/** Pushover cuts a message at 1,024 characters. This leaves space for the step and the link. */
-const BODY_MAX = 850;
 
 const STATE_WORDS: Readonly<Record<BundledState, string>> = {
   open: 'firing',
@@ -60,30 +67,27 @@ export function* bundleSummaryOf(
   const firing = notification.alerts.filter(({ resolved }) => !resolved);
   const note = yield* noteLinesOf(delivery, firing, phrases);
   // The note gets only the space that the sets leave.
-  const fitted = (
-    extents: readonly Extent[],
-    textOf: (extent: Extent) => string,
-    fits: (text: string) => boolean,
-  ): string => {
-    const text = firstFitting(extents, textOf, fits);
-    return withLongestNote(note, (lines) => [text, ...lines].join('\n'), fits);
-  };
+  const withNote = (text: string, fits: (text: string) => boolean): string =>
+    withLongestNote(note, (lines) => [text, ...lines].join('\n'), fits);
   const [lead = 'open'] = sets.map(({ state }) => state);
   const [word, total] = [
     lead === 'ended' ? 'ENDED' : STATE_WORDS[lead].toUpperCase(),
     counts[lead],
   ];
+  const prefixOf = (set: BundledSet): string =>
+    set.state === lead && set.author === undefined ? '' : statePrefixOf(set);
   const setLines = (extent: Extent): readonly string[] =>
-    named.map(([set, examples]) => {
-      const text = oneLine(
-        setText(phrases, set, examples, extent),
-        SET_TEXT_MAX + extent.characters,
+    named.map(([set, examples]) => prefixOf(set) + setText(phrases, set, examples, extent));
+  // The fold has named only as many sets as this medium has space for.
+  const shortestLines = (medium: Medium): readonly string[] => {
+    const lines = named.map(([set, { kinds }]) => {
+      const alert = kinds[0]?.first[0];
+      return (
+        prefixOf(set) + (alert ? shortestLineOf(set.count, alert) : counted(set.count, 'alert'))
       );
-      if (set.state === lead && set.author === undefined) return text;
-      const by = set.author === undefined ? '' : ` by ${oneLine(set.author)}`;
-      const words = STATE_WORDS[set.state] + by;
-      return `${words.charAt(0).toUpperCase()}${words.slice(1)}: ${text}`;
     });
+    return hasSpaceFor(medium, lines) ? lines : lines.map((line) => oneLine(line, CUT_LINE_MAX));
+  };
   const restLines = (hint: string): readonly string[] =>
     BUNDLED_STATES.flatMap((state) => {
       const rest = sets.reduce(
@@ -97,32 +101,45 @@ export function* bundleSummaryOf(
   const title = (): string => {
     const more = total - (sets[0]?.count ?? 0);
     const [first = ''] = setLines({ alerts: 1, characters: 0 });
-    return `[${word}:${total}] ${first}${more > 0 ? `; ${more} more` : ''}`;
+    return `[${word}:${total}] ${oneLine(first, CUT_LINE_MAX)}${more > 0 ? `; ${more} more` : ''}`;
   };
-  const body = (extent: Extent): string =>
-    [
-      ...setLines(extent),
-      ...restLines('which Acknowledge does not cover. The link lists all'),
-    ].join('\n');
-  const sms = (extent: Extent): string =>
-    [`${word} (${total})`, ...setLines(extent), ...restLines('see the link')].join('\n');
-  const smsEnding = (ackUrl === undefined ? '' : `\nAck: ${ackUrl}`) + codeLine(interaction?.code);
+  const body = (): string => {
+    const rest = restLines('which Acknowledge does not cover. The link lists all');
+    const textOf = (lines: readonly string[]): string => [...lines, ...rest].join('\n');
+    const fits = (text: string): boolean => hasSpaceFor('text', [text]);
+    const texts = EXTENTS.map((extent) => textOf(setLines(extent)));
+    return withNote(texts.find(fits) ?? textOf(shortestLines('text')), fits);
+  };
+  const sms = (): string => {
+    const textOf = (lines: readonly string[]): string =>
+      [`${word} (${total})`, ...lines, ...restLines('see the link')].join('\n');
+    const ending = (ackUrl === undefined ? '' : `\nAck: ${ackUrl}`) + codeLine(interaction?.code);
+    const isShort = (text: string): boolean => fitsShortSms(text + ending);
+    const texts = EXTENTS.map((extent) => textOf(setLines(extent)));
+    // An SMS rather takes a further segment than lose what is wrong.
+    const text =
+      texts.slice(0, -1).find(isShort) ??
+      texts.slice(-2).find((each) => fitsLongSms(each + ending));
+    return withNote(text ?? textOf(shortestLines('sms')), isShort);
+  };
+  const speech = (): string => {
+    const lines = setLines(SPEECH);
+    return [
+      `${counted(total, 'alert is', 'alerts are')} ${STATE_WORDS[lead]}`,
+      ...(hasSpaceFor('speech', lines) ? lines : shortestLines('speech')),
+      ...restLines('which a key does not cover'),
+    ]
+      .map(sentence)
+      .join(' ');
+  };
   return {
     tag: `[${word}:${total}]`,
     title,
     subject: title,
-    lines: () => fitted(EXTENTS, body, (text) => text.length <= BODY_MAX).split('\n'),
+    lines: () => body().split('\n'),
     details: () => [],
-    // An SMS rather takes a further segment than lose every problem.
-    sms: () => fitted(EXTENTS.slice(0, -1), sms, (text) => fitsShortSms(text + smsEnding)),
-    speech: () =>
-      [
-        `${counted(total, 'alert is', 'alerts are')} ${STATE_WORDS[lead]}`,
-        ...setLines(SPEECH),
-        ...restLines('which a key does not cover'),
-      ]
-        .map(sentence)
-        .join(' '),
+    sms,
+    speech,
     alerts: notification.alerts,
   };
 }
@@ -132,18 +149,20 @@ function setText(
   phrases: Phrases,
   { count }: BundledSet,
   examples: Listing,
-  extent: Extent,
+  wanted: Extent,
 ): string {
   const [kind] = examples.kinds;
   if (kind === undefined) return counted(count, 'alert');
-  const { labels } = kind.first[0];
+  const [alert] = kind.first;
+  const { labels } = alert;
+  const extent = senderSummaryOf(alert) === '' ? wanted : { ...wanted, characters: SUMMARY_MAX };
   if (isNamedBySummary(labels)) {
     const headline = phrases.line({ kinds: [kind], count: 1 }, extent);
     // The headline leaves out the environment, which may be the only difference between two sets.
     const environment = [...labelPairs(environmentOf(labels))].map(([, value]) => value).join(', ');
     const where = environment && ` in ${oneLine(environment, ENVIRONMENT_MAX)}`;
     if (count === 1) return where === '' ? headline : `1 alert${where}: ${headline}`;
-    // Each alert of an intake can be about another problem, so the first alert is only an example.
+    // The headline has the host and the numbers of one alert, so the first alert is only an example.
     return `${count} alerts${where} such as ${headline}`;
   }
   if (count === 1) return phrases.line(examples, extent);

@@ -28,6 +28,7 @@ const CODES = new Map<unknown, readonly [meaning: string, obstacle?: Obstacle]>(
   [30_006, ['the number is a landline or takes no SMS', 'unknown-recipient']],
   [30_007, ['the SMS was filtered as spam']],
   [30_008, ['the carrier gave no reason']],
+  [30_019, ['the SMS is too long for the carrier']],
   [30_032, ['the toll-free sender is not verified', 'forbidden']],
   [30_034, ['the sender is not registered for A2P 10DLC', 'forbidden']],
 ]);

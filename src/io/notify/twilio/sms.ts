@@ -4,6 +4,7 @@
  */
 
 import { BUNDLE } from '../../../commands/notifications/decisions.ts';
+import { isGsm, plainSms } from '../../../projections/bundles/sms-alphabet.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { fits, withDots, type TextLimit } from '../../lib/text/truncate.ts';
@@ -21,8 +22,13 @@ const SHORT_MAX = { gsm: 2 * 153, other: 4 * 67 };
  */
 const WORDS_MIN = 100;
 
-/** `GSM` matches a string in the alphabet of GSM 03.38. `DOUBLE` matches the characters of it that count twice. */
-const GSM = /^[\n\r -_a-~£¥èéùìòÇØøÅåΔΦΓΛΩΠΨΣΘΞÆæßÉ¤¡ÄÖÑÜ§¿äöñüà€]*$/;
+/**
+ * The length limit of a bundle. Outside the GSM alphabet it is the length that Twilio advises, because carriers may refuse
+ * a longer SMS with the error 30019.
+ */
+const LONG_MAX = { gsm: 6 * 153, other: 320 };
+
+/** Matches the characters of the GSM alphabet that count twice. */
 const DOUBLE = /[[\\\]^{|}~€]/g;
 
 /** Truncates a message from the user's own template only as far as Twilio's limit requires, and appends `ending`. */
@@ -35,19 +41,19 @@ export function wholeSms(text: string, texts: NotificationTexts, ending: string)
 
 /**
  * Shortens the default message so that it fits a few segments with `ending`, and appends `ending`.
- * Typographic characters are replaced, because a single one in an
- * annotation would double the price.
+ * Pictographs are removed and typographic characters are replaced, because a single one would double the price.
  */
 export function shortSms(text: string, texts: NotificationTexts, ending: string): string {
-  const plain = withoutTypography(text);
-  const isGsm = GSM.test(plain);
+  const plain = plainSms(text);
+  const isInGsm = isGsm(plain);
   // A bundle must name every set of alerts that its code answers.
   const words = texts.data.NotificationReason === BUNDLE ? BODY_MAX : WORDS_MIN;
   const least = (texts.data.Tocsin?.ackURL?.length ?? 0) + words + ending.length;
   const limit: TextLimit = {
     max:
-      Math.min(BODY_MAX, Math.max(least, isGsm ? SHORT_MAX.gsm : SHORT_MAX.other)) - ending.length,
-    size: (part) => withDots(part).length + (isGsm ? (part.match(DOUBLE)?.length ?? 0) : 0),
+      Math.min(BODY_MAX, Math.max(least, isInGsm ? SHORT_MAX.gsm : SHORT_MAX.other)) -
+      ending.length,
+    size: (part) => withDots(part).length + (isInGsm ? (part.match(DOUBLE)?.length ?? 0) : 0),
   };
   const fitted = fits(plain, limit) ? plain : withDots(cutTitle(texts, 'message', plain, limit));
   return withEnding(fitted, ending);
@@ -55,17 +61,15 @@ export function shortSms(text: string, texts: NotificationTexts, ending: string)
 
 /** Whether a whole default message, with its link and its code, is short enough for {@link shortSms} to cut nothing. */
 export function fitsShortSms(text: string): boolean {
-  const plain = withoutTypography(text);
-  if (!GSM.test(plain)) return plain.length <= SHORT_MAX.other;
+  const plain = plainSms(text);
+  if (!isGsm(plain)) return plain.length <= SHORT_MAX.other;
   return plain.length + (plain.match(DOUBLE)?.length ?? 0) <= SHORT_MAX.gsm;
 }
 
-function withoutTypography(text: string): string {
-  return withDots(text)
-    .replace(/[‘’`]/g, "'")
-    .replace(/[“”„]/g, '"')
-    .replace(/[–—]/g, '-')
-    .replace(/[^\S\n]/g, ' ');
+/** Whether carriers deliver a whole default message, also if it takes further segments. */
+export function fitsLongSms(text: string): boolean {
+  const plain = plainSms(text);
+  return plain.length <= (isGsm(plain) ? LONG_MAX.gsm : LONG_MAX.other);
 }
 
 /** Returns the last line of an SMS that can be answered with `code`, or the empty string if there is no code. */

@@ -1,7 +1,7 @@
 /** Parses the terms of a search for incidents. The API and the command line use the same terms. */
 
 import { labelsFrom } from '../../../commands/labels.ts';
-import { likenessOf, type Likeness } from '../../../projections/on-call/held-alerts.ts';
+import { broadLikenessOf, type Likeness } from '../../../projections/on-call/held-alerts.ts';
 import { REDUCERS_MAX } from '../../../projections/reducers.ts';
 import { INCIDENT_ANSWERS } from '../../api/incidents/incidents.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
@@ -88,10 +88,10 @@ function parseLikeness(text: string): Parsed<Likeness> {
   if (parsed.value.some(({ op }) => op !== '='))
     return bad('these are no labels', 'write for example {alertname="DiskFull",env="prod"}');
   const labels = labelsFrom(parsed.value.map(({ name, value }) => [name, value]));
-  return good(likenessOf(NEWEST_RULES, { labels }));
+  return good(broadLikenessOf(NEWEST_RULES, { labels }));
 }
 
-/** A search compares all incidents by the newest definition of alike alerts, whenever they happened. */
+/** A search compares all incidents by their name, severity and environment, whenever they happened. */
 export const NEWEST_RULES = { reducers: { version: REDUCERS_MAX, since: 0 } };
 
 function oneOf<const Word extends string>(words: readonly Word[]): (text: string) => Parsed<Word> {

@@ -2,7 +2,7 @@
 
 import { labelPairs } from '../../../commands/labels.ts';
 import { matchesAll } from '../../../projections/match/matching.ts';
-import { areAlike, likenessOf } from '../../../projections/on-call/held-alerts.ts';
+import { areAlike, broadLikenessOf } from '../../../projections/on-call/held-alerts.ts';
 import { compareStrings } from '../../../projections/store/compare-strings.ts';
 import type { FoundIncidents, IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { ENDINGS_BY_CAUSE } from '../../lib/text/endings.ts';
@@ -75,7 +75,8 @@ function meetsTerms(incident: Incident, terms: SearchTerms, endsAt: number): boo
   if (hasEnded !== undefined && hasEnded !== (end !== null)) return false;
   if (!isAnyWanted(policies, terms.policies) || !isAnyWanted(peopleOf(incident), terms.people))
     return false;
-  if (like !== undefined && !areAlike(like, likenessOf(NEWEST_RULES, { labels }))) return false;
+  if (like !== undefined && !areAlike(like, broadLikenessOf(NEWEST_RULES, { labels })))
+    return false;
   const isSelected = alerts.every((query) =>
     query.kind === 'matchers'
       ? matchesAll(query.matchers, labels)

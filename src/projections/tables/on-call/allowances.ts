@@ -1,4 +1,4 @@
-/** The table of the allowances that are not full, keyed by the key of a person's integration. */
+/** The table of the allowances that are not full or that remember a problem, keyed by the key of a person's integration. */
 
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
@@ -9,6 +9,16 @@ export interface Allowance {
   readonly fullAt: number;
   /** When the integration last sent a single message or a bundle. */
   readonly lastAt: number;
+  /** Only for pages: the problems that the integration has named in the last hour, the oldest first. */
+  readonly named?: readonly NamedProblem[];
+  /** Only for pages: how long after `lastAt` a page without news leaves. Absent while that is a minute. */
+  readonly pauseMs?: number;
+}
+
+export interface NamedProblem {
+  /** A hash of the problem's key: see `bundles/problems.ts`. */
+  readonly problem: string;
+  readonly at: number;
 }
 
 /** An allowance that is absent is full. */
@@ -28,7 +38,11 @@ export const ALLOWANCES = {
     ({ allowances }: { readonly allowances: Table<Allowances> }) => entries(allowances),
     [
       { title: 'INTEGRATION', cell: ([key]) => key },
-      { title: 'FULL-AT', cell: ([, { wakeAt }], timeText) => timeText(wakeAt) },
+      {
+        title: 'FULL-AT',
+        cell: ([, { pages, quiet }], timeText) =>
+          timeText(Math.max(pages?.fullAt ?? 0, quiet?.fullAt ?? 0)),
+      },
     ],
   ),
 } as const;

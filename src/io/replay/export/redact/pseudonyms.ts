@@ -11,6 +11,7 @@ import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../co
 import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
 import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
 import { marksOf, senderOf, withMark, withSender } from '../../../../commands/input/senders.ts';
+import { firstPodOf, HOST_FOLDERS, isHostLabel } from '../../../../projections/alerts/machines.ts';
 import {
   isPartial,
   type CaptureInPart,
@@ -52,6 +53,7 @@ export class Pseudonyms {
   readonly #divided = new Map<string, CaptureInPart & { readonly value: string }>();
   /** The names of the labels whose values are kept (`--keep`). */
   readonly #keptLabels: ReadonlySet<string>;
+  #hasHolds = false;
 
   constructor(keptLabels: ReadonlySet<string>) {
     this.#keptLabels = keptLabels;
@@ -76,9 +78,25 @@ export class Pseudonyms {
         .replace(/^-|-$/g, '') || 'text';
     const count = (this.#counts.get(prefix) ?? 0) + 1;
     this.#counts.set(prefix, count);
-    const name = `${prefix}-${count}`;
+    const name = this.#inSameForm(kind, text, prefix, count);
     this.#names.set(text, name);
     return name;
+  }
+
+  /** Builds a new pseudonym. A hold compares alerts by the form of a URL and of a pod's name, so these forms stay. */
+  #inSameForm(kind: string, text: string, prefix: string, count: number): string {
+    const name = `${prefix}-${count}`;
+    if (!this.#hasHolds) return name;
+    if (isHostLabel(kind, '') && !isHostLabel(kind, text)) return `${name}/`;
+    if (kind !== 'pod') return name;
+    const first = firstPodOf(text);
+    return first.endsWith('-0') ? `${this.of('workload', `${first}*`)}-${count}` : `pod${count}`;
+  }
+
+  /** Keeps what a hold needs to recognise a machine. Call it before any pseudonym is assigned. */
+  learnHolds(): void {
+    this.#hasHolds = true;
+    for (const folder of HOST_FOLDERS) this.#names.set(folder, folder);
   }
 
   /**

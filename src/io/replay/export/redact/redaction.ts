@@ -85,6 +85,7 @@ export class Redaction {
         const models = command.changes.flatMap(({ definition }) => definition?.model ?? []);
         this.#learnConfig({
           receivers: models.flatMap((each) => each.receivers ?? []),
+          escalations: models.flatMap((each) => each.escalations ?? []),
           intakes: models.flatMap((each) => each.intakes ?? []),
           expressionChecks: models.flatMap((each) => each.expressionChecks ?? []),
         });
@@ -119,10 +120,13 @@ export class Redaction {
   }
 
   #learnConfig({
+    escalations = [],
     expressionChecks = [],
     intakes = [],
     receivers,
-  }: Pick<Config, 'expressionChecks' | 'intakes' | 'receivers'>): void {
+  }: Pick<Config, 'escalations' | 'expressionChecks' | 'intakes' | 'receivers'>): void {
+    if (escalations.some(({ ackHoldMs }) => ackHoldMs !== undefined))
+      this.#context.names.learnHolds();
     for (const { integrations, name } of receivers) {
       for (const each of integrations)
         this.#context.patterns.learnIntegration(integrationKey(name, each));

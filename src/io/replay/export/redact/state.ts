@@ -5,6 +5,7 @@
 
 import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
 import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
+import { withoutMachine } from '../../../../projections/alerts/machines.ts';
 import { MANY_GROUPS_TEXT } from '../../../../projections/notifications/ack-notices.ts';
 import type { Config } from '../../../../commands/config/config.ts';
 import { expressionCheckKey } from '../../../../projections/conditions/compiled-checks.ts';
@@ -181,6 +182,9 @@ const GROUP: Redactors<Group, RowContext> = {
     },
     severity: field.valueOfLabel('severity'),
     environment: labels,
+    sharedLabels: (shared, { names }) => withoutMachine(names.labels(shared)),
+    // A redacted alert has no summary.
+    summaryHash: omit,
     author: field.ACK.author,
     comment: field.ACK.comment,
     begunBy: fingerprints,
@@ -286,7 +290,7 @@ const TABLES: Redactors<Tables, StateContext> = {
   }),
   reviewTimers: timersOf(field.schedule),
   followed: tableOf(keep, { receipt: omit }),
-  allowances: tableOf(integration, {}),
+  allowances: tableOf(integration, { pages: { named: emptyList }, quiet: { named: emptyList } }),
   digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
   groups: tableOf(groupKey, GROUP),
   silences: tableOf(keep, { ...field.SILENCE, user: field.person }),
