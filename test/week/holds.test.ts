@@ -84,18 +84,18 @@ test('the pod of an acknowledged alert is replaced: nobody is paged', async () =
   expect(woken).toEqual(['03:00 ana']);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    03:00:00 > CrashLoop shop web-a fires
-    03:00:30 ana ntfy 5   [FIRING:1] CrashLoop on web-a (shop) | CrashLoop on web-a (shop): Pod keeps restarting | Escalation ops, step 1. Acknowledge: LINK
-    03:00:30 ana SMS      FIRING CrashLoop on web-a (shop): Pod keeps restarting | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] CrashLoop on web-a (shop) | CrashLoop on web-a (shop): Pod keeps restarting | <LINK|Acknowledge>
+    03:00:00 > CrashLoop shop web-7d9f8b6c5d-x2k4l fires
+    03:00:30 ana ntfy 5   [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | CrashLoop on web-7d9f8b6c5d-x2k4l (shop): Pod keeps restarting | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana SMS      FIRING CrashLoop on web-7d9f8b6c5d-x2k4l (shop): Pod keeps restarting | Ack: LINK | Reply CODE to acknowledge
+    03:00:30 #ops post 1  [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | CrashLoop on web-7d9f8b6c5d-x2k4l (shop): Pod keeps restarting | <LINK|Acknowledge>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
-    03:02:00 #ops edit 1  [FIRING:1] CrashLoop on web-a (shop) | Acknowledged by ana
-    03:07:00 > CrashLoop shop web-a heals
-    03:07:00 #ops edit 1  [RESOLVED] CrashLoop on web-a (shop) | Resolved
-    03:08:00 > CrashLoop shop web-b fires
-    03:10:30 ana ntfy 2   [COVERED:1] CrashLoop on web-b (shop) | CrashLoop on web-b (shop): Pod keeps restarting | You have it. No page for it until 04:02 UTC (in 52 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | No longer firing: web-a. | Acknowledge: LINK
-    03:10:30 ana SMS      COVERED CrashLoop on web-b (shop): Pod keeps restarting. You have it. No page for it until 04:02 UTC (in 52 minutes). | Ack: LINK | Reply CODE to acknowledge
-    03:10:30 #ops post 2  [FIRING:1] CrashLoop on web-b (shop) | CrashLoop on web-b (shop): Pod keeps restarting | ana has it. | <LINK|Acknowledge> | Held by ana until 2024-03-06 04:02 UTC
+    03:02:00 #ops edit 1  [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | Acknowledged by ana
+    03:07:00 > CrashLoop shop web-7d9f8b6c5d-x2k4l heals
+    03:07:00 #ops edit 1  [RESOLVED] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | Resolved
+    03:08:00 > CrashLoop shop web-7d9f8b6c5d-q8wzn fires
+    03:10:30 ana ntfy 2   [COVERED:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | CrashLoop on web-7d9f8b6c5d-q8wzn (shop): Pod keeps restarting | You have it. No page for it until 04:02 UTC (in 52 minutes). | If it still fires then, it pages whoever is on call. Acknowledge it to prevent that. | No longer firing: web-7d9f8b6c5d-x2k4l. | Acknowledge: LINK
+    03:10:30 ana SMS      COVERED CrashLoop on web-7d9f8b6c5d-q8wzn (shop): Pod keeps restarting. You have it. No page for it until 04:02 UTC (in 52 minutes). | Ack: LINK | Reply CODE to acknowledge
+    03:10:30 #ops post 2  [FIRING:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | CrashLoop on web-7d9f8b6c5d-q8wzn (shop): Pod keeps restarting | ana has it. | <LINK|Acknowledge> | Held by ana until 2024-03-06 04:02 UTC
     "
   `);
 });
