@@ -56,21 +56,25 @@ function hosts(desk: Desk, minutes: number, first = 0): Desk {
 
 const times = (desk: Desk) => got(desk).map((line) => line.split(' ')[0]);
 
-describe('a long incident', () => {
-  longIt('of thirty problems, a minute apart, rings less often in its later rounds', () => {
+longIt(
+  'a long incident of thirty problems, a minute apart, rings less often in its later rounds',
+  () => {
     const desk = thirtyProblems();
     expect(counts(thirtyProblems(11))).toEqual([90, 85, 75, 70]);
     expect(counts(desk)).toEqual([43, 42, 40, 39]);
     expect(times(desk).slice(0, 30)).toEqual([...Array(30).keys()].map((i) => `${i}:00`));
     for (const [, row] of entries(desk.state.notifications))
       expect((row.waitsUntil ?? 0) - row.decidedAt).toBeLessThanOrEqual(5 * MINUTE);
-  });
+  },
+);
 
-  longIt('of one problem at an intake rings less often, although each page is answered', () => {
+longIt(
+  'a long incident of one problem at an intake rings less often, although each page is answered',
+  () => {
     expect(counts(slowStorm(11))).toEqual([42, 0, 0, 0]);
     expect(counts(slowStorm())).toEqual([12, 5, 0, 0]);
-  });
-});
+  },
+);
 
 describe('a page without news', () => {
   it('waits twice as long each time, up to five minutes, and the allowance does not refill', () => {
