@@ -156,7 +156,7 @@ it.skipIf(CHROMIUM === '')(
     expect(await link.getAttribute('href')).toBe('#/setup/team?schedule=secondary');
 
     // One button keeps a backup: in the form, and when the backup takes an override.
-    await button('Let secondary take the next person').click();
+    await button('Make the next person the backup').click();
     await textOf(page.locator('main')).not.toContain('their own backup');
     await button('Save').click();
     await expectMessage(page, 'The schedule secondary is saved');
@@ -166,7 +166,7 @@ it.skipIf(CHROMIUM === '')(
     await dialog.getByRole('button', { name: 'dan', exact: true }).click();
     await textOf(dialog).toContain('page the same person');
     await expectUsableOnScreens(page);
-    await button('Let secondary take the next person').click();
+    await button('Make the next person the backup').click();
     await expectMessage(page, 'The backup is then cem.');
     // The leaver's page may ask for the person once more before it closes.
     expect(complaints.filter((each) => !each.includes('status of 404'))).toEqual([]);

@@ -31,7 +31,7 @@ export function BackupButton({ add = saveBackupKey, offer, onAdded }: BackupButt
       needs="define"
       onClick={() => void Promise.resolve(add(offer)).then(onAdded, showError)}
     >
-      <bdi>Let {offer.schedule} take the next person</bdi>
+      Make the next person the backup
     </Button>
   );
 }

@@ -177,10 +177,10 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
           onGive={give}
         />
         {held?.choice === choice && (
-          <div class="travel" role="alert">
+          <div class="travel" role="alert" ref={reveal}>
             <Warnings {...held.preview} onKeyAdded={() => give(held.takers)} />
             <Button kind="danger" disabled={isBusy} onClick={() => give(held.takers, true)}>
-              <bdi>Put {namesText(held.takers)} on call anyway</bdi>
+              Put <bdi>{namesText(held.takers)}</bdi> on call anyway
             </Button>
           </div>
         )}
@@ -212,6 +212,11 @@ function useShiftsIn(schedule: ScheduleDetails, [start, end]: Span) {
     ['config', 'overrides'],
   );
   return { problem, value, isCurrent: value !== null && !isOld };
+}
+
+/** On a phone, a warning below the names may be outside the screen. */
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
 }
 
 function option(title: string, isChosen: boolean, choose: () => void) {
