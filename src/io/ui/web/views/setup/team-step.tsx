@@ -180,7 +180,7 @@ function TeamForm({ cluster, names, onSaving, stored }: TeamFormProps) {
       )}
       {stored?.lacksBackupKey && (
         <Note tone="info">
-          Saving makes <bdi>{names[1]}</bdi> take the next person whenever the backup is on call
+          Once you save, the next person becomes the backup whenever the usual backup is on call
           already.
         </Note>
       )}
