@@ -42,8 +42,10 @@ it('a relay that fails wakes only its owner, and hides no failed host for long',
   await writeFile(`${folder}/tocsin.yml`, ROUTES + yaml);
   await writeFile(`${folder}/tests.yml`, TESTS);
 
-  const { code, stderr, stdout } = await inProcess('test', `${folder}/tests.yml`);
+  const finished = await inProcess('test', `${folder}/tests.yml`);
 
-  expect(code, stdout + stderr).toBe(0);
-  expect(stdout).toContain('only the owner of the relay is paged');
+  expect(finished).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('only the owner of the relay is paged'),
+  });
 });
