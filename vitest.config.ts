@@ -31,7 +31,7 @@ const PACKAGES = below('packages');
  * These share processes too, but only with each other, because they open sockets. The notifiers are not among them: they
  * remember tokens for the whole process.
  */
-const SOCKETS = below('http', 'http-client', 'lib', 'metrics', 'monitors', 'net', 'week');
+const SOCKETS = below('http', 'http-client', 'lib', 'lives', 'metrics', 'monitors', 'net', 'week');
 /** So do these, which all load the subcommands. */
 const TOOLS = below('cli', 'reference');
 const LONG = thorough([], ['test/**/*.long.test.ts']);

@@ -1,0 +1,394 @@
+/**
+ * Writes the life of a seed. A life has one of each *episode*, such as a storm or an edit during an absence. The seed
+ * chooses the team, the time, the people and the details of each episode, so that the episodes overlap in ever new ways.
+ */
+
+import { createHash } from 'node:crypto';
+import {
+  CATCH_ALL,
+  CHANNELS,
+  eventsOf,
+  MINUTE,
+  SECOND,
+  TICK,
+  WORKING_HOURS,
+  type Alert,
+  type Channel,
+  type Event,
+  type Life,
+  type Period,
+  type Problem,
+  type Team,
+} from './life.ts';
+import { absenceOf, dutiesOf, turnsOf } from './rota.ts';
+
+/** Episodes begin in the first two hours of a life. The rest of the life lets the last episode run its course. */
+const [BEGINNINGS_MINUTES, LIFE_MINUTES] = [120, 180];
+
+/** An episode that contradicts the episodes before it is drawn again, at most this often. It is then left out. */
+const DRAWS_MAX = 20;
+
+const MEMBERS = {
+  [CATCH_ALL]: ['ana', 'ben', 'cem', 'dia', 'eli'],
+  payments: ['gita', 'hugo', 'ines', 'jon'],
+  search: ['kim', 'lea', 'max', 'noa'],
+};
+
+class Dice {
+  readonly #seed: number;
+  #throws = 0;
+
+  constructor(seed: number) {
+    this.#seed = seed;
+  }
+
+  /** Returns a whole number from `min` to `max`, both included. */
+  number(min: number, max: number): number {
+    const hash = createHash('sha256')
+      .update(`${this.#seed} ${this.#throws++}`)
+      .digest();
+    return min + (hash.readUInt32BE() % (max - min + 1));
+  }
+
+  minutes(min: number, max: number): number {
+    return this.number(min, max) * MINUTE;
+  }
+
+  isOneIn(count: number): boolean {
+    return this.number(1, count) === 1;
+  }
+
+  pick<Item>(items: readonly Item[]): Item {
+    return items[this.number(0, items.length - 1)] as Item;
+  }
+
+  shuffled<Item>(items: readonly Item[]): Item[] {
+    const rest = [...items];
+    return items.flatMap(() => rest.splice(this.number(0, rest.length - 1), 1));
+  }
+}
+
+/** Collects the alerts and the events of one episode. */
+class Episode {
+  readonly alerts: Alert[] = [];
+  readonly events: Event[] = [];
+  readonly dice: Dice;
+  /** The life so far. */
+  readonly life: Life;
+  readonly team: Team;
+  /** The whole minute at which the episode begins. */
+  readonly at: number;
+  /** The people of the team who are not away, in the order of their turns. */
+  readonly present: readonly string[];
+
+  constructor(dice: Dice, life: Life) {
+    [this.dice, this.life] = [dice, life];
+    this.at = life.from + dice.minutes(1, BEGINNINGS_MINUTES);
+    const staffed = life.teams.filter((team) => dutiesOf(life, team, this.at).length > 0);
+    this.team = dice.pick(staffed);
+    this.present = turnsOf(life, this.team, this.at).filter(
+      (person) => !absenceOf(life, person, this.at),
+    );
+  }
+
+  /** Returns a number that no other machine or problem has. All have three digits, so none is a part of another. */
+  get #unusedNumber(): number {
+    return 100 + this.life.alerts.length + this.alerts.length;
+  }
+
+  machine(): string {
+    return `web${this.#unusedNumber}`;
+  }
+
+  problem(team = this.team.name): Problem {
+    const name = this.dice.pick(['HighErrors', 'SlowAnswers', 'QueueFull']) + this.#unusedNumber;
+    return { source: 'Prometheus', name, team };
+  }
+
+  /** Returns a firing that begins within a minute of `from`, and is long enough for step 2. */
+  firing(from: number): Period {
+    // Most alerts begin at a whole minute. Their groups then share their flushes, which makes a life quicker to play.
+    const start = from + (this.dice.isOneIn(5) ? this.dice.number(1, 11) * TICK : 0);
+    return { from: start, until: start + this.dice.minutes(19, 28) };
+  }
+
+  /** Lets a new problem fire on one host. */
+  fires(firings: readonly Period[], problem = this.problem()): Problem {
+    const machine = this.machine();
+    this.alerts.push({ problem, machine, labels: { instance: machine }, firings });
+    return problem;
+  }
+
+  /** Lets a problem fire around the time `at`, so that a change at that time may come before or after its page. */
+  firesAround(at: number, team = this.team.name): void {
+    const firing = this.firing(Math.max(this.life.from, at + this.dice.minutes(-6, 4)));
+    const problem = this.fires([firing], this.problem(team));
+    if (this.dice.isOneIn(4)) this.answers(problem, firing.from + this.dice.pick([0, 15 * MINUTE]));
+  }
+
+  /** Lets somebody answer the page that is due at `pagedAt`. Returns the time of the answer. */
+  answers(problem: Problem, pagedAt: number, channel = this.dice.pick(CHANNELS)): number {
+    const at = pagedAt + (channel === 'call' ? 5 * MINUTE + 30 * SECOND : this.dice.minutes(2, 4));
+    this.events.push({ kind: 'answer', at, problem, channel });
+    return at;
+  }
+
+  /** Enters an absence at the time `at`. It begins at once. */
+  away(at: number, person = '', cover = ''): void {
+    const until = at + this.dice.minutes(20, 50);
+    this.events.push({ kind: 'absence', at, person, cover, from: at, until });
+  }
+
+  refuses(person: string, channels: readonly Channel[], at = this.at): void {
+    const until = at + this.dice.minutes(20, 40);
+    this.events.push({ kind: 'refusal', at, person, channels, until });
+  }
+}
+
+/** Each of these returns the labels of a problem's variant on one machine. */
+const PLACES = {
+  tier: (tier: string, instance: string) => ({ tier, instance }),
+  job: (job: string, instance: string) => ({ job, instance }),
+  series: (first: string, host: string) => ({ series: `${first}.servers.${host}.errors` }),
+  pod: (_: string, pod: string) => ({ pod }),
+};
+
+/** Somebody answers a problem. It then spreads to another machine, and another problem with the same name begins. */
+function namesakes(episode: Episode, difference: keyof typeof PLACES): void {
+  const { at, dice } = episode;
+  const source = difference === 'series' ? 'check' : 'Prometheus';
+  const model = { ...episode.problem(), source } as const;
+  const isOfService = difference === 'job' || difference === 'pod';
+  const [known, other] = (isOfService ? ['wiki', 'checkout'] : ['staging', 'prod']).map(
+    (variant): Problem => ({ ...model, variant }),
+  ) as [Problem, Problem];
+  const fires = (problem: Problem, firing: Period, host = episode.machine()): string => {
+    const { variant = '' } = problem;
+    // Kubernetes builds the suffixes of a pod's name from consonants and from the digits 2 and 4 to 9.
+    const suffix = host.slice(3).replace(/\d/g, (digit) => 'bcdfghjklm'.charAt(Number(digit)));
+    const machine = difference === 'pod' ? `${variant}-7d9f8b6c5d-x2${suffix}` : host;
+    const labels = PLACES[difference](variant, machine);
+    episode.alerts.push({ problem, machine, labels, firings: [firing] });
+    return host;
+  };
+  // One problem in eight outlasts its hold.
+  const until = at + (dice.isOneIn(8) ? dice.minutes(75, 90) : dice.minutes(20, 35));
+  const host = fires(known, { from: at, until });
+  const answeredAt = episode.answers(known, at);
+  fires(known, { from: answeredAt + dice.minutes(1, 8), until });
+  fires(other, episode.firing(answeredAt + dice.minutes(1, 8)), dice.isOneIn(2) ? host : undefined);
+}
+
+/**
+ * The intake gets one problem on many hosts, which uses up the single pages. One different problem follows, among
+ * further hosts and a few other alerts. Somebody answers a bundle.
+ */
+function storm(episode: Episode, otherAlerts = episode.dice.pick([1, 4, 4, 4, 4, 5])): void {
+  const { at, dice } = episode;
+  const until = at + dice.minutes(23, 25);
+  const ofIntake = (name: string): Problem => ({ source: 'intake', name, team: CATCH_ALL });
+  const fires = (problem: Problem, from: number): void => {
+    const machine = episode.machine();
+    episode.alerts.push({ problem, machine, labels: {}, firings: [{ from, until }] });
+  };
+  const unreachable = ofIntake('Host is unreachable');
+  for (let i = 0; i < 5; i++) fires(unreachable, at);
+  const later = (): number => at + dice.pick([5, 30]) * SECOND;
+  for (let i = dice.number(2, 5); i > 0; i--) fires(unreachable, later());
+  fires(ofIntake('Database is corrupt'), later());
+  for (let i = otherAlerts; i > 0; i--)
+    episode.fires([{ from: later(), until }], episode.problem(CATCH_ALL));
+  if (dice.isOneIn(2)) {
+    // Another service has an alert with the same name as the last of these alerts.
+    const { firings, problem } = episode.alerts.at(-1) as Alert;
+    const [machine, namesake] = [episode.machine(), { ...problem, variant: 'checkout' }];
+    const labels = PLACES.job(namesake.variant, machine);
+    episode.alerts.push({ problem: namesake, machine, labels, firings });
+  }
+  // The reader answers a bundle that has a line for the last alert.
+  episode.answers((episode.alerts.at(-1) as Alert).problem, at + MINUTE);
+}
+
+function coverIsAway(episode: Episode): void {
+  const { at, dice, present } = episode;
+  const [cover, coverOfCover] = dice.shuffled(present.slice(1));
+  const later = at + dice.minutes(1, 5);
+  episode.away(at, cover, coverOfCover);
+  episode.away(later, present[0], cover);
+  episode.firesAround(later);
+}
+
+function secondaryCovers(episode: Episode): void {
+  const [primary, secondary] = episode.present;
+  episode.away(episode.at, primary, secondary);
+  episode.firesAround(episode.at);
+}
+
+function editDuringAbsence(episode: Episode): void {
+  const { at, dice, present, team } = episode;
+  const [person = '', cover] = dice.shuffled(present);
+  const later = at + dice.minutes(1, 5);
+  // The edit gives the absent person the first or the second turn, and may take a colleague out of the turns.
+  const others = dice.shuffled(team.people.filter((each) => each !== person));
+  const people = others.slice(dice.number(0, 1)).toSpliced(dice.number(0, 1), 0, person);
+  episode.away(at, person, cover);
+  episode.events.push({ kind: 'edit', at: later, team: team.name, people });
+  episode.firesAround(later);
+}
+
+function cancelledOverride(episode: Episode): void {
+  const { at, dice, present, team } = episode;
+  const role = dice.pick(['primary', 'primary', 'secondary'] as const);
+  const relieved = present[role === 'primary' ? 0 : 1];
+  const others = present.filter((each) => each !== relieved);
+  const [person, cancelledAt] = [dice.pick(others), at + dice.minutes(4, 12)];
+  const period = { from: at, until: at + dice.minutes(30, 50), cancelledAt };
+  episode.events.push({ kind: 'override', at, team: team.name, role, person, ...period });
+  episode.away(at + dice.minutes(1, 3), relieved, dice.pick(others));
+  episode.firesAround(cancelledAt);
+}
+
+/** The primary's phone refuses some or all channels. */
+function refusingPhone(episode: Episode): void {
+  const { at, dice, life, team } = episode;
+  const channels = dice.pick<readonly Channel[]>([['push'], ['SMS'], ['push', 'SMS'], CHANNELS]);
+  episode.refuses(dutiesOf(life, team, at)[0]?.person ?? '', channels);
+  episode.firesAround(at + 4 * MINUTE);
+}
+
+/** Nobody on call in a further team can be reached. The team gets an alert of its own, and is asked to take another. */
+function unreachableTeam(episode: Episode): void {
+  const { at, dice, life } = episode;
+  const team = dice.pick(life.teams.slice(1).filter((each) => dutiesOf(life, each, at).length > 0));
+  for (const { person } of dutiesOf(life, team, at)) episode.refuses(person, CHANNELS);
+  episode.firesAround(at + 4 * MINUTE, team.name);
+  reassignment(episode, team);
+}
+
+function reassignment(episode: Episode, to = episode.dice.pick(episode.life.teams)): void {
+  const { at, dice, life } = episode;
+  const from = dice.pick(life.teams.filter((each) => each !== to));
+  const firing = { from: at, until: at + dice.minutes(28, 35) };
+  const problem = episode.fires([firing], episode.problem(from.name));
+  if (dice.isOneIn(2)) episode.answers(problem, at);
+  episode.events.push({ kind: 'reassignment', at: at + dice.minutes(6, 9), problem, to: to.name });
+}
+
+/** An alert flaps. No firing is long enough for step 2, but together they are. */
+function dips(episode: Episode): void {
+  const { dice } = episode;
+  const firings: Period[] = [];
+  for (let from = episode.at; firings.length < 3;) {
+    const until = from + dice.minutes(9, 12);
+    firings.push({ from, until });
+    from = until + dice.minutes(2, 5);
+  }
+  const problem = episode.fires(firings);
+  if (dice.isOneIn(4)) episode.answers(problem, episode.at);
+}
+
+function changeOfShifts(episode: Episode): void {
+  episode.firesAround(episode.team.changeOfShifts - 2 * MINUTE);
+}
+
+/** The team without a night shift gets an alert outside its hours, and another as its hours begin or end. */
+function gap(episode: Episode): void {
+  const { dice, life } = episode;
+  const name = life.teams.find(({ hasNightShift }) => !hasNightShift)?.name;
+  const isMorning = life.from < WORKING_HOURS.from;
+  const edge = isMorning ? WORKING_HOURS.from : WORKING_HOURS.until;
+  episode.firesAround(edge - 2 * MINUTE, name);
+  episode.firesAround(edge + (isMorning ? -1 : 1) * dice.minutes(25, 35), name);
+}
+
+function restart(episode: Episode): void {
+  const { alerts } = episode.life;
+  const from = episode.dice.pick(alerts).firings[0]?.from ?? episode.at;
+  episode.events.push({ kind: 'restart', at: from + episode.dice.number(1, 100) * TICK });
+}
+
+/**
+ * Whether people would enter these absences and overrides. Nobody is away twice at once, covers form no circle, and no
+ * override names a person who is known to be away.
+ */
+function isPlausible(life: Life): boolean {
+  const absences = eventsOf(life, 'absence');
+  const overlap = (a: Period, b: Period): boolean => a.from < b.until && b.from < a.until;
+  const isInCircle = ({ cover, from, person }: (typeof absences)[number]): boolean => {
+    let next: string | undefined = cover;
+    for (let i = 0; i < absences.length && next !== undefined && next !== person; i++)
+      next = absenceOf(life, next, from)?.cover;
+    return next === person;
+  };
+  const overrides = eventsOf(life, 'override');
+  return absences.every(
+    (absence) =>
+      absence.person !== '' &&
+      absence.cover !== '' &&
+      !isInCircle(absence) &&
+      [...absences, ...overrides.filter(({ at }) => at >= absence.at)].every(
+        (other) => other === absence || other.person !== absence.person || !overlap(absence, other),
+      ) &&
+      overrides.every(({ person }) => person !== undefined),
+  );
+}
+
+type Writer = (episode: Episode) => void;
+
+const DIFFERENCES = ['tier', 'job', 'series', 'pod'] as const;
+
+/** Returns one episode for each of the four ways in which release 0.5.0 kept a page back. */
+export function fourEpisodes(dice: Dice): readonly Writer[] {
+  const difference = dice.pick(DIFFERENCES);
+  return [
+    dice.pick([coverIsAway, editDuringAbsence, cancelledOverride]),
+    (episode) => namesakes(episode, difference),
+    // With four other alerts, a bundle has only one line left for the two problems of the intake.
+    (episode) => storm(episode, 4),
+    gap,
+  ];
+}
+
+function allEpisodes(dice: Dice): readonly Writer[] {
+  return [
+    ...dice.shuffled([coverIsAway, secondaryCovers, editDuringAbsence, cancelledOverride]),
+    ...DIFFERENCES.map((each) => (episode: Episode) => namesakes(episode, each)),
+    storm,
+    refusingPhone,
+    unreachableTeam,
+    reassignment,
+    dips,
+    changeOfShifts,
+    gap,
+    restart,
+  ];
+}
+
+export function lifeOf(seed: number, episodesOf = allEpisodes): Life {
+  const dice = new Dice(seed);
+  // The working hours begin or end during the life.
+  const from = dice.pick([WORKING_HOURS.from, WORKING_HOURS.until]) - dice.minutes(45, 75);
+  const teams = Object.entries(MEMBERS).map(([name, people]): Team => ({
+    name,
+    people: dice.shuffled(people),
+    changeOfShifts: from + dice.minutes(10, BEGINNINGS_MINUTES),
+    hasNightShift: name !== 'payments',
+    hasChat: name === 'payments' || dice.isOneIn(3),
+  }));
+  const withoutNumber = teams.flatMap(({ people }) => people).filter(() => dice.isOneIn(5));
+  const until = from + LIFE_MINUTES * MINUTE;
+  let life: Life = { seed, from, until, teams, withoutNumber, alerts: [], events: [] };
+
+  for (const write of episodesOf(dice)) {
+    for (let draws = 0; draws < DRAWS_MAX; draws++) {
+      const episode = new Episode(dice, life);
+      write(episode);
+      const events = [...life.events, ...episode.events].toSorted((a, b) => a.at - b.at);
+      const longer = { ...life, alerts: [...life.alerts, ...episode.alerts], events };
+      if (!isPlausible(longer)) continue;
+      life = longer;
+      break;
+    }
+  }
+  return life;
+}

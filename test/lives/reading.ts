@@ -1,0 +1,51 @@
+/** Reads the text of a message as a person would, to tell which problems it names. */
+
+import { isDuring, type Life, type Message, type Problem } from './life.ts';
+
+/** Matches the part of a page that lists alerts for which nobody is being paged, such as `ben has acknowledged web-1`. */
+const ACKNOWLEDGED = / ha(?:s|ve) acknowledged .*?(?:\.\s|\.$|$)/gm;
+
+/** Matches the line in which a bundle counts the open alerts for which it has no line left. */
+const COUNTED = /\d+ more alerts? firing/;
+
+/** Matches what only a bundle says: a first line without an alert, or a number of alerts in place of their names. */
+const BUNDLE = /^FIRING \(\d+\)\n|\d+ alerts(?::| such as) |\d+ more alerts? firing/;
+
+export const isBundle = ({ text }: Message): boolean => BUNDLE.test(text);
+
+/**
+ * Whether a message names a problem. An intake's problem is named by its summary. Any other problem is named by one of
+ * its machines. If a problem with the same name fires on that machine too, the same sentence must have the variant.
+ */
+export function names(life: Life, { at, text }: Message, problem: Problem): boolean {
+  if (problem.source === 'intake') return text.includes(problem.name);
+  const isShared = (machine: string): boolean =>
+    life.alerts.some(
+      (other) =>
+        other.machine === machine &&
+        other.problem !== problem &&
+        other.firings.some((firing) => isDuring(firing, at)),
+    );
+  return life.alerts.some(
+    ({ machine, problem: own }) =>
+      own === problem &&
+      text.includes(machine) &&
+      text
+        .split(/\n|\. /)
+        .some(
+          (sentence) =>
+            sentence.includes(machine) &&
+            (!isShared(machine) || sentence.includes(problem.variant ?? '')),
+        ),
+  );
+}
+
+/**
+ * Whether a message wakes its reader for a problem. A bundle has only five lines, so it also does that for the problems
+ * that it merely counts. Answering the bundle does not answer these problems.
+ */
+export function pagesFor(life: Life, message: Message, problem: Problem): boolean {
+  if (!message.isPage) return false;
+  const text = message.text.replace(ACKNOWLEDGED, '');
+  return COUNTED.test(text) || names(life, { ...message, text }, problem);
+}
