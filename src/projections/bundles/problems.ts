@@ -32,6 +32,13 @@ const SPACE = {
   speech: 2_200,
 };
 
+const PREFIX_WORDS = {
+  held: 'Held',
+  acknowledged: 'Acknowledged',
+  resolved: 'Resolved',
+  ended: 'Ended without a recovery',
+};
+
 export type Medium = 'text' | 'sms' | 'speech';
 
 /**
@@ -73,9 +80,8 @@ function cut(text: string, part: keyof typeof PART_MAX): string {
 
 /** Returns the words with which the line of a set begins if its alerts are not open, such as `Held by ana: `. */
 export function statePrefixOf({ author, state }: Pick<BundledSet, 'author' | 'state'>): string {
-  const words = state === 'ended' ? 'ended without a recovery' : state;
   const by = author === undefined ? '' : ` by ${cut(author, 'name')}`;
-  return state === 'open' ? '' : `${words.charAt(0).toUpperCase()}${words.slice(1)}${by}: `;
+  return state === 'open' ? '' : `${PREFIX_WORDS[state]}${by}: `;
 }
 
 export function mediumOf(integration: Integration): Medium {
