@@ -23,7 +23,12 @@ import {
 import { matchesAll } from './matching.ts';
 import { PAGE_ROUTE, PageRoutes } from './page-routes.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
-import { collectSubscribed, subscriptionsOf, type Subscriptions } from './subscriptions.ts';
+import {
+  catchAllsOf,
+  collectSubscribed,
+  subscriptionsOf,
+  type Subscriptions,
+} from './subscriptions.ts';
 import { Yielding } from './yielding.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
 import { runToCompletion, type Steps } from '../store/steps.ts';
@@ -167,7 +172,6 @@ export function routesOf(
   routing: Routing,
   labels: Labels,
   origin?: Alert['origin'],
-  isWithCatchAll = false,
 ): readonly RouteNode[] {
   const found: RouteNode[] = [];
   const isExternal = origin === null || (origin !== undefined && ownerOf(origin) === '');
@@ -180,7 +184,7 @@ export function routesOf(
   const ofFile = intake === undefined ? 'checks' : 'intakes';
   collect(routing, routing.root, labels, isExternal || own !== undefined ? 'none' : ofFile, found);
   if (before > 0 && found.at(-1) === routing.root) found.pop();
-  if (!isEndedByOwnRoute(found.at(-1))) collectSubscribed(routing, labels, found, isWithCatchAll);
+  if (!isEndedByOwnRoute(found.at(-1))) collectSubscribed(routing, labels, found);
   return found;
 }
 
@@ -216,10 +220,14 @@ export function ownRoutesOf(routing: Routing, alert: Alert): readonly RouteNode[
   const { formerOrigins, isWithCatchAll, labels, origin, others, page } = alert;
   const ofPage = page === undefined ? undefined : routing.pages.to(page.to);
   if (ofPage !== undefined) return [ofPage];
-  if (others === undefined && formerOrigins === undefined)
-    return routesOf(routing, labels, origin, isWithCatchAll);
-  const origins = [origin, ...(others ?? []).map((each) => each.origin), ...(formerOrigins ?? [])];
-  return [...new Set(origins.flatMap((each) => routesOf(routing, labels, each, isWithCatchAll)))];
+  let routes = routesOf(routing, labels, origin);
+  if (others !== undefined || formerOrigins !== undefined) {
+    const origins = [...(others ?? []).map((each) => each.origin), ...(formerOrigins ?? [])];
+    routes = [
+      ...new Set([...routes, ...origins.flatMap((each) => routesOf(routing, labels, each))]),
+    ];
+  }
+  return isWithCatchAll ? [...routes, ...catchAllsOf(routing, labels, routes)] : routes;
 }
 
 /** Like {@link routesOfAlert}, for an alert that may have no row, such as a pending alert. */

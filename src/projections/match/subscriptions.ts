@@ -47,15 +47,11 @@ export function* subscriptionsOf(
   return { nodes, candidates };
 }
 
-/**
- * Adds the route of each subscription that takes an alert with these labels to `found`. If `isWithCatchAll` is true, no
- * subscription yields the alert.
- */
+/** Adds the route of each subscription that takes an alert with these labels to `found`. */
 export function collectSubscribed(
   { subscriptions, yielding }: Subscribed,
   labels: Labels,
   found: RouteNode[],
-  isWithCatchAll: boolean,
 ): void {
   const first = found.length;
   let takenUpTo = -1;
@@ -64,7 +60,7 @@ export function collectSubscribed(
     found.push(node);
     if (yielding.isInUse) takenUpTo = Math.max(takenUpTo, yielding.takesUpTo(node));
   }
-  if (isWithCatchAll || takenUpTo < 0 || found.length === first + 1) return;
+  if (takenUpTo < 0 || found.length === first + 1) return;
   for (const node of found.splice(first))
     if (yielding.yieldsFrom(node) > takenUpTo) found.push(node);
 }
@@ -90,4 +86,24 @@ export function yieldsOf(
     .filter((from) => yielding.yieldsTo(from, to) && !routes.includes(from))
     .filter((from) => matchesAll(from.route.matchers, labels))
     .map((from) => ({ from, to }));
+}
+
+/**
+ * Returns the catch-alls that match an alert, but leave it to one of its `routes`. A catch-all is left out if one of
+ * these routes has its policy, because that policy would then page twice.
+ */
+export function catchAllsOf(
+  { subscriptions, yielding }: Subscribed,
+  labels: Labels,
+  routes: readonly RouteNode[],
+): readonly RouteNode[] {
+  const takers = routes.filter((node) => yielding.isTaker(node));
+  if (takers.length === 0) return [];
+  return [...subscriptions.candidates(labels)].filter(
+    (from) =>
+      takers.some((to) => yielding.yieldsTo(from, to)) &&
+      !routes.includes(from) &&
+      !takers.some(({ route }) => route.escalation === from.route.escalation) &&
+      matchesAll(from.route.matchers, labels),
+  );
 }

@@ -12,6 +12,7 @@
 import type { Config, Receiver } from '../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { itemNamed } from '../definitions/lists.ts';
+import { sourceOfRoute } from './own-routes.ts';
 import type { RouteNode } from './route-nodes.ts';
 
 /** The urgencies of subscriptions as numbers, so that they can be compared. */
@@ -37,6 +38,15 @@ export class Yielding {
 
   isOtherwise({ route }: RouteNode): boolean {
     return this.#otherwise.has(route.subscription);
+  }
+
+  /**
+   * Whether catch-alls can yield to the route. It must be a subscription, or an own route of a check, a heartbeat or an
+   * intake. A route of the tree takes no alert from a subscription.
+   */
+  isTaker(node: RouteNode): boolean {
+    if (!this.isInUse || this.takesUpTo(node) < 0) return false;
+    return node.route.subscription !== undefined || sourceOfRoute(node) !== undefined;
   }
 
   /** Whether the subscription `from` yields an alert that the subscription `to` matches too. */

@@ -141,6 +141,33 @@ describe('the catch-all', () => {
   });
 });
 
+describe('the catch-all, for a check that names its policy in its own routes,', () => {
+  const check = (policy: string): Company => ({
+    more: `checks: [{name: A, series: a, above: 1, severity: critical, routes: [{escalation: ${policy}}]}]`,
+  });
+
+  it('is paged and climbs while that policy can wake nobody, and one answer stops both', () => {
+    const site = siteOf(check('pay')).reading('a', 2).at('21:00');
+    expect(pages(site)).toEqual(['0:30 ana', '15:30 ben']);
+    site.acknowledge(site.firing()[0].labels).at('1:30:00').reading('a', 0).at('4:00:00');
+    expect(pages(site)).toEqual(['0:30 ana', '15:30 ben']);
+    expect(resolutions(site).toSorted()).toEqual(['ana', 'ben']);
+  });
+
+  it('is not paged while that policy can wake somebody, but when its shift ends', () => {
+    const site = siteOf(check('pay')).at('21:00').reading('a', 2).at('50:00');
+    expect(pages(site)).toEqual(['21:30 gita', '40:00 ana']);
+  });
+
+  it('does not run the same policy a second time', () => {
+    const file = fileOf(check('pay')).replace(
+      'escalation: ops, otherwise',
+      'escalation: pay, otherwise',
+    );
+    expect(pages(new Site(file).reading('a', 2).at('3:00:00'))).toEqual(['2:00:30 gita']);
+  });
+});
+
 describe('a reassigned alert', () => {
   const OTHER = critical('A');
   const reassigned = (company: Company, at = '1:00'): Site => {

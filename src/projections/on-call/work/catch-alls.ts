@@ -18,7 +18,7 @@ import {
   type RouteNode,
   type Routing,
 } from '../../match/routing.ts';
-import { yieldsOf } from '../../match/subscriptions.ts';
+import { catchAllsOf } from '../../match/subscriptions.ts';
 import { hasRule } from '../../rules.ts';
 import type { Alert, Group } from '../../state.ts';
 import { compareStrings } from '../../store/compare-strings.ts';
@@ -46,21 +46,20 @@ export class CatchAlls {
     this.#routing = routing;
   }
 
-  /** Whether a catch-all yields an alert with these labels and routes, but only to subscriptions that can wake nobody. */
+  /** Whether a catch-all yields an alert with these labels and routes, but only to routes that can wake nobody. */
   areNeeded(labels: Labels, routes: readonly RouteNode[]): boolean {
     if (!routes.some((node) => this.#isUnreachableTaker(node))) return false;
     const { yielding } = this.#routing;
-    const takers = routes.filter((node) => this.#isTaker(node) && this.#canWake(node));
-    return yieldsOf(this.#routing, labels, routes).some(
-      ({ from }) => !takers.some((to) => yielding.yieldsTo(from, to)),
+    const takers = routes.filter((node) => yielding.isTaker(node) && this.#canWake(node));
+    return catchAllsOf(this.#routing, labels, routes).some(
+      (from) => !takers.some((to) => yielding.yieldsTo(from, to)),
     );
   }
 
   /** Returns the routes that an unanswered alert has after the leader's next test. `routes` are its present routes. */
   addTo(labels: Labels, routes: readonly RouteNode[]): readonly RouteNode[] {
     if (!this.areNeeded(labels, routes)) return routes;
-    const yielding = yieldsOf(this.#routing, labels, routes).map(({ from }) => from);
-    return [...routes, ...yielding];
+    return [...routes, ...catchAllsOf(this.#routing, labels, routes)];
   }
 
   /** Returns the alerts among `firing` that a decision about a team's group gives to their catch-alls. */
@@ -105,17 +104,10 @@ export class CatchAlls {
     return leaving;
   }
 
-  /** Whether catch-alls can yield to the route. */
-  #isTaker(node: RouteNode): boolean {
-    const { yielding } = this.#routing;
-    return (
-      yielding.isInUse && node.route.subscription !== undefined && yielding.takesUpTo(node) >= 0
-    );
-  }
-
   /** Whether catch-alls can yield to the route, although its policy can wake nobody now. */
   #isUnreachableTaker(node: RouteNode): boolean {
-    return this.#isTaker(node) && hasRule(this.#staff.state, 'wakingTeams') && !this.#canWake(node);
+    const isTaker = this.#routing.yielding.isTaker(node);
+    return isTaker && hasRule(this.#staff.state, 'wakingTeams') && !this.#canWake(node);
   }
 
   #canWake({ route: { escalation } }: RouteNode): boolean {
@@ -144,7 +136,7 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Steps<void
     const [{ labels }, unmarked] = [alert, withoutCatchAll(alert)];
     tx.put('alerts', fingerprint, isJoining ? { ...alert, isWithCatchAll: true } : unmarked);
     tx.alertsToMove.add(fingerprint);
-    for (const { from } of yieldsOf(routing, labels, ownRoutesOf(routing, unmarked))) {
+    for (const from of catchAllsOf(routing, labels, ownRoutesOf(routing, unmarked))) {
       const policy = from.route.escalation ?? '';
       tx.note({ kind: 'catchAllChanged', fingerprint, labels, policy, isJoining });
     }
