@@ -7,7 +7,7 @@ import { hasOnlyOtherPolicies, isPaging, type Cluster } from './cluster.ts';
 import { Paging } from './paging.tsx';
 import { Note } from '../../components/signs.tsx';
 import { Onward, stepLink } from './parts.tsx';
-import { SOURCES } from './sources.tsx';
+import { SOURCES } from './sources/sources.tsx';
 
 export function AlertsStep({ cluster }: { readonly cluster: Cluster }) {
   const { progress } = cluster;

@@ -20,7 +20,7 @@ import { Sign } from '../../components/signs.tsx';
 import { stepLink } from './parts.tsx';
 import { stepsOf } from './own.ts';
 import { storedTeam } from './team.ts';
-import { UnwatchedSign } from './watch-prometheus.tsx';
+import { UnwatchedSign } from './sources/watch-prometheus.tsx';
 
 export function Summary({ cluster }: { readonly cluster: Cluster }) {
   const { people, policy, progress, subscription } = cluster;

@@ -4,17 +4,17 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../api/definitions.ts';
-import { Button } from '../../components/button.tsx';
-import { Problem } from '../../components/notices.tsx';
-import { Sign } from '../../components/signs.tsx';
-import { submitWith } from '../../components/submit.ts';
-import { watchedLink } from '../../core/attention.ts';
-import { useData, usePolling, type Data } from '../../core/data.ts';
-import { linkTo } from '../../core/router.ts';
-import { writeItem } from '../definitions/editor/requests.ts';
-import { unusedName } from './names.ts';
-import { InputError, TextField, useAction } from './parts.tsx';
+import type { DefinitionItem } from '../../../../../api/definitions.ts';
+import { Button } from '../../../components/button.tsx';
+import { Problem } from '../../../components/notices.tsx';
+import { Sign } from '../../../components/signs.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { watchedLink } from '../../../core/attention.ts';
+import { useData, usePolling, type Data } from '../../../core/data.ts';
+import { linkTo } from '../../../core/router.ts';
+import { writeItem } from '../../definitions/editor/requests.ts';
+import { unusedName } from '../names.ts';
+import { InputError, TextField, useAction } from '../parts.tsx';
 
 const READY_PATH = '/-/ready';
 

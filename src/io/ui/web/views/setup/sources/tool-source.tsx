@@ -1,31 +1,31 @@
 /** The source of the setup for a tool such as Zabbix or Grafana. It makes an intake that pages the rotation. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../api/definitions.ts';
-import type { RoutingAnswer } from '../../../../api/routing.ts';
-import { Button } from '../../components/button.tsx';
-import { Loading, Problem } from '../../components/notices.tsx';
-import { useData } from '../../core/data.ts';
-import { route, setQuery } from '../../core/router.ts';
-import { writeItem } from '../definitions/editor/requests.ts';
-import { Connect } from '../definitions/intakes/connect.tsx';
-import { hasHeardDefault, intakeFor } from '../definitions/intakes/new-intake.tsx';
-import { newKeys, rememberKey } from '../definitions/intakes/new-keys.ts';
+import type { DefinitionItem } from '../../../../../api/definitions.ts';
+import type { RoutingAnswer } from '../../../../../api/routing.ts';
+import { Button } from '../../../components/button.tsx';
+import { Loading, Problem } from '../../../components/notices.tsx';
+import { useData } from '../../../core/data.ts';
+import { route, setQuery } from '../../../core/router.ts';
+import { writeItem } from '../../definitions/editor/requests.ts';
+import { Connect } from '../../definitions/intakes/connect.tsx';
+import { hasHeardDefault, intakeFor } from '../../definitions/intakes/new-intake.tsx';
+import { newKeys, rememberKey } from '../../definitions/intakes/new-keys.ts';
 import {
   proposedQuietRoute,
   severitiesText,
   withQuietRoute,
-} from '../definitions/intakes/severities.ts';
-import { likelyTool, toolNamed, TOOLS, type Tool } from '../definitions/intakes/tools.ts';
-import { notifiedText } from '../definitions/intakes/words.ts';
-import { editLink } from '../definitions/kinds.ts';
-import { openingFlags } from './addresses.ts';
-import { addQuietPolicy, newQuietPolicy } from './choices.ts';
-import type { Cluster } from './cluster.ts';
-import { ownerKeys } from './names.ts';
-import { isQuietPolicy } from './own.ts';
-import { formLink, SelectField, stepLink, useAction } from './parts.tsx';
-import { Restart } from './restart.tsx';
+} from '../../definitions/intakes/severities.ts';
+import { likelyTool, toolNamed, TOOLS, type Tool } from '../../definitions/intakes/tools.ts';
+import { notifiedText } from '../../definitions/intakes/words.ts';
+import { editLink } from '../../definitions/kinds.ts';
+import { openingFlags } from '../addresses.ts';
+import { addQuietPolicy, newQuietPolicy } from '../choices.ts';
+import type { Cluster } from '../cluster.ts';
+import { ownerKeys } from '../names.ts';
+import { isQuietPolicy } from '../own.ts';
+import { formLink, SelectField, stepLink, useAction } from '../parts.tsx';
+import { Restart } from '../restart.tsx';
 
 /** The tools that have their own button among the sources. */
 export const MAIN_TOOLS = TOOLS.filter(({ name }) => name === 'zabbix' || name === 'grafana');
