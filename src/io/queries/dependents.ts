@@ -6,7 +6,7 @@ import {
   type DefinitionKind,
 } from '../../commands/config/definitions.ts';
 import { labelValue } from '../../commands/labels.ts';
-import { peopleOfOverride } from '../../commands/on-call/overrides.ts';
+import { ABSENCES, peopleOfOverride } from '../../commands/on-call/overrides.ts';
 import { fileConfigOf } from '../../projections/definitions/lists.ts';
 import { keysOfUse, titleOf, usesOf } from '../../projections/definitions/references.ts';
 import {
@@ -22,6 +22,7 @@ import {
   type RouteNode,
 } from '../../projections/match/routing.ts';
 import { overridesOf } from '../../projections/on-call/schedules/overrides.ts';
+import { absentPerson } from '../../projections/on-call/schedules/stand-ins.ts';
 import type { State } from '../../projections/state.ts';
 import { compareStrings } from '../../projections/store/compare-strings.ts';
 import { sortInSteps, type Steps } from '../../projections/store/steps.ts';
@@ -121,7 +122,14 @@ function* consequencesOf(
   if (kind === 'people') {
     for (const [, { author }] of entries(state.acks)) yield void (count += Number(author === name));
     const alerts = counted(count, 'alert');
-    return count === 0 ? [] : [`${alerts} will stay acknowledged by ${name}, and page nobody`];
+    const covered = overridesOf(state, ABSENCES)
+      .filter(({ endsAt, person }) => person === name && endsAt > wallNow)
+      .map(
+        (each) =>
+          `${absentPerson(each)} will stay on call while away, because ${name} is their cover`,
+      );
+    const acknowledged = `${alerts} will stay acknowledged by ${name}, and page nobody`;
+    return [...(count === 0 ? [] : [acknowledged]), ...new Set(covered)];
   }
   if (kind === 'intakes') {
     count = get(state.intakes, name)?.open ?? 0;

@@ -201,6 +201,9 @@ describe('an absence', () => {
   it('leaves the person on call, with a warning, if the cover is deleted', async () => {
     const company = await Company.open();
     await away(company);
+    expect(JSON.stringify(await company.ok('GET', 'definitions/people/dan/dependents'))).toContain(
+      'ana will stay on call while away',
+    );
     expect(await company.ok('DELETE', 'definitions/people/dan')).toMatchObject({
       warnings: [expect.stringMatching(/^"ana" is away .*no cover is left/)],
     });

@@ -36,7 +36,7 @@ export function setUp(stage: Stage): void {
     define(stage, team, [
       ...team.people.map((name) => personDraft(name, stage.options.receiverUrl)),
       ...(stage.hasTeams ? [teamDraft(team)] : []),
-      ...scheduleDrafts(team, stage.now),
+      ...scheduleDrafts(team, stage.now, stage.hasBackups),
       ...pagingDrafts(team, stage.hasSlowGroups),
       ...sourceDrafts(team, stage.options.jobs),
     ]);
@@ -168,7 +168,7 @@ function* replacePerson(
   define(stage, team, [
     personDraft(successor, receiverUrl),
     ...(stage.hasTeams ? [teamDraft(team)] : []),
-    ...scheduleDrafts(team, beginsAt),
+    ...scheduleDrafts(team, beginsAt, stage.hasBackups),
   ]);
   // The API refuses to delete a person who has an override, so wait longer than any override lasts.
   yield shortened(stage, DAY_MS);

@@ -108,13 +108,17 @@ export function teamDraft({ name, people }: Team): Draft {
 }
 
 /** Returns the two schedules of a team. Their weekly shifts count from a Monday before `at`. */
-export function scheduleDrafts({ name, people, zone }: Team, at: number): readonly Draft[] {
+export function scheduleDrafts(
+  { name, people, zone }: Team,
+  at: number,
+  hasBackups: boolean,
+): readonly Draft[] {
   const monday = new Date(at - (new Date(at).getUTCDay() + 6) * DAY_MS);
   const start = `${monday.toISOString().slice(0, 10)}T09:00`;
   return ['primary', 'secondary'].map((role, ahead) => {
     const turns = [...people.slice(ahead), ...people.slice(0, ahead)];
     const value = { location: zone, rotations: [{ people: turns, start, shift: '1w' }] };
-    const backup = role === 'secondary' && { backs_up: `${name}-primary` };
+    const backup = hasBackups && role === 'secondary' && { backs_up: `${name}-primary` };
     return { kind: 'schedules', name: `${name}-${role}`, value: { ...value, ...backup } };
   });
 }

@@ -87,6 +87,11 @@ export class Stage implements VirtualLog {
     return this.log.state;
   }
 
+  /** Whether the log's release knows the key `backs_up` of a schedule. */
+  get hasBackups(): boolean {
+    return hasRule(this.state, 'backupSchedules');
+  }
+
   /** Whether the log's release knows teams, which then own their definitions. */
   get hasTeams(): boolean {
     return hasRule(this.state, 'teams');
