@@ -91,8 +91,8 @@ export class Disturbances {
     const endsAt = startsAt + this.#span(OVERRIDE_MS_MAX);
     const id = `override-${++this.#overrides}`;
     const terms = { author: person, comment: '', forgetAt: endsAt + OVERRIDE_KEEP_MS };
-    const absent = this.#pick(everybody.filter((each) => each !== person));
-    if (absent !== undefined && hasRule(state, 'storedAbsences') && this.#random.next() < 0.3) {
+    const absent = everybody.find((each) => each !== person);
+    if (absent !== undefined && hasRule(state, 'storedAbsences') && this.#overrides % 4 === 0) {
       const away = { absence: { person: absent, startsAt, endsAt }, coveredShifts: [] };
       return {
         kind: 'override',
