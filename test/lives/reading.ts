@@ -2,8 +2,8 @@
 
 import { isDuring, type Life, type Message, type Problem } from './life.ts';
 
-/** Matches the part of a page that lists alerts for which nobody is being paged, such as `ben has acknowledged web-1`. */
-const ACKNOWLEDGED = / ha(?:s|ve) acknowledged .*?(?:\.\s|\.$|$)/gm;
+/** Matches the part of a page that lists answered or held alerts, such as `ben has acknowledged web-1` or `You have web-2`. */
+const ACKNOWLEDGED = / ha(?:s|ve) .*?(?:\.\s|\.$|$)/gm;
 
 /** Matches the line in which a bundle counts the open alerts for which it has no line left. */
 const COUNTED = /\d+ more alerts? firing/;
@@ -47,5 +47,25 @@ export function names(life: Life, { at, text }: Message, problem: Problem): bool
 export function pagesFor(life: Life, message: Message, problem: Problem): boolean {
   if (!message.isPage) return false;
   const text = message.text.replace(ACKNOWLEDGED, '');
-  return COUNTED.test(text) || names(life, { ...message, text }, problem);
+  return (
+    COUNTED.test(text) ||
+    names(life, { ...message, text }, problem) ||
+    namesOnlyMachine(life, text, problem)
+  );
+}
+
+/**
+ * Whether a text has a machine of a problem, and no variant of another problem with the same name. The catch-all gets
+ * such a page if its group has only one of two problems on a machine, because a page shows only the labels that differ.
+ */
+function namesOnlyMachine({ alerts }: Life, text: string, problem: Problem): boolean {
+  if (problem.variant === undefined) return false;
+  const namesakes = alerts.filter((each) => each.problem.name === problem.name);
+  return (
+    namesakes.some((each) => each.problem === problem && text.includes(each.machine)) &&
+    namesakes.every(
+      ({ problem: other }) =>
+        other === problem || other.variant === undefined || !text.includes(other.variant),
+    )
+  );
 }
