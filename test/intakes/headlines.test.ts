@@ -47,6 +47,7 @@ it.each<readonly [string, sent.Sent]>([
   ['Disk errors on db-7', sent.graylog('1', { key: 'db-7', fields: { host: 'db-7' } })],
   ['Disk errors on db-7', sent.graylog('1', { group_by_fields: { source: 'db-7' } })],
   ['Disk errors on db-7', sent.graylog('1', {}, [{ source: 'db-7' }])],
+  ['Disk errors on db-7', sent.graylog('1', { key: 'db-7|'.repeat(300_000) })],
   [
     'Errors: db-7 - count()=9',
     sent.graylog('1', { key: 'db-7', message: 'Errors: db-7 - count()=9' }),

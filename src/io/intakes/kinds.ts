@@ -187,7 +187,8 @@ export function graylogKind({ body, nowMs, printed }: Message): Kind {
     ...wordOf(event['key']).split('|'),
     ...Object.values(fieldsOf(event['group_by_fields'])),
   ];
-  const places = firstText(...own) === '' ? [fieldsOf(itemsOf(body['backlog'])[0])['source']] : own;
+  const hasOwn = own.some((value) => wordOf(value) !== '');
+  const places = hasOwn ? own : [fieldsOf(itemsOf(body['backlog'])[0])['source']];
   return {
     summary: withPlace(summary, placeBesides(summary, places)),
     details: fields,
