@@ -107,6 +107,14 @@ describe('.Tocsin', () => {
     expect(Templates.parse([]).text(ALL, data, CONTEXT)).toBe(expected);
     expect(() => dataFromJson('{"tocsin":{"step":"2"}}')).toThrow('tocsin.step must be a whole');
   });
+
+  test('has the note and who has reassigned the alerts, when it is read from a file', () => {
+    const tocsin = { reassignedBy: 'ben', note: { text: 'replica lag', author: 'cem' } };
+    const text =
+      '{{ with .Tocsin }}{{ .ReassignedBy }}|{{ .Note.Author }}|{{ .Note.Text }}{{ end }}';
+    const data = dataFromJson(JSON.stringify({ tocsin }));
+    expect(Templates.parse([]).text(text, data, CONTEXT)).toBe('ben|cem|replica lag');
+  });
 });
 
 describe('the link', () => {

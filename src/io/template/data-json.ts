@@ -70,7 +70,12 @@ function onCallOf(data: Fields): OnCallData {
     }),
     heldUntil: text('heldUntil'),
     urgency: text('urgency'),
-  };
+    reassignedBy: text('reassignedBy'),
+    note: data.optional('note', (key) => {
+      const note = data.object(key);
+      return { text: note.text('text'), author: note.text('author') };
+    }),
+  } satisfies Record<keyof OnCallData, unknown>;
 }
 
 /** Typed access to one JSON object. A missing key reads as the empty value of its type. */
