@@ -182,6 +182,17 @@ describe('a reassigned alert', () => {
     expect(pages(site)).toEqual(['30:30 ana', '31:00 gita', '31:00 room', '40:00 ana']);
   });
 
+  it('does not leave its catch-all, which the history would show as the end of the reassignment', () => {
+    const about = { to: 'db', author: 'ana', before: 2 ** 40 };
+    const site = siteOf().push(A).at('1:00');
+    site.append({ kind: 'reassign', alerts: [keyOf(A)], ...about }).at('2:00');
+    acknowledge(site, 20 * 60_000).at('2:10:00');
+    expect(get(site.state.alerts, keyOf(A))).toMatchObject({
+      isWithCatchAll: true,
+      reassigned: { to: 'db' },
+    });
+  });
+
   it('goes back when the only channel gets an obstacle', () => {
     const site = obstruct(reassigned({ steps: GITA }).at('3:00')).at('4:00');
     expect(pages(site)).toEqual(['1:30 ana', '2:00 gita', '3:00 ana']);

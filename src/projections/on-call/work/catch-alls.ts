@@ -83,7 +83,8 @@ export class CatchAlls {
 
   /**
    * Returns the alerts that a decision about a catch-all's group leaves to their teams again: their acknowledgement has run
-   * out, the catch-all has not paged for them since, and their team can wake somebody.
+   * out, the catch-all has not paged for them since, and their team can wake somebody. A reassigned alert stays, because
+   * neither its team nor its catch-all escalates it.
    */
   *leaving(group: Group, node: RouteNode): Steps<readonly string[]> {
     if (!this.#routing.yielding.isOtherwise(node)) return [];
@@ -95,7 +96,7 @@ export class CatchAlls {
       if (leaving.length === MOVED_MAX) break;
       if (!alert?.isWithCatchAll || alert.expiredAck === undefined || alert.resolved) continue;
       escalated ??= new Set(group.escalation?.alerts);
-      if (escalated.has(fingerprint)) continue;
+      if (escalated.has(fingerprint) || !escalatesIn(alert, group)) continue;
       yield;
       const routes = ownRoutesOf(this.#routing, withoutCatchAll(alert));
       if (!routes.includes(node) && !this.areNeeded(alert.labels, routes))
