@@ -6,6 +6,7 @@
 import type { Integration } from '../../commands/config/config.ts';
 import { labelPairs, labelValue } from '../../commands/labels.ts';
 import { INTAKE_LABEL } from '../../commands/input/intakes.ts';
+import { PAGE_ALERT_NAME } from '../../commands/on-call/pages.ts';
 import {
   hostsOf,
   senderSummaryOf,
@@ -43,11 +44,13 @@ export type Medium = 'text' | 'sms' | 'speech';
 
 /**
  * Returns a text that is equal exactly for the alerts of one problem. They have the same name, severity and environment.
- * At an intake, they also have the same summary, apart from the host and numbers.
+ * At an intake, they also have the same summary, apart from the host and numbers. Each page by hand is a problem of its own.
  */
 export function problemKeyOf(state: Pick<State, 'reducers'>, alert: AlertTexts): string {
   const key = likenessKey(broadLikenessOf(state, { labels: alert.labels }));
-  return hasRule(state, 'bundledProblems') ? key + summaryWithoutMachine(alert) : key;
+  if (!hasRule(state, 'bundledProblems')) return key;
+  const isPageByHand = labelValue(alert.labels, 'alertname') === PAGE_ALERT_NAME;
+  return key + (isPageByHand ? labelValue(alert.labels, 'id') : summaryWithoutMachine(alert));
 }
 
 /** Returns the shortest line that names a set. `alert` is the first alert of the set. */

@@ -120,6 +120,17 @@ describe('a bundle', () => {
       return `${count} ${labelValue(labels, 'alertname')} ${labelValue(labels, 'env')}`.trim();
     });
 
+  it('gives each reassigned page by hand a line of its own', () => {
+    const desk = storm(stormDesk(), 0, 6).at('0:10');
+    for (const id of ['p1', 'p2']) {
+      const labels = ['alertname', 'TocsinPage', 'id', id, 'to', 'ben'];
+      desk.append({ kind: 'page', labels, to: 'ben', summary: `help ${id}`, author: 'cem' });
+      const alerts = [fingerprintOf({ alertname: 'TocsinPage', id, to: 'ben' })];
+      desk.append({ kind: 'reassign', alerts, to: 'ops', author: 'ben', before: 2 ** 40 });
+    }
+    expect(namesOf(desk.at('1:00')).toSorted()).toEqual(['1 Down', '1 TocsinPage', '1 TocsinPage']);
+  });
+
   it('names five sets, the gravest first and then the smallest, and answers only these', () => {
     const desk = storm(stormDesk(), 0, 25);
     storm(desk, 30, 31, { alertname: 'Slow', severity: 'warning' });
