@@ -264,7 +264,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       },
       ack_hold: {
         title: 'Hold similar alerts for',
-        help: 'For this long, an acknowledgement also covers new alerts of its group that have the same name, severity and environment. They cause only a quiet message. If this field is empty, each new alert pages.',
+        help: 'For this long, an acknowledgement also covers new alerts of its group that report the same problem on another host or pod. They cause only a quiet message. If this field is empty, each new alert pages.',
         proposal: '1h',
       },
       ack_timeout: {
