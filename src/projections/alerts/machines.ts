@@ -66,12 +66,16 @@ export function senderSummaryOf({ annotations, labels }: AlertTexts): string {
   return labelValue(annotations, 'summary') || labelValue(annotations, 'description');
 }
 
+/** Returns the host in a line such as `Host: db-1`, or the empty string. In Opsgenie's format, Zabbix names the host only there. */
+export function hostInDescription(description: string): string {
+  return /^Host: (.+)/m.exec(description)?.[1] ?? '';
+}
+
 /** Returns the names that an alert gives its machine, the most exact name first. */
 export function hostsOf({ annotations, labels }: AlertTexts): readonly string[] {
   return [
     ...['pod', ...HOST_LABELS].map((name) => labelValue(labels, name)),
-    // In Opsgenie's format, Zabbix names the host only in a line of the description.
-    /^Host: (.+)/m.exec(labelValue(annotations, 'description'))?.[1] ?? '',
+    hostInDescription(labelValue(annotations, 'description')),
     ...[...HOST_LABELS, 'source'].map((name) => labelValue(annotations, name)),
   ].filter((host) => /^[^\s/]+$/.test(host));
 }

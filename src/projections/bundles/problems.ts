@@ -4,7 +4,7 @@
  */
 
 import type { Integration } from '../../commands/config/config.ts';
-import { labelPairs, labelValue } from '../../commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
 import { INTAKE_LABEL } from '../../commands/input/intakes.ts';
 import { PAGE_ALERT_NAME } from '../../commands/on-call/pages.ts';
 import {
@@ -62,14 +62,18 @@ export function shortestLineOf(count: number, alert: AlertTexts): string {
     .filter((part) => part !== '')
     .join(': ');
   const place = cut(labelValue(labels, 'series') || (hostsOf(alert)[0] ?? ''), 'place');
-  const environment = [...labelPairs(environmentOf(labels))].map(([, value]) => value).join(', ');
   const context = [
     cut(labelValue(labels, 'severity'), 'word'),
-    cut(environment, 'environment'),
+    cut(environmentText(labels), 'environment'),
     problem.includes(place) ? '' : place,
   ].filter((part) => part !== '');
   const start = count === 1 ? '' : `${count} alerts such as `;
   return start + problem + (context.length === 0 ? '' : ` (${context.join(', ')})`);
+}
+
+/** Returns the values of the labels that name an alert's environment, such as `prod, eu`. */
+export function environmentText(labels: Labels): string {
+  return [...labelPairs(environmentOf(labels))].map(([, value]) => value).join(', ');
 }
 
 function cut(text: string, part: keyof typeof PART_MAX): string {

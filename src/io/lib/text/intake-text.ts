@@ -5,6 +5,7 @@
 
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
 import { labelValue, type Labels } from '../../../commands/labels.ts';
+import { hostInDescription } from '../../../projections/alerts/machines.ts';
 import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import type { KeyValues } from '../../template/data.ts';
@@ -123,8 +124,7 @@ function placeOf(labels: Labels, annotations: KeyValues, summary: string): strin
   const names = placeLabels([labels]).filter((name) => !SUMMARY_LABELS.includes(name));
   const candidates = [
     placeText(labels, names),
-    // In Opsgenie's format, Zabbix names the host only in a line of the description.
-    /^Host: (.+)/m.exec(annotations['description'] ?? '')?.[1] ?? '',
+    hostInDescription(annotations['description'] ?? ''),
     ...PLACE_ANNOTATIONS.map((name) => annotations[name] ?? ''),
   ];
   const isPlace = (text: string): boolean =>

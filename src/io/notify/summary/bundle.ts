@@ -3,15 +3,14 @@
  * channel wants its texts. The other alerts are only counted.
  */
 
-import { labelPairs } from '../../../commands/labels.ts';
 import { senderSummaryOf } from '../../../projections/alerts/machines.ts';
 import {
+  environmentText,
   hasSpaceFor,
   shortestLineOf,
   statePrefixOf,
   type Medium,
 } from '../../../projections/bundles/problems.ts';
-import { environmentOf } from '../../../projections/on-call/held-alerts.ts';
 import { isSilent } from '../../../projections/on-call/urgency.ts';
 import type { Steps } from '../../../projections/store/steps.ts';
 import {
@@ -159,7 +158,7 @@ function setText(
   if (isNamedBySummary(labels)) {
     const headline = phrases.line({ kinds: [kind], count: 1 }, extent);
     // The headline leaves out the environment, which may be the only difference between two sets.
-    const environment = [...labelPairs(environmentOf(labels))].map(([, value]) => value).join(', ');
+    const environment = environmentText(labels);
     const where = environment && ` in ${oneLine(environment, ENVIRONMENT_MAX)}`;
     if (count === 1) return where === '' ? headline : `1 alert${where}: ${headline}`;
     // The headline has the host and the numbers of one alert, so the first alert is only an example.

@@ -61,15 +61,18 @@ export function shortSms(text: string, texts: NotificationTexts, ending: string)
 
 /** Whether a whole default message, with its link and its code, is short enough for {@link shortSms} to cut nothing. */
 export function fitsShortSms(text: string): boolean {
-  const plain = plainSms(text);
-  if (!isGsm(plain)) return plain.length <= SHORT_MAX.other;
-  return plain.length + (plain.match(DOUBLE)?.length ?? 0) <= SHORT_MAX.gsm;
+  return fitsSms(text, SHORT_MAX);
 }
 
 /** Whether carriers deliver a whole default message, also if it takes further segments. */
 export function fitsLongSms(text: string): boolean {
+  return fitsSms(text, LONG_MAX);
+}
+
+function fitsSms(text: string, max: Readonly<Record<'gsm' | 'other', number>>): boolean {
   const plain = plainSms(text);
-  return plain.length <= (isGsm(plain) ? LONG_MAX.gsm : LONG_MAX.other);
+  if (!isGsm(plain)) return plain.length <= max.other;
+  return plain.length + (plain.match(DOUBLE)?.length ?? 0) <= max.gsm;
 }
 
 /** Returns the last line of an SMS that can be answered with `code`, or the empty string if there is no code. */
