@@ -70,7 +70,7 @@ export function WatchPrometheus() {
     monitors.refresh();
     checks.refresh();
   };
-  if (monitors.value === undefined || checks.value === undefined)
+  if (monitors.value === null || checks.value === null)
     return <Problem message={monitors.problem ?? checks.problem} />;
   const failure = monitor?.status.problem ?? null;
   return (
@@ -106,7 +106,7 @@ export function WatchPrometheus() {
 /** The line of the setup's summary that says so if nothing watches Prometheus. */
 export function UnwatchedSign() {
   const { checks, isChecked, monitors } = useWatch();
-  if (isChecked || monitors.value === undefined || checks.value === undefined) return null;
+  if (isChecked || monitors.value === null || checks.value === null) return null;
   return (
     <Sign state="waiting">
       If Prometheus stops, nobody is paged yet.{' '}
