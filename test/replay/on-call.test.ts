@@ -678,6 +678,17 @@ describe('tocsin test', () => {
     expect(code).toBe(1);
   });
 
+  test('says that the step of an absent person went to the cover', async () => {
+    const { text } = await run(
+      `
+- name: away
+  ${DISK}
+  absences: [{person: benedict, cover: cyrus}]
+  expect: {pages: [{to: benedict, at: 10m}]}`,
+    );
+    expect(text).toContain('benedict was not reached: step 2 went to the cover cyrus');
+  });
+
   test('refuses two actions in one item', async () => {
     const { code, talk } = await run(
       `- {name: a, people: [{at: 1m, ack: 'a="b"', silence: 'a="b"'}], expect: {none: [{}]}}`,

@@ -29,6 +29,7 @@ import type { OnCallNow } from './schedules/on-call-now.ts';
 import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from './pauses.ts';
 import {
   canWake,
+  coveredName,
   hasAnybody,
   integrationsInUse,
   skipsWait,
@@ -279,7 +280,8 @@ class Planner {
    */
   #markOffCall(): void {
     let namedInRound: ReadonlySet<string> | undefined;
-    const inPolicy = new Set(this.#policy.steps.flatMap(({ notify }) => notify));
+    const names = this.#policy.steps.flatMap(({ notify }) => notify);
+    const inPolicy = new Set(names.map((name) => coveredName(this.#input, this.#policy, name)));
     for (const [key, reach] of this.#reached) {
       const name = receiverOfKey(key);
       if (reach.isOffCall === true) {
@@ -304,8 +306,8 @@ class Planner {
   }
 
   /**
-   * Returns the earliest time at which a relevant schedule may change its people. A hand-over may be due then, or a
-   * notified person may go off call.
+   * Returns the earliest time at which a relevant schedule may change its people, or a relevant absence begins or ends. A
+   * hand-over may be due then, or a notified person may go off call.
    */
   #nextChangeOfShifts(): number {
     const names = this.#stepsSoFar().flatMap(({ notify }) => notify);

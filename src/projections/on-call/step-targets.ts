@@ -7,7 +7,7 @@ import {
   type Receiver,
 } from '../../commands/config/config.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
-import { configOf, routingOf } from '../match/routing.ts';
+import { configOf, integrationsOf, routingOf } from '../match/routing.ts';
 import { takesNotices } from '../notifications/notices.ts';
 import { obstaclesOf } from '../notifications/obstacles.ts';
 import { hasRule } from '../rules.ts';
@@ -24,7 +24,7 @@ const FAILURE_FRESH_MS = 30 * 60_000;
 
 /**
  * A receiver or person that a step notifies, and the schedule that selected them (null if the step names them
- * directly).
+ * directly, or names the absent person whom they cover).
  */
 export type StepTarget = readonly [
   receiver: Pick<Receiver, 'integrations' | 'name'>,
@@ -162,7 +162,9 @@ export function targetsOf(
   const named = new Map<string, StepTarget>();
   for (const name of policy.steps[step - 1]?.notify ?? []) {
     const schedule = directoryOf(config).schedules.has(name) ? name : null;
-    for (const each of schedule === null ? [name] : onCall.people(name)) {
+    for (const each of schedule === null
+      ? [coveredName(staff, policy, name)]
+      : onCall.people(name)) {
       const receiver = routingOf(config).receivers.get(each);
       const integrations = receiver === undefined ? [] : integrationsInUse(staff, receiver, policy);
       if (integrations.length === 0 || named.has(each)) continue;
@@ -170,6 +172,19 @@ export function targetsOf(
     }
   }
   return [...named.values()];
+}
+
+/**
+ * Returns the cover of a person whom a step names, while that person is away. Returns `name` itself if it is not the name
+ * of an absent person, if the policy has no channel for the cover, or for a page by hand to the person.
+ */
+export function coveredName(staff: Staff, policy: EscalationPolicy, name: string): string {
+  const cover = staff.onCall.coverOf(name);
+  if (cover === name) return name;
+  const { config } = configOf(staff.state).command;
+  const isPageByHand = !directoryOf(config).policies.has(policy.name);
+  const hasChannel = integrationsOf(routingOf(config), cover).some((each) => serves(each, policy));
+  return hasChannel && !isPageByHand ? cover : name;
 }
 
 /**

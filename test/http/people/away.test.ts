@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../src/commands/on-call/overrides.ts';
 import type { OnCallPreview } from '../../../src/io/api/forms.ts';
-import type { AwayAnswer } from '../../../src/io/api/people/absences.ts';
+import type { PageList } from '../../../src/io/api/pages.ts';
+import type { AwayAnswer, LeaveAnswer } from '../../../src/io/api/people/absences.ts';
 import type { OnCallAnswer } from '../../../src/io/api/schedules.ts';
 import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
 import { override } from '../../support/schedules.ts';
@@ -56,8 +57,36 @@ describe('an absence', () => {
       expect.stringMatching(
         /^"ben" is their own backup, first on 2024-03-08: .*"primary" and "secondary".*"ops"/,
       ),
-      expect.stringMatching(/^the policy "direct" names "ana" directly/),
+      expect.stringMatching(/^the policy "direct" names "ana" directly, so the cover/),
     ]);
+  });
+
+  it('is named before a page by hand to the person, which still goes to that person', async () => {
+    const company = await Company.open();
+    await company.put('escalations/direct', { steps: [{ notify: ['ana'] }] });
+    await away(company, { startsAt: day(0) });
+    const { targets } = await company.ok<PageList>('GET', 'pages?courses=true');
+    expect(Object.fromEntries(targets.map((each) => [each.name, each.course?.text]))).toMatchObject(
+      {
+        ana: 'Pages ana now. Nobody else is next. ana is away, and dan is the cover.',
+        direct: 'Pages dan now. Nobody else is next.',
+      },
+    );
+  });
+
+  it('warns that an earlier absence of the person stays', async () => {
+    const company = await Company.open();
+    await away(company);
+    expect((await away(company, { cover: 'fay' })).warnings).toEqual([
+      expect.stringMatching(/^"ana" is away .* already, with the cover "dan"/),
+    ]);
+  });
+
+  it('shows only the changed schedules when the cover leaves', async () => {
+    const company = await Company.open();
+    await away(company);
+    const left = await company.ok<LeaveAnswer>('POST', 'people/dan/leave', { successor: 'fay' });
+    expect(left.schedules.map(({ name }) => name)).toEqual(['primary', 'secondary']);
   });
 
   it('warns if the cover is away too, with or without a shift, but not if they are back by then', async () => {

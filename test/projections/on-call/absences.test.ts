@@ -82,6 +82,30 @@ it('pages the cover at once if the absence begins in an incident, and the person
   expect(paged(back)).toEqual(['0:00 dan', '1:00 ana']);
 });
 
+it('pages the cover in a step that names the absent person', () => {
+  const desk = deskOf(team(policy(['ana'], ['cy']))).append(away('ana', 'dan', 0, 1));
+  expect(paged(desk.push(A).at('25:00'))).toEqual(['0:00 dan', '10:00 cy', '20:00 dan']);
+});
+
+it('hands such a step over when the absence is entered, and when it ends', () => {
+  const desk = deskOf(team(policy(['ana'], ['cy']))).push(A);
+  desk.at('1:00').append(away('ana', 'dan', 0, 1 / 12));
+  expect(paged(desk.at('9:00'))).toEqual(['0:00 ana', '1:00 dan', '5:00 ana']);
+});
+
+it('tells the cover of a later step of a new alert, also in the next round', () => {
+  const desk = deskOf(team(policy(['cy'], ['ana']))).append(away('ana', 'dan', 0, 1));
+  desk.push(A).at('21:30').push({ alertname: 'B' }, { from: '21:30' }).at('25:00');
+  expect(paged(desk).slice(-2).toSorted()).toEqual(['24:00 cy', '24:00 dan']);
+});
+
+it('pages the absent person of a step if the cover has no channel', () => {
+  const receivers = [receiver('team'), person('ana'), { ...person('dan'), integrations: [] }];
+  const desk = deskOf(team({ receivers, schedules: [], ...policy(['ana']) }));
+  desk.append(away('ana', 'dan', 0, 1));
+  expect(paged(desk.push(A).at('5:00'))).toEqual(['0:00 ana']);
+});
+
 it('pages the next backup at once if an override takes the backup in an incident', () => {
   const desk = deskOf(team()).push(A).at('11:00');
   desk.append(override('o', 'ben', hour(0), hour(1))).at('12:00');

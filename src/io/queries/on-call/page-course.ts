@@ -34,7 +34,10 @@ export function pageCourse(state: State, onCall: OnCallNow, to: string): PageCou
     if (names.length > 0 && !skipsWait(staff, policy, i + 1))
       afterMs += waitMs ?? config.route.repeatIntervalMs;
   }
-  return { notifies, next, text: courseText({ notifies, next }, policy.urgency === 'low') };
+  const text = courseText({ notifies, next }, policy.urgency === 'low');
+  const cover = notifies.includes(to) ? onCall.coverOf(to) : to;
+  const absence = cover === to ? '' : ` ${to} is away, and ${cover} is the cover.`;
+  return { notifies, next, text: text + absence };
 }
 
 function courseText({ next, notifies }: Omit<PageCourse, 'text'>, isQuiet: boolean): string {

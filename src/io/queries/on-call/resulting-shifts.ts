@@ -55,7 +55,9 @@ export function backupSchedulesOf(
   { schedules = [] }: Config,
   names: readonly string[],
 ): readonly string[] {
-  return schedules.filter(({ backsUp = '' }) => names.includes(backsUp)).map(({ name }) => name);
+  return schedules
+    .filter(({ backsUp }) => backsUp !== undefined && names.includes(backsUp))
+    .map(({ name }) => name);
 }
 
 /** Returns the shifts of the schedules between two wall-clock times. A schedule with too many shifts is left out. */

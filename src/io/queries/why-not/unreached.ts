@@ -142,6 +142,14 @@ export function unreachedBlocker(
       `${person === undefined ? 'they were not' : `${person} was`} on call in ${schedule}`,
     );
   }
+  const cover = integrations.find(
+    (each) =>
+      each.schedule === null &&
+      steps.some((own) => own.schedule === null && own.step === each.step) &&
+      policy?.steps[each.step - 1]?.notify.includes(receiverOfKey(each.integration)) === false,
+  );
+  if (!isReached && cover !== undefined)
+    return because(`step ${cover.step} went to the cover ${receiverOfKey(cover.integration)}`);
   const own = integrations.filter(({ integration }) => receiverOfKey(integration) === name);
   const ofAsked = own.filter(({ integration }) => asked === name || integration === asked);
   const hasAfter = recipientOf(config, asked)?.integration.afterMs !== undefined;

@@ -3,14 +3,16 @@
  * result is shared by all groups.
  */
 
+import { ABSENCES } from '../../../commands/on-call/overrides.ts';
 import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
 import { configOf } from '../../match/routing.ts';
 import type { AlertingState } from '../../state.ts';
 import { isSameList } from '../../store/collections.ts';
 import type { LocalTime, LocalTimeIn } from '../../suppressors/muting.ts';
 import { directoryOf } from '../directory.ts';
-import { storedIn } from './overrides.ts';
+import { overridesOf, storedIn } from './overrides.ts';
 import { partsOf, peopleAt, rosterOf, type Roster } from './shifts.ts';
+import { absencesOfPerson, Covers, Moment } from './stand-ins.ts';
 
 /**
  * The search for the next change of the people on call looks this far ahead, and examines at most `PARTS_MAX` parts of
@@ -97,9 +99,14 @@ export class OnCallNow {
     return people;
   }
 
+  /** Returns the cover of the person `name` if that person is away and has a cover. Otherwise returns `name`. */
+  coverOf(name: string): string {
+    return this.#followAbsences(name).person;
+  }
+
   /**
-   * Returns a log time until which the same people stay on call in schedule `name`, or Infinity if there is no such
-   * schedule.
+   * Returns a log time until which the same people stay on call in schedule `name`. For the name of a person, returns the
+   * log time until which {@link coverOf} stays the same. The result is Infinity if no change is in sight.
    */
   unchangedUntil(name: string): number {
     const until = this.#changes.get(name) ?? this.#nextChange(name);
@@ -110,7 +117,7 @@ export class OnCallNow {
   #nextChange(name: string): number {
     const { config } = configOf(this.#state).command;
     const schedule = directoryOf(config).schedules.get(name);
-    if (schedule === undefined) return Infinity;
+    if (schedule === undefined) return this.#followAbsences(name).until;
     const { clock, roster } = rosterAtLogTime(this.#state, schedule, this.#now, this.#localTimeIn);
     let [until, count] = [clock + 1, 0];
     for (const { endsAt, people } of partsOf(roster, clock, clock + LOOK_AHEAD_MS)) {
@@ -119,5 +126,14 @@ export class OnCallNow {
       if (++count === PARTS_MAX) break;
     }
     return until + this.#now - clock;
+  }
+
+  #followAbsences(name: string): { readonly person: string; readonly until: number } {
+    const absences = overridesOf(this.#state, ABSENCES);
+    if (absencesOfPerson(absences, name).length === 0) return { person: name, until: Infinity };
+    const { config } = configOf(this.#state).command;
+    const moment = new Moment(this.#localTimeIn(this.#now, 'UTC').epochMs, Infinity);
+    const { person } = new Covers(config, absences, ABSENCES, moment).seatOf(name);
+    return { person, until: moment.until + this.#now - moment.at };
   }
 }

@@ -178,7 +178,10 @@ function noteChange(
     for (const each of coveredOverridesOf(override))
       noteOverrideChange(tx, each.schedule, each, event);
   else noteOverrideChange(tx, key, override, event);
-  const schedules = tx.config === null ? [] : (configOf(tx).command.config.schedules ?? []);
+  if (tx.config === null) return;
+  const { escalations = [], schedules = [] } = configOf(tx).command.config;
+  // An absence also applies to the steps that name a person.
+  if (key === ABSENCES) for (const { name } of escalations) tx.changedPolicies.add(name);
   noteIndirectChanges(
     tx,
     schedules.filter(({ backsUp }) => key === ABSENCES || backsUp === key),

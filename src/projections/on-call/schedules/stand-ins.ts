@@ -5,7 +5,7 @@
 
 import type { Config } from '../../../commands/config/config.ts';
 import { peopleOfOverride, type CoveredShift } from '../../../commands/on-call/overrides.ts';
-import { addToList } from '../../store/collections.ts';
+import { groupBy } from '../../store/collections.ts';
 import type { Override } from '../../tables/on-call/overrides.ts';
 import { isPersonIn } from '../directory.ts';
 
@@ -42,11 +42,7 @@ const indexes = new WeakMap<readonly Override[], ReadonlyMap<string, readonly Ov
 export function absencesOfPerson(all: readonly Override[], person: string): readonly Override[] {
   if (all.length === 0) return all;
   let index = indexes.get(all);
-  if (index === undefined) {
-    const built = new Map<string, Override[]>();
-    for (const each of all) addToList(built, absentPerson(each), each);
-    indexes.set(all, (index = built));
-  }
+  if (index === undefined) indexes.set(all, (index = groupBy(all, absentPerson)));
   return index.get(person) ?? [];
 }
 

@@ -116,8 +116,7 @@ export async function postAway(c: Context<HttpEnv>, modules: HttpModules): Promi
   const enter = hasRule(state, 'storedAbsences') ? storeAbsence : storeAsOverrides;
   const entered = await enter(c, modules, state, absence);
   if (entered instanceof Response) return entered;
-  const { config } = configOf(state).command;
-  return c.json(await c.get('work').steps(answerOf(config, absence, entered, now)));
+  return c.json(await c.get('work').steps(answerOf(state, absence, entered, now)));
 }
 
 export async function getAbsences(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
@@ -273,12 +272,13 @@ function* rostersNaming(
 }
 
 function* answerOf(
-  config: Config,
+  before: State,
   absence: AwayRequest,
   { id, ids, periods, stored }: Entered,
   now: number,
 ): Steps<AwayAnswer> {
   const { cover, endsAt, person, startsAt } = absence;
+  const { config } = configOf(before).command;
   const rosterOf = rostersIn(config, stored);
   const changed = [...new Set(periods.map(({ schedule }) => schedule))];
   const partlyCovered = [];
@@ -300,6 +300,7 @@ function* answerOf(
     ownBackups.push(...(yield* ownBackupsIn(rosterOf, roster.schedule.name, shifts)));
   }
   const shown = [...new Set([...changed, ...backupSchedulesOf(config, changed)])];
+  const earlier = yield* comingAbsences(config, storedIn(before), now);
   return {
     id,
     overrides: periods.map(({ people, schedule, ...period }, i) => ({
@@ -311,9 +312,16 @@ function* answerOf(
     partlyCovered,
     schedules: yield* resultingCalendars(rosterOf, shown, startsAt, endsAt),
     warnings: [
-      ...standInWarnings(config, yield* comingAbsences(config, stored, now), cover, absence),
+      ...absencesDuring(earlier, [person], absence)
+        .filter(({ isStored, row }) => isStored && row.person !== cover)
+        .map(
+          (each) =>
+            `${awayText(config, each)} already, with the cover ${JSON.stringify(each.row.person)}, who is not told of this change ` +
+            '(hint: to change the cover, end that absence too)',
+        ),
+      ...standInWarnings(config, earlier, cover, absence),
       ...ownBackupTexts(ownBackups, 'choose another cover, or add an override for the backup'),
-      ...directStepWarnings(config, person),
+      ...directStepWarnings(config, person, hasRule(before, 'storedAbsences')),
     ],
     ...backupOffersField(ownBackups),
   };
@@ -323,7 +331,11 @@ function spanJson({ endsAt, startsAt }: Span): { startsAt: string; endsAt: strin
   return { startsAt: timeText(startsAt), endsAt: timeText(endsAt) };
 }
 
-function directStepWarnings({ escalations = [] }: Config, person: string): readonly string[] {
+function directStepWarnings(
+  { escalations = [] }: Config,
+  person: string,
+  isStored: boolean,
+): readonly string[] {
   const policies = escalations
     .filter(({ steps }) => steps.some(({ notify }) => notify.includes(person)))
     .map(({ name }) => JSON.stringify(name));
@@ -331,8 +343,8 @@ function directStepWarnings({ escalations = [] }: Config, person: string): reado
   const names = listText(policies.slice(0, NAMED_MAX), policies.length);
   const subject =
     policies.length === 1 ? `the policy ${names} names` : `the policies ${names} name`;
-  return [
-    `${subject} ${JSON.stringify(person)} directly, so they are still paged while they are away ` +
-      '(hint: an absence changes only schedules; let the step name a schedule)',
-  ];
+  const effect = isStored
+    ? 'so the cover is paged in these steps too, and no shift notice says so (hint: tell the cover)'
+    : 'so they are still paged while they are away (hint: finalize the upgrade before you enter the absence)';
+  return [`${subject} ${JSON.stringify(person)} directly, ${effect}`];
 }
