@@ -4,7 +4,7 @@
  *
  * A law is broken if:
  * - an open alert has no next step;
- * - a step is lost, taken early or taken twice;
+ * - a step is lost or taken twice, or is taken early although the step before it can reach a person;
  * - an acknowledgement covers a later occurrence of its alert;
  * - a reload ends an escalation or repeats a notification.
  *
@@ -14,11 +14,13 @@
 
 import type { Config } from '../../src/commands/config/config.ts';
 import type { Flush, Reason } from '../../src/commands/notifications/decisions.ts';
+import { hasObstacle } from '../../src/projections/notifications/obstacles.ts';
 import { recipientOf } from '../../src/projections/on-call/directory.ts';
 import { offTickAt } from '../../src/projections/on-call/off-ticks.ts';
 import type { Notification, State } from '../../src/projections/state.ts';
 import { entries, get } from '../../src/projections/store/table.ts';
 import type { LocalTimeIn } from '../../src/projections/suppressors/muting.ts';
+import type { Escalation } from '../../src/projections/tables/groups.ts';
 import type { Transition } from '../../src/projections/transitions.ts';
 import type { AppliedEntry } from '../../src/io/ports/node.ts';
 import { LawBroken } from './checker.ts';
@@ -111,6 +113,8 @@ export class EscalationLaws {
   readonly #dipped = new Set<string>();
   /** The time of the last entry. */
   #at = 0;
+  /** The newest state that is known. */
+  #state: State | undefined;
 
   constructor(config: Config, { cluster, count }: World, localTimeIn: LocalTimeIn) {
     this.#config = config;
@@ -133,6 +137,7 @@ export class EscalationLaws {
     for (const law of this.#furtherLaws) law.applied(entry, state);
     const { batch, index, transitions } = entry;
     this.#at = batch.at;
+    this.#state = state ?? this.#state;
     for (const command of batch.commands) {
       if (command.kind !== 'flush') continue;
       const muted = command.muted.map(({ fingerprint }) => fingerprint);
@@ -290,7 +295,8 @@ export class EscalationLaws {
     // After an acknowledgement, a request continues where the escalation had ended.
     const from = before === undefined ? (isRequested ? to - 1 : 0) : position(before);
     const facts = `${group} takes step ${step} of round ${round}`;
-    if (to <= from || (!isRequested && at < (before?.nextAt ?? 0)))
+    const isEarly = !isRequested && at < (before?.nextAt ?? 0);
+    if (to <= from || (isEarly && !this.#reachesNoPerson(escalation, before?.step)))
       throw new LawBroken(ONCE, facts);
     // A step may be skipped only if it has nobody to notify, which can happen only with a schedule.
     for (let skipped = from; skipped < to - 1; skipped++) {
@@ -311,6 +317,21 @@ export class EscalationLaws {
       deliveredFrom: at,
     });
     this.#count('step taken');
+  }
+
+  /** Whether a step has paged people, but each channel of these people has an obstacle or has rejected the page. */
+  #reachesNoPerson({ reached }: Escalation, step: number | undefined): boolean {
+    const state = this.#state;
+    const ofPeople = reached.filter(
+      (each) =>
+        each.step === step && recipientOf(this.#config, each.integration)?.receiver.isPerson,
+    );
+    const isObstructed = (key: string): boolean =>
+      state !== undefined && hasObstacle(state, key, (row) => get(state.obstacles, row));
+    return (
+      ofPeople.length > 0 &&
+      ofPeople.every(({ integration, status }) => status === 'refused' || isObstructed(integration))
+    );
   }
 
   #onNotification({ givenUp, id, row }: TransitionOf<'notification'>, index: number): void {
