@@ -118,7 +118,10 @@ basic_auth_scopes: {noa: [read], noah: [read]}`,
   const running = await open();
 
   await write('root', 'noah');
-  expect(await running.reload()).toEqual({ ok: true });
+  expect(await running.reload()).toEqual({
+    ok: true,
+    warnings: [expect.stringContaining('there is no user "noa"')],
+  });
   const restarted = await open();
 
   for (const { settings } of [running, restarted])
