@@ -25,9 +25,12 @@ const POD_SUFFIX = new RegExp(String.raw`-(?:(?:(?:${REVISION})-)?${GENERATED}{5
 
 const WORD_SEPARATORS = /[\s,;:/=()[\]'"]+|\.(?!\S)/;
 
-/** Whether a label names a machine. A URL names a service, such as the target of a probe, and may lack its scheme. */
+/** Matches a URL, which may lack its scheme, or an address with the port of HTTP or HTTPS. */
+const SERVICE_ADDRESS = /\/|:(?:80|443)$/;
+
+/** Whether a label names a machine. The address of a service, such as the target of a probe, names no machine. */
 export function isHostLabel(name: string, value: string): boolean {
-  return HOST_LABELS.includes(name) && !value.includes('/');
+  return HOST_LABELS.includes(name) && !SERVICE_ADDRESS.test(value);
 }
 
 /** Returns the same name for all pods of a workload, such as `web-0`. A name without a generated suffix stays as it is. */

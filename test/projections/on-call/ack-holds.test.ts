@@ -118,6 +118,7 @@ describe('the same problem on another machine', () => {
     ['job', 'wiki', 'checkout'],
     ['mountpoint', '/tmp', '/var'],
     ['instance', 'https://wiki.example.com', 'https://shop.example.com'],
+    ['instance', 'wiki:443', 'checkout:443'],
     ['instance', 'example.com/wiki', 'example.com/shop'],
     ['pod', 'wiki-7d9f8b6c5d-x2k4l', 'checkout-7d9f8b6c5d-x2k4l'],
     ['pod', 'shop-cache', 'shop-proxy'],
