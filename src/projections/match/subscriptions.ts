@@ -6,6 +6,7 @@
  */
 
 import { definitionKey } from '../../commands/config/definitions.ts';
+import { INTAKE_ID_LABEL } from '../../commands/input/intakes.ts';
 import type { Labels } from '../../commands/labels.ts';
 import { isSameList } from '../store/collections.ts';
 import type { Steps } from '../store/steps.ts';
@@ -99,11 +100,14 @@ export function catchAllsOf(
 ): readonly RouteNode[] {
   const takers = routes.filter((node) => yielding.isTaker(node));
   if (takers.length === 0) return [];
-  return [...subscriptions.candidates(labels)].filter(
+  const found = [...subscriptions.candidates(labels)].filter(
     (from) =>
       takers.some((to) => yielding.yieldsTo(from, to)) &&
-      !routes.includes(from) &&
+      !routes.some(({ index }) => index === from.index) &&
       !takers.some(({ route }) => route.escalation === from.route.escalation) &&
       matchesAll(from.route.matchers, labels),
   );
+  // The problems of an intake share one `alertname`. In one group, one answer would cover them all.
+  const isAlone = takers.some(({ route }) => route.groupBy.includes(INTAKE_ID_LABEL));
+  return isAlone ? found.map((node) => yielding.byIntakeId(node)) : found;
 }

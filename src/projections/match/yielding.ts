@@ -10,6 +10,7 @@
  */
 
 import type { Config, Receiver } from '../../commands/config/config.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../commands/input/intakes.ts';
 import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
 import { itemNamed } from '../definitions/lists.ts';
 import { sourceOfRoute } from './own-routes.ts';
@@ -25,6 +26,7 @@ export class Yielding {
   readonly #otherwise = new Set<string | undefined>();
   /** Caches {@link takesUpTo}, because a policy can have thousands of names. */
   readonly #takenUpTo = new Map<RouteNode, number>();
+  readonly #byIntakeId = new Map<RouteNode, RouteNode>();
   /** Whether any subscription has `otherwise`. */
   readonly isInUse: boolean;
 
@@ -47,6 +49,14 @@ export class Yielding {
   isTaker(node: RouteNode): boolean {
     if (!this.isInUse || this.takesUpTo(node) < 0) return false;
     return node.route.subscription !== undefined || sourceOfRoute(node) !== undefined;
+  }
+
+  /** Returns the route of a catch-all, changed so that each alert of an intake has a group of its own. */
+  byIntakeId(node: RouteNode): RouteNode {
+    const groupBy = [...node.route.groupBy, INTAKE_LABEL, INTAKE_ID_LABEL];
+    const changed = this.#byIntakeId.get(node) ?? { ...node, route: { ...node.route, groupBy } };
+    this.#byIntakeId.set(node, changed);
+    return changed;
   }
 
   /** Whether the subscription `from` yields an alert that the subscription `to` matches too. */

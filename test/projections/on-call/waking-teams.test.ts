@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { get } from '../../../src/projections/store/table.ts';
+import { trigger } from '../../support/intake-commands.ts';
 import { keyOf } from '../life-cycle/desk.ts';
 import { critical, hook, Site } from '../reload/site.ts';
 
@@ -166,6 +167,18 @@ describe('the catch-all, for a check that names its policy in its own routes,', 
     );
     expect(pages(new Site(file).reading('a', 2).at('3:00:00'))).toEqual(['2:00:30 gita']);
   });
+});
+
+it("the catch-all gets each problem of a team's intake as a page of its own", () => {
+  const more = `intakes: [{name: kuma, key: ${'k'.repeat(20)}, routes: [{escalation: pay}]}]`;
+  const site = siteOf({ more });
+  const [cache, database] = ['cache', 'database'].map((id) => trigger('kuma', id));
+  site.append(cache, database).at('1:00');
+  expect(pages(site)).toEqual(['0:00 ana', '0:00 ana']);
+  site
+    .acknowledge(critical('kuma', { intake: 'kuma', intake_id: 'cache' }))
+    .reload(fileOf({ more: `${more} # edited` }));
+  expect(pages(site.at('19:00'))).toEqual(['0:00 ana', '0:00 ana', '15:00 ben']);
 });
 
 describe('a reassigned alert', () => {
