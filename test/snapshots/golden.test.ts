@@ -25,6 +25,7 @@ import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
 import type { Config } from '../../src/commands/config/config.ts';
 import type { SetMember } from '../../src/commands/cluster/membership.ts';
 import type { SnapshotMeta } from '../../src/io/ports/snapshots.ts';
+import { ABSENCES } from '../../src/commands/on-call/overrides.ts';
 import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
 import { entries, get } from '../../src/projections/store/table.ts';
@@ -40,6 +41,7 @@ import {
   onCall,
   take,
 } from '../projections/on-call/desk.ts';
+import { critical, Site } from '../projections/reload/site.ts';
 import { RELEASES } from '../released/from-git.ts';
 import { intake, trigger } from '../support/intake-commands.ts';
 import { Desk } from '../support/scenario.ts';
@@ -84,6 +86,7 @@ const CURRENT = (
     { suffix: '-fold-9-dips', reducers: 9, story: answersDuringDips },
     { suffix: '-fold-10', reducers: 10, story: heldAlerts },
     { suffix: '-fold-11', reducers: 11, story: heldAlerts },
+    { suffix: '-fold-12', reducers: 12, story: nightOfTwoTeams },
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
@@ -133,6 +136,20 @@ describe('the golden store v1', () => {
     await store.close();
     const confState = { ...EMPTY_CONFIG, voters: ['node-1'] };
     expect(manifest).toMatchObject({ format: 1, config: { index: 0, confState } });
+  });
+});
+
+describe('the golden store v2-fold-12', () => {
+  it('has an absence, a backup, a hold by labels, an alert with its catch-all, and named problems', async () => {
+    const store = await openStore(crashImage(path.join(GOLDENS, 'v2-fold-12', 'store')));
+    const { state } = await store.load();
+    await store.close();
+    const rows = (table) => [...entries(table)].map(([, row]) => row);
+    expect(get(state.overrides, ABSENCES)).toBeDefined();
+    expect(state.config?.command.config.schedules?.[1]?.backsUp).toBe('primary');
+    expect(rows(state.groups).some(({ ackHolds }) => ackHolds?.[0]?.sharedLabels)).toBe(true);
+    expect(rows(state.alerts).some(({ isWithCatchAll }) => isWithCatchAll)).toBe(true);
+    expect(state.allowances.size).toBeGreaterThan(0);
   });
 });
 
@@ -519,4 +536,33 @@ async function shown(golden: string): Promise<string> {
   const code = await showCommand(args, io);
   expect(code).toBe(0);
   return Buffer.concat(chunks).toString();
+}
+
+/** Ana is away, Ben holds a second host, and the catch-all has the alert of a team without anybody on call. */
+function nightOfTwoTeams(reducers: number, onHalf: (desk: Desk) => void): Desk {
+  const phone = (name: string): string =>
+    `ntfy_configs: [{api_url: 'http://127.0.0.1:9', topic: ${name}}]`;
+  const file = `
+global: {resolve_timeout: 1d}
+route: {receiver: nobody, group_by: [alertname]}
+receivers: [{name: nobody}]
+people: [{name: ana, ${phone('ana')}}, {name: ben, ${phone('ben')}}, {name: cy, ${phone('cy')}}]
+schedules:
+  - {name: primary, rotations: [{people: [ana, ben, cy], start: 2026-01-05T00:00, shift: 1w}]}
+  - {name: secondary, backs_up: primary, rotations: [{people: [ben, cy, ana], start: 2026-01-05T00:00, shift: 1w}]}
+  - {name: later, rotations: [{people: [cy], start: 2026-02-01T00:00, shift: 1w}]}
+escalations:
+  - {name: ops, ack_hold: 1h, steps: [{notify: [primary], wait: 15m}, {notify: [secondary], wait: 15m}]}
+  - {name: pay, steps: [{notify: [later], wait: 15m}]}
+subscriptions:
+  - {name: rest, matchers: ['severity=critical'], escalation: ops, otherwise: true}
+  - {name: payments, matchers: ['team=payments'], escalation: pay}`;
+  const site = new Site(file, reducers, ['ntfy']);
+  const absence = { person: 'ana', startsAt: site.now, endsAt: site.now + 86_400_000 };
+  const away = override('away', 'ben', absence.startsAt, absence.endsAt);
+  site.append({ ...away, schedule: ABSENCES, absence, coveredShifts: [] });
+  const down = (host: string) => critical('Down', { job: 'shop', host });
+  site.push(down('a')).at('1:00').acknowledge(down('a'), 'ben').push(down('b')).at('6:00');
+  onHalf(site);
+  return site.push(critical('Slow', { team: 'payments' })).at('8:00');
 }
