@@ -130,6 +130,8 @@ describe('STOP', () => {
     await refuse('A');
     await phone.fire('B');
     expect(await listed()).toEqual([]);
+    // Ana had an obstacle when her step was taken, so ben's step does not wait.
+    expect(await phone.notify()).toHaveLength(1);
 
     await refuse('C');
     void sendTest(
