@@ -13,6 +13,7 @@ import { configOf, FILE } from '../replay/incident.ts';
 import { writeJournal } from '../replay/journal/journals.ts';
 import { Desk } from '../support/scenario.ts';
 import { releasedBuild } from './builds.ts';
+import { RELEASES } from './from-git.ts';
 
 /**
  * Returns a data directory whose log has none of its journal's three days. Each day has 200 spikes, of which the allowance
@@ -37,7 +38,10 @@ async function thinnedDirectory(folder: string): Promise<string> {
   await rewrite((await listJournal([source])).files[0]!, 'brief');
   const { files } = await listJournal([source]);
   await applyRetention(files, { expiredAt: 0, bytesMax: bytesOf(files) - 1 });
-  await writeFile(`${folder}/backup`, await backupAt(source, desk.log.length));
+  await writeFile(
+    `${folder}/backup`,
+    await backupAt(source, desk.log.length, RELEASES['044f716f'].reducers),
+  );
   expect((await inProcess('restore', `${folder}/backup`, `${folder}/n1`)).code).toBe(0);
   return `${folder}/n1`;
 }
