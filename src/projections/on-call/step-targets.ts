@@ -118,7 +118,7 @@ export function skipsWait(
 
 /**
  * Returns the names of the people and receivers whom `step` notifies now, together with the steps that follow it without a
- * wait. A name whose channels all have an obstacle is left out, unless no other name remains.
+ * wait. A name whose channels are all failing is left out, unless no other name remains.
  */
 export function notifiedBy(
   staff: Staff,
@@ -132,14 +132,14 @@ export function notifiedBy(
   return names.size > 0 ? [...names] : targetsOf(staff, policy, step).map(([{ name }]) => name);
 }
 
-/** Like {@link targetsOf}, but leaves out the integrations that have an obstacle. */
+/** Like {@link targetsOf}, but leaves out the integrations that have an obstacle or keep failing. */
 export function reachableIn(
   staff: Staff,
   policy: EscalationPolicy,
   step: number,
 ): readonly StepTarget[0][] {
   return targetsOf(staff, policy, step).flatMap(([{ integrations: all, name }]) => {
-    const integrations = all.filter((each) => obstaclesOf(staff.state, each).length === 0);
+    const integrations = all.filter((each) => !isFailing(staff, name, each));
     return integrations.length === 0 ? [] : { name, integrations };
   });
 }

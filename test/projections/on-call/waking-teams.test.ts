@@ -232,6 +232,15 @@ describe('a step with a chat room', () => {
     expect(pages(site.at('5:00'))).toEqual(['0:30 gita', '0:30 room', '2:00 hugo']);
   });
 
+  it("does not wait if its person's only channel has been failing for five minutes", () => {
+    const site = siteOf(stepsWith('gita'))
+      .answers('gita', ...Array(500).fill(503))
+      .push(A)
+      .at('10:00');
+    fire(site, critical('Other', { team: 'payments' }));
+    expect(pages(site.at('11:00'))).toEqual(['0:30 room', '10:30 hugo', '10:30 room']);
+  });
+
   it('waits if it names no person', () => {
     const steps = '[{notify: [room], wait: 15m}, {notify: [hugo], wait: 8h}]';
     expect(pages(siteOf({ steps }).push(A).at('16:00'))).toEqual(['0:30 room', '15:30 hugo']);
