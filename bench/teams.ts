@@ -5,10 +5,13 @@
  *
  * The nodes take turns, and the processor time of their main threads counts, so other load on the machine matters little.
  * The run fails if a speed is below 0.9 of the speed without teams.
+ *
+ * With `--release=COMMIT`, the other node runs that release, and has the teams too.
  */
 
 import { Cluster, type Member } from './cluster/members.ts';
 import { inScratch, mainThreadMs, pause } from './cluster/process.ts';
+import { BUNDLED_MAIN, programToMeasure } from './cluster/program.ts';
 import { Pushes } from './cluster/pushes.ts';
 
 const TEAMS = 200;
@@ -21,6 +24,9 @@ const WARM_ROUNDS = 3;
 /** The wait for the work that a node does after its answer. */
 const AFTER_MS = 500;
 const ALERTS_PER_ROUND = 1_024;
+
+const otherMain = await programToMeasure();
+const isOfRelease = otherMain !== BUNDLED_MAIN;
 
 /** The first team has the label of the pushed alerts, so a catch-all yields each of them. */
 const teamAt = (i: number): string => (i === 0 ? 'shop-platform' : `team-${i}`);
@@ -111,9 +117,9 @@ const WORKS: readonly (readonly [name: string, work: Work, count: number])[] = [
   ['a repeated alert', pushing(1), ALERTS_PER_ROUND],
 ];
 
-function withSide<T>(hasTeams: boolean, use: (side: Side) => Promise<T>): Promise<T> {
+function withSide<T>(hasTeams: boolean, main: string, use: (side: Side) => Promise<T>): Promise<T> {
   return inScratch(async (folder) => {
-    const cluster = await Cluster.start(folder, configOf(hasTeams), [], 1);
+    const cluster = await Cluster.start(folder, configOf(hasTeams), [], 1, main);
     const node = await cluster.leader();
     const pushes = new Pushes([node.url]);
     try {
@@ -126,7 +132,8 @@ function withSide<T>(hasTeams: boolean, use: (side: Side) => Promise<T>): Promis
 }
 
 async function compare(sides: readonly Side[]): Promise<void> {
-  console.log('MICROSECONDS FOR           WITHOUT  WITH     SPEED');
+  const titles = isOfRelease ? 'RELEASE  THIS     ' : 'WITHOUT  WITH     ';
+  console.log(`MICROSECONDS FOR           ${titles}SPEED`);
   for (const [name, work, count] of WORKS) {
     const spentAfter = async (from: number, to: number): Promise<readonly number[]> => {
       for (let round = from; round < to; round++)
@@ -147,4 +154,6 @@ async function compare(sides: readonly Side[]): Promise<void> {
   }
 }
 
-await withSide(false, (plain) => withSide(true, (teamed) => compare([plain, teamed])));
+await withSide(isOfRelease, otherMain, (other) =>
+  withSide(true, BUNDLED_MAIN, (teamed) => compare([other, teamed])),
+);
