@@ -95,8 +95,8 @@ export class ChatRig {
     this.fold([{ kind: 'config', ...read.command }]);
   }
 
-  fire(alertname: string, team = 'db'): void {
-    this.#push(alertname, team, 0);
+  fire(alertname: string, team = 'db', labels = {}): void {
+    this.#push(alertname, team, 0, labels);
   }
 
   resolve(alertname: string, team = 'db'): void {
@@ -144,8 +144,8 @@ export class ChatRig {
     this.#connection?.end(reason);
   }
 
-  #push(alertname: string, team: string, endsAt: number): void {
-    const labels = labelsFrom(Object.entries({ alertname, team }));
+  #push(alertname: string, team: string, endsAt: number, more = {}): void {
+    const labels = labelsFrom(Object.entries({ alertname, team, ...more }));
     const alert = { labels, annotations: [], startsAt: 0, endsAt, generatorUrl: '' };
     this.fold([{ kind: 'alerts', source: 'client', alerts: [alert] }]);
   }

@@ -49,7 +49,7 @@ describe('in a chat', () => {
     async (label) => {
       const rig = await paged(withHold(CONFIG));
       await rig.press(0, 'Acknowledge');
-      rig.fire('A', 'web');
+      rig.fire('A', 'db', { host: 'b' });
       await rig.pass(2 * MINUTE, 10_000);
       expect(rig.look(1)[0]).toBe(
         '1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2026-01-05 13:00 UTC',

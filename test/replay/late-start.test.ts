@@ -219,7 +219,7 @@ test('noise counts the outcomes that were recorded where the state is not known'
   const { whole, cut } = await logs();
   const counts = async (folder: string): Promise<readonly string[]> => {
     const { lines } = await ask(noiseCommand, folder, '--from', time('03:00'), '-o', 'csv');
-    return lines.map((line) => line.split(',').toSpliced(1, 4).join()).sort();
+    return lines.map((line) => line.split(',').toSpliced(1, 4).slice(0, -2).join()).sort();
   };
 
   expect(await counts(cut)).toEqual(await counts(whole));

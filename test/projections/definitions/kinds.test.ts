@@ -30,7 +30,7 @@ const ITEMS: Readonly<Record<DefinitionKind, string>> = {
   receivers: `${HOOK}, deliver_within: 5m, fallback: receivers-1`,
   time_intervals: 'time_intervals: []',
   people: `${HOOK}, deliver_within: 5m, fallback: receivers-1`,
-  schedules: `announce: {receiver: receivers-1}, rotations: [{people: [people-1], start: 2026-01-05T09:00, shift: 1w, ${INTERVALS}}]`,
+  schedules: `backs_up: schedules-1, announce: {receiver: receivers-1}, rotations: [{people: [people-1], start: 2026-01-05T09:00, shift: 1w, ${INTERVALS}}]`,
   escalations: 'steps: [{notify: [schedules-1, people-1, receivers-1]}]',
   subscriptions: `matchers: [team=db], ${ROUTE}`,
   intakes: `key: 0123456789abcdef0123456789abcdef, ${ROUTES}`,
