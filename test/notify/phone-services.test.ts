@@ -82,9 +82,9 @@ test.for([
 ] as const)(
   'a bundle has a button only if ntfy takes all its lines: %i bytes',
   async ([max, hasButton]) => {
-    const alerts = [...'ABCDE'].map((name) =>
-      alert({ alertname: name.repeat(80) }, { fingerprint: name }),
-    );
+    const alerts = 'ABCDE'
+      .split('')
+      .map((name) => alert({ alertname: name.repeat(80) }, { fingerprint: name }));
     const sets = alerts.map((each) => ({ state: 'open', count: 1, examples: [each.fingerprint] }));
     const counts = { open: 5, held: 0, acknowledged: 0, resolved: 0, ended: 0 };
     const onCall = { person: 'ana', bundle: { sets, counts } };

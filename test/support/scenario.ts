@@ -554,6 +554,8 @@ function transitionText(transition: Transition): string {
       return `acknowledged ${nameOf(transition)} by ${transition.ack.author}`;
     case 'unacknowledged':
       return `unacknowledged ${nameOf(transition)}: ${transition.cause}`;
+    case 'catchAllChanged':
+      return `${nameOf(transition)} ${transition.isJoining ? 'joins' : 'leaves'} ${transition.policy}`;
     case 'noted':
       return `note on ${nameOf(transition)} by ${transition.author}`;
     case 'reassigned':

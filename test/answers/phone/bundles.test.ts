@@ -133,7 +133,7 @@ describe('a bundle answers only the problems that its lines name', () => {
     ...ofIntake([...Array(8).fill('Host is unreachable'), 'Database is corrupt']),
     ...OTHERS,
   ];
-  const five = (text: string) => ofIntake([...'ABCDE'].map((letter) => `${text} ${letter}!`));
+  const five = (text: string) => ofIntake('ABCDE'.split('').map((letter) => `${text} ${letter}!`));
 
   test('if a storm at an intake has another problem in it', async () => {
     const { acknowledged, phone, text } = await bundled(STORM);
@@ -203,9 +203,9 @@ describe('a pictograph does not change the alphabet of an SMS', () => {
   });
 
   test('in a bundle, which then names all five problems', async () => {
-    const summaries = [...'ABCDE'].map(
-      (name) => `[Shop ${name}] [🔴 Down] timeout of 48000ms exceeded`,
-    );
+    const summaries = 'ABCDE'
+      .split('')
+      .map((name) => `[Shop ${name}] [🔴 Down] timeout of 48000ms exceeded`);
     const { phone, text } = await bundled([
       ...ofIntake(summaries),
       { alertname: 'B', severity: 'info' },

@@ -135,7 +135,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     const download = page.waitForEvent('download');
     await controlsOf(page).link('Download as CSV').click();
     expect(await readFile(await (await download).path(), 'utf8')).toMatch(
-      /^started,lasted,.*\n.*,DiskFull on db-1.*,ana,acknowledged,.*\n$/,
+      /^\uFEFFstarted,lasted,.*\n.*,DiskFull on db-1.*,ana,acknowledged,.*\n$/,
     );
 
     await field('Words or matchers').fill('env="staging"');
