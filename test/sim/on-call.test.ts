@@ -18,7 +18,7 @@ const SEEDS = thorough(
     ...seedsFrom(301, 4),
     ...seedsFrom(403, 5),
   ],
-  [2, 151, 204, 251, 301, 403],
+  [2, 151, 204, 208, 251, 301, 403],
 );
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
@@ -38,8 +38,8 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'delivered: taken over',
     'held alert acknowledged by hand',
     'held alert released: expired',
-    'held alert released: hold ended',
   ],
+  208: ['held alert released: hold ended'],
   251: [
     'acknowledgement timed out',
     'start of a shift told to a person',

@@ -2,15 +2,17 @@
  * Checks that only people who are on call are notified of new alerts.
  *
  * The law is broken if an attempt sends a person a firing alert that is new to them, unless a step names the person
- * directly or they were on call a moment ago. The checker evaluates the schedules itself, and trusts no row of an
- * escalation.
+ * directly or they were on call a moment ago. The cover of a named person is on call too. The checker evaluates the
+ * schedules itself, and trusts no row of an escalation.
  */
 
 import { isNotice } from '../../../src/commands/notifications/decisions.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
+import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
 import { configOf, routingOf } from '../../../src/projections/match/routing.ts';
 import { recipientOf } from '../../../src/projections/on-call/directory.ts';
 import { peopleOnCall } from '../../../src/projections/on-call/schedules/on-call-now.ts';
+import { overridesOf } from '../../../src/projections/on-call/schedules/overrides.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import type { Notification, State } from '../../../src/projections/state.ts';
 import type { LocalTimeIn } from '../../../src/projections/suppressors/muting.ts';
@@ -35,6 +37,21 @@ function identityOf(config: Config, person: string): string {
     .map(({ settings }) => settings)
     .sort()
     .join();
+}
+
+/** Returns the covers of the absent people whom a step names, and the covers of these covers. */
+function coversOfNamed(state: State, at: number): readonly string[] {
+  const { escalations = [] } = configOf(state).command.config;
+  const named = new Set(escalations.flatMap(({ steps }) => steps.flatMap(({ notify }) => notify)));
+  const covers: string[] = [];
+  for (const name of named) {
+    for (const { absence, endsAt, person, startsAt } of overridesOf(state, ABSENCES)) {
+      if (absence?.person !== name || at < startsAt || at >= endsAt) continue;
+      covers.push(person);
+      named.add(person);
+    }
+  }
+  return covers;
 }
 
 export class OffCallLaw {
@@ -121,10 +138,11 @@ export class OffCallLaw {
     const wallMs = this.#cluster.wallMs();
     const errors = new Set([0, ...this.#cluster.living().map(({ clock }) => clock.now() - wallMs)]);
     const times = [...errors].flatMap((errorMs) => [at + errorMs, wallMs + errorMs]);
-    return (state.config?.command.config.schedules ?? []).flatMap((schedule) =>
-      times.flatMap((time) =>
+    return times.flatMap((time) => [
+      ...(state.config?.command.config.schedules ?? []).flatMap((schedule) =>
         peopleOnCall(state, schedule, Math.floor(time - agoMs), this.#localTimeIn),
       ),
-    );
+      ...coversOfNamed(state, time - agoMs),
+    ]);
   }
 }
