@@ -30,6 +30,9 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it acts only on alerts that withEndOwedTo has marked, under its own guard of this rule',
   'alikeEnvironments in switchVersion (2)':
     'it converts holds, which begin with version 10, so a switch to an earlier version than 11 finds none',
+  'alikeMachines in switchVersion': 'it decides only a switch to version 12, which no release has',
+  'alikeMachines in switchVersion (2)':
+    'it converts holds, which an earlier switch converts anyway, or does not find',
   'alikeMachines in tickHolds':
     'without this rule, a held alert cannot change its likeness, so the review of such an alert changes nothing',
   'strandedOverrideNotices in reloadWatches':
@@ -40,6 +43,14 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it only saves a search for reassigned alerts, and no node appends `reassign` before this rule',
   'reassignments in reviewReassignments':
     'it only saves a search for reassigned alerts, and no node appends `reassign` before this rule',
+  ...Object.fromEntries(
+    [
+      'substituteChannels in integrationsInUse',
+      'unreachableSteps in skipsWait',
+      'wakingTeams in #isUnreachableTaker',
+      'wakingTeams in canWake',
+    ].map((guard) => [guard, 'only the leader asks it, and a log has the decisions already']),
+  ),
 };
 
 /** A guard of that list is tried in only so many logs, because hashing all logs for each would take minutes. */

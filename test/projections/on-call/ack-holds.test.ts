@@ -84,6 +84,16 @@ describe('the environment of a hold', () => {
     for (const each of later) desk.push(each);
     expect(later.map((each) => ackOf(desk, each)?.isHeld)).toEqual([true, true, undefined]);
   });
+
+  it('announces no held alert again after the switch has divided its hold', () => {
+    const first = [host('h1', STAGING), host('h2', PRODUCTION)] as const;
+    const desk = new Desk({ config: holding(), reducers: 10 });
+    for (const each of first) desk.push(each);
+    const terms = { author: 'ana', comment: '', durationMs: null, before: 2 ** 40 };
+    desk.at('1:00').append({ kind: 'ack', alerts: first.map(fingerprintOf), ...terms });
+    desk.push(host('h3', PRODUCTION)).at('4:00').append({ kind: 'reducers', version: 11 });
+    expect(messages(desk.at('10:00'))).toEqual(['3:00 ana | covered | h1 h2 h3']);
+  });
 });
 
 describe('the same problem on another machine', () => {
