@@ -18,7 +18,7 @@ const SEEDS = thorough(
     ...seedsFrom(301, 4),
     ...seedsFrom(403, 5),
   ],
-  [2, 151, 204, 208, 251, 301, 403],
+  [2, 151, 204, 208, 251, 301, 404],
 );
 
 /** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
@@ -46,7 +46,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'start of a shift told to a receiver',
   ],
   301: ['delivered: digest'],
-  403: ['bundle accepted', 'bundle delivered'],
+  404: ['bundle accepted', 'bundle delivered'],
 };
 
 beforeAll(() => freezeStates(false));

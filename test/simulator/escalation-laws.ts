@@ -296,7 +296,7 @@ export class EscalationLaws {
     const from = before === undefined ? (isRequested ? to - 1 : 0) : position(before);
     const facts = `${group} takes step ${step} of round ${round}`;
     const isEarly = !isRequested && at < (before?.nextAt ?? 0);
-    if (to <= from || (isEarly && !this.#reachesNoPerson(escalation, before?.step)))
+    if (to <= from || (isEarly && !this.#reachesNoPerson(escalation, before)))
       throw new LawBroken(ONCE, facts);
     // A step may be skipped only if it has nobody to notify, which can happen only with a schedule.
     for (let skipped = from; skipped < to - 1; skipped++) {
@@ -320,11 +320,13 @@ export class EscalationLaws {
   }
 
   /** Whether a step has paged people, but each channel of these people has an obstacle or has rejected the page. */
-  #reachesNoPerson({ reached }: Escalation, step: number | undefined): boolean {
+  #reachesNoPerson({ reached }: Escalation, last?: Pick<Escalation, 'round' | 'step'>): boolean {
     const state = this.#state;
     const ofPeople = reached.filter(
       (each) =>
-        each.step === step && recipientOf(this.#config, each.integration)?.receiver.isPerson,
+        each.round === last?.round &&
+        each.step === last.step &&
+        recipientOf(this.#config, each.integration)?.receiver.isPerson,
     );
     const isObstructed = (key: string): boolean =>
       state !== undefined && hasObstacle(state, key, (row) => get(state.obstacles, row));
