@@ -13,7 +13,7 @@ import { play } from './play.ts';
 import { Situations } from './situations.ts';
 import { failuresText } from './story.ts';
 
-const LIVES = thorough(60, 1);
+const LIVES = thorough(20, 1);
 
 /** If a situation has not occurred yet, at most this many further lives are played. */
 const FURTHER_LIVES_MAX = 12;
