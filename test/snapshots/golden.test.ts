@@ -1,9 +1,11 @@
 /**
  * Stores that earlier builds wrote, committed under snapshots/golden: this build must read them and
- * show what they showed then. `TOCSIN_GOLDEN=make npx vitest run test/snapshots/golden.test.ts`
- * writes the store of the reducer version that is not released yet, and no other.
+ * print the same JSON and CSV. `TOCSIN_GOLDEN=make npx vitest run test/snapshots/golden.test.ts`
+ * writes the store of the reducer version that is not released yet, and no other. `--update` records
+ * the text for people again.
  */
 
+import { createHash } from 'node:crypto';
 import {
   cpSync,
   mkdirSync,
@@ -14,11 +16,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { redactSecrets } from '../../src/io/config/redact.ts';
-import { RowFilter } from '../../src/io/cli/snapshot/snapshot-filter.ts';
-import { showCommand } from '../../src/io/cli/snapshot/snapshot-show.ts';
+import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { openLevel } from '../../src/io/snapshots/leveldb/open.ts';
 import { rootOf } from '../../src/io/snapshots/root.ts';
 import { SNAPSHOT_FORMAT } from '../../src/io/snapshots/format.ts';
@@ -30,6 +29,7 @@ import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { labelHash } from '../../src/projections/notifications/label-hash.ts';
 import { entries, get } from '../../src/projections/store/table.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+import { Captured } from '../cli/recording.ts';
 import {
   A,
   ack,
@@ -90,6 +90,17 @@ const CURRENT = (
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
+/** The commands whose output programs read. */
+const PINNED_COMMANDS = [
+  'show latest -o json',
+  'show previous -o json',
+  'show latest -o jsonl',
+  'diff -o json',
+  'diff -o csv',
+  'ls -o json',
+  'verify -o json',
+];
+
 const C = { alertname: 'C' };
 
 const RELEASED_VERSION = Math.max(...Object.values(RELEASES).map(({ reducers }) => reducers));
@@ -108,8 +119,14 @@ describe.each(['v1', ...CURRENT.map(({ golden }) => path.basename(golden))])(
   (version) => {
     const golden = path.join(GOLDENS, version);
 
-    it('is shown as it was shown then', async () => {
-      expect(await shown(golden)).toBe(readFileSync(path.join(golden, 'show.txt'), 'utf8'));
+    it('gives the JSON and CSV that it gave then', async () => {
+      expect(await pinsOf(golden)).toBe(readFileSync(path.join(golden, 'pins.txt'), 'utf8'));
+    });
+
+    it('is shown to people as recorded', async () => {
+      await expect(await printed(golden, 'show')).toMatchFileSnapshot(
+        path.join(golden, 'show.txt'),
+      );
     });
 
     it('is loaded without a complaint, and has the root that it had', async () => {
@@ -511,7 +528,7 @@ async function makeGolden(golden: string, { reducers, story }: Golden): Promise<
     if (!/^(CURRENT|NEWEST|MANIFEST-\d+|\d+\.ldb)$/.test(name)) continue;
     cpSync(path.join(folder, name), path.join(golden, 'store', name));
   }
-  writeFileSync(path.join(golden, 'show.txt'), await shown(golden));
+  writeFileSync(path.join(golden, 'pins.txt'), await pinsOf(golden));
 }
 
 async function compact(folder: string): Promise<void> {
@@ -523,19 +540,26 @@ async function compact(folder: string): Promise<void> {
   await opened.db.close();
 }
 
-/** What `tocsin snapshot show` prints of the store in a golden's folder. */
-async function shown(golden: string): Promise<string> {
-  const stdout = new PassThrough();
-  const chunks: Buffer[] = [];
-  stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
-  const io = { stdout, stderr: new PassThrough(), now: () => 0, redact: redactSecrets };
-  const dataDir = path.join(golden, 'store');
-  const clock = { now: 0, zone: null };
-  const filter = new RowFilter({});
-  const args = { dataDir, index: 'latest', path: null, filter, format: 'table', clock } as const;
-  const code = await showCommand(args, io);
-  expect(code).toBe(0);
-  return Buffer.concat(chunks).toString();
+/** Returns a line for each of the pinned commands: the SHA-256 of its output, and the command. */
+async function pinsOf(golden: string): Promise<string> {
+  let pins = '';
+  for (const line of PINNED_COMMANDS) {
+    const output = await printed(golden, line);
+    pins += `${createHash('sha256').update(output).digest('hex')}  ${line}\n`;
+  }
+  return pins;
+}
+
+/** Returns what a subcommand of `tocsin snapshot` prints of the store in a golden's folder. */
+async function printed(golden: string, line: string): Promise<string> {
+  const [subcommand = '', ...rest] = line.split(' ');
+  const stdout = new Captured();
+  let exit = -1;
+  const io = { stdout, stderr: new Captured(), finish: (code: number) => (exit = code) };
+  const args = [subcommand, path.join(golden, 'store'), ...rest];
+  await snapshotCommand(io).parseAsync(args, { from: 'user' });
+  expect(exit).toBe(0);
+  return stdout.text;
 }
 
 /** Ana is away, Ben holds a second host, and the catch-all has the alert of a team without anybody on call. */
