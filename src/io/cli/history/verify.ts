@@ -9,7 +9,7 @@
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
-import { openRecording } from '../../replay/recording/recording.ts';
+import { openOwnRecording } from '../../replay/recording/recording.ts';
 import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
 import {
   differingRoots,
@@ -78,7 +78,7 @@ async function verifyDirectories(
   const stores: NamedRecording[] = [];
   try {
     for (const directory of new Set(directories)) {
-      const opened = await openRecording(directory);
+      const opened = await openOwnRecording(directory);
       if (!opened.ok) return await diagnostics.fail(EXIT[opened.code], opened.message);
       stores.push({ directory, recording: opened.recording });
       await new Output(stderr).lines(opened.recording.notes);

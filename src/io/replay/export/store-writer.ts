@@ -117,8 +117,10 @@ export class StoreWriter {
     await this.#flush();
     await this.#log.compressClosed();
     await this.#log.close();
+    await this.#snapshots.list();
+    const snapshots = this.#snapshots.heads() ?? [];
     await this.#snapshots.close();
-    const text = `${JSON.stringify(note, null, 2)}\n`;
+    const text = `${JSON.stringify({ ...note, snapshots }, null, 2)}\n`;
     await writeFile(path.join(this.#folder, EXPORT_FILE), text, { flag: 'wx' });
   }
 

@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import type { ManifestHead } from '../../ports/snapshots.ts';
 
 export const EXPORT_FILE = 'export.json';
 
@@ -17,6 +18,8 @@ export interface ExportNote {
   readonly build: string;
   /** Whether labels, names and other strings were replaced. If so, the export's hashes cover the replaced content. */
   readonly isRedacted: boolean;
+  /** The snapshots of the export, oldest first. With this list, a tool joins many exports without opening their stores. */
+  readonly snapshots?: readonly ManifestHead[];
 }
 
 /** Returns the description of an export, or null if the directory is not an export. */
@@ -26,6 +29,7 @@ export async function exportNoteIn(directory: string): Promise<ExportNote | null
       await readFile(path.join(directory, EXPORT_FILE), 'utf8'),
     ) as ExportNote;
     if (note.leader !== undefined && typeof note.leader !== 'string') return null;
+    if (note.snapshots?.every(({ index }) => Number.isSafeInteger(index)) === false) return null;
     return note.schema === 'tocsin.export/1' && Number.isSafeInteger(note.firstIndex) ? note : null;
   } catch {
     return null;

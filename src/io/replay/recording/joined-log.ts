@@ -6,10 +6,26 @@
  * the first log had the same entry. Only one entry is held in memory at a time.
  */
 
+import path from 'node:path';
 import type { ReadModules } from '../../../log/disk.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { chainAfter } from '../../../log/group.ts';
-import { readLog, type LogItem, type LogRange } from '../../../log/read-log.ts';
+import type { LogItem, LogRange } from '../../../log/read-log.ts';
+import { brotliCompressor } from '../../disk/compressor.ts';
+import { nodeDigest } from '../../disk/digest.ts';
+import { createReadOnlyDisk } from '../../disk/real-disk.ts';
+
+/** The log of one member, with its copies of the older log. */
+interface MemberLog {
+  readonly logFolder: string;
+  read(range: LogRange): AsyncGenerator<LogItem, void, undefined>;
+}
+
+/** Returns read-only access to the log of a data directory or of an export. */
+export function logIn(directory: string): ReadModules {
+  const disk = createReadOnlyDisk({ directory: path.join(directory, 'log') });
+  return { disk, digest: nodeDigest, compressor: brotliCompressor };
+}
 
 type EntryItem = Extract<LogItem, { readonly kind: 'entry' }>;
 
@@ -19,18 +35,18 @@ type EntryItem = Extract<LogItem, { readonly kind: 'entry' }>;
  */
 export async function* readJoined(
   range: LogRange,
-  logs: readonly ReadModules[],
+  logs: readonly MemberLog[],
   healed: Set<string>,
 ): AsyncGenerator<LogItem, void, undefined> {
   const [first, ...others] = logs;
   if (first === undefined) return;
   if (others.length === 0) {
-    yield* readLog(range, first);
+    yield* first.read(range);
     return;
   }
   let next = range.from ?? 1;
   let problems: LogItem[] = [];
-  for await (const item of readLog(range, first)) {
+  for await (const item of first.read(range)) {
     if (item.kind === 'tail') yield item;
     else if (item.kind === 'damage') problems.push(item);
     else {
@@ -61,8 +77,8 @@ export async function* readJoined(
 }
 
 interface Sources {
-  readonly first: ReadModules;
-  readonly others: readonly ReadModules[];
+  readonly first: MemberLog;
+  readonly others: readonly MemberLog[];
   readonly problems: readonly LogItem[];
   readonly healed: Set<string>;
 }
@@ -81,57 +97,51 @@ async function* fill(
   later: EntryItem,
   { first, healed, others }: Sources,
 ): AsyncGenerator<LogItem, number, undefined> {
-  const same: ReadModules[] = [];
+  const same: MemberLog[] = [];
   for (const other of others) if (await holds(other, later)) same.push(other);
   let next = from;
   let before: Uint8Array | null = null;
   for await (const item of readJoined({ from, to }, same, healed)) {
     if (item.kind !== 'entry') continue;
-    if (before !== null && item.entry.index === next && !follows(before, item, first)) break;
+    if (before !== null && item.entry.index === next && !follows(before, item)) break;
     before = item.chain.slice();
     next = item.entry.index + 1;
     yield item;
   }
   if (next > from) {
-    const directories = same.map(({ disk }) => disk.directory).join(' or ');
+    const directories = same.map(({ logFolder }) => logFolder).join(' or ');
     healed.add(
-      `${first.disk.directory} lacks entries ${from} to ${next - 1}: they are taken from ` +
+      `${first.logFolder} lacks entries ${from} to ${next - 1}: they are taken from ` +
         `${directories}, as the hash chain proves`,
     );
   }
   return next;
 }
 
-function follows(
-  before: Uint8Array,
-  { chain, entry }: EntryItem,
-  { digest }: ReadModules,
-): boolean {
-  return equal(chainAfter(before, entry, digest), chain);
+function follows(before: Uint8Array, { chain, entry }: EntryItem): boolean {
+  return equal(chainAfter(before, entry, nodeDigest), chain);
 }
 
 /** Returns whether a log has this entry with the same hash chain, and therefore the same entries before it. */
-async function holds(log: ReadModules, { chain, entry }: EntryItem): Promise<boolean> {
+async function holds(log: MemberLog, { chain, entry }: EntryItem): Promise<boolean> {
   const found = await firstEntryOf({ from: entry.index, to: entry.index }, log);
   return found !== null && equal(found.chain, chain);
 }
 
-async function firstEntryOf(range: LogRange, log: ReadModules): Promise<EntryItem | null> {
-  for await (const item of readLog(range, log)) if (item.kind === 'entry') return item;
+async function firstEntryOf(range: LogRange, log: MemberLog): Promise<EntryItem | null> {
+  for await (const item of log.read(range)) if (item.kind === 'entry') return item;
   return null;
 }
 
 function noteHealed(
   problems: readonly LogItem[],
-  { disk }: ReadModules,
+  { logFolder }: MemberLog,
   healed: Set<string>,
 ): void {
   for (const problem of problems) {
     if (problem.kind !== 'damage') continue;
     const { file, offset, what } = problem.damage;
-    healed.add(
-      `${disk.directory}/${file} is damaged at byte ${offset}: ${what}; nothing is missing`,
-    );
+    healed.add(`${logFolder}/${file} is damaged at byte ${offset}: ${what}; nothing is missing`);
   }
 }
 
@@ -144,12 +154,12 @@ export function equal(a: Uint8Array, b: Uint8Array): boolean {
  * committed entries.
  */
 export async function lastOf(
-  log: ReadModules,
+  log: MemberLog,
   segments: readonly number[],
 ): Promise<Pick<LogEntry, 'index' | 'term'>> {
   for (const from of segments.toReversed()) {
     let last: Pick<LogEntry, 'index' | 'term'> | null = null;
-    for await (const item of readLog({ from }, log)) {
+    for await (const item of log.read({ from })) {
       if (item.kind === 'entry') last = { index: item.entry.index, term: item.entry.term };
     }
     if (last !== null) return last;

@@ -8,6 +8,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { epochOf } from '../../../log/epoch.ts';
+import type { ManifestHead } from '../../ports/snapshots.ts';
 import {
   openSnapshotsReadOnly,
   type OpenedReadOnlySnapshots,
@@ -116,6 +117,17 @@ export function joinSnapshots(stores: readonly ReadOnlySnapshots[]): ReadOnlySna
       await Promise.all(stores.map((store) => store.close()));
     },
   };
+}
+
+/** Sorts the manifests of several stores. Members take snapshots at the same indexes, so equal manifests are listed once. */
+export function joinedManifests(manifests: readonly ManifestHead[]): readonly ManifestHead[] {
+  const found = new Map<string, ManifestHead>();
+  for (const manifest of manifests) {
+    const { chain, index, root } = manifest;
+    const key = `${index} ${root} ${chain}`;
+    if (!found.has(key)) found.set(key, manifest);
+  }
+  return [...found.values()].sort((a, b) => a.index - b.index);
 }
 
 type Manifest = Parameters<ReadOnlySnapshots['pages']>[0];

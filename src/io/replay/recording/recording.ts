@@ -23,18 +23,16 @@ import { stateFrom, type StatePage } from '../../../projections/tables/snapshot-
 import { REDUCERS_MAX } from '../../../projections/reducers.ts';
 import type { State } from '../../../projections/state.ts';
 import type { TableName } from '../../../projections/tables.ts';
-import { brotliCompressor } from '../../disk/compressor.ts';
-import { nodeDigest } from '../../disk/digest.ts';
-import { createReadOnlyDisk } from '../../disk/real-disk.ts';
 import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '../../snapshots/read-only.ts';
 import type { PageHashes } from '../../snapshots/root.ts';
 import { headOf, type ManifestHead } from '../../ports/snapshots.ts';
 import type { Journal } from '../journal/files.ts';
 import { BelievedClock } from './believed-clock.ts';
 import { exportNoteIn, noteText } from './export-note.ts';
-import { lastOf, readJoined } from './joined-log.ts';
+import { lastOf, logIn, readJoined } from './joined-log.ts';
 import { directoriesIn } from './directories.ts';
-import { clustersProblem, joinSnapshots } from './joined-snapshots.ts';
+import { clustersProblem, joinedManifests, joinSnapshots } from './joined-snapshots.ts';
+import { withOlderLog } from './older-log.ts';
 import type { Unknown } from './unknown.ts';
 
 export type { ManifestHead };
@@ -104,30 +102,39 @@ export type OpenedRecording =
   | { readonly ok: true; readonly recording: Recording }
   | { readonly ok: false; readonly code: OpenFault; readonly message: string };
 
-/** One data directory of a recording, with the access to its log that joining needs. */
-type Part = Recording & { readonly log: ReadModules };
-
-type OpenedPart =
-  | { readonly ok: true; readonly part: Part }
-  | { readonly ok: false; readonly code: OpenFault; readonly message: string };
-
 /**
- * Opens a data directory as a recording. `given` may list the directories of several members, separated by commas.
+ * Opens a data directory as a recording, with its copies of the older log. `given` may list the directories of several
+ * members, separated by commas.
  *
  * A node passes the `heads` of its own snapshots, because reading a thousand manifests takes seconds.
  */
-export async function openRecording(
+export function openRecording(
   given: string,
   heads?: readonly ManifestHead[],
 ): Promise<OpenedRecording> {
-  const parts: Part[] = [];
+  return openParts(given, async (directory) => {
+    const own = await openPart(directory, heads);
+    return own.ok ? { ok: true, recording: await withOlderLog(own.recording, directory) } : own;
+  });
+}
+
+/** Like {@link openRecording}, but leaves out the copies of the older log. */
+export function openOwnRecording(given: string): Promise<OpenedRecording> {
+  return openParts(given, openPart);
+}
+
+async function openParts(
+  given: string,
+  open: (directory: string) => Promise<OpenedRecording>,
+): Promise<OpenedRecording> {
+  const parts: Recording[] = [];
   for (const directory of directoriesIn(given)) {
-    const opened = await openPart(directory, heads);
+    const opened = await open(directory);
     if (!opened.ok) {
       for (const part of parts) await part.close();
       return opened;
     }
-    parts.push(opened.part);
+    parts.push(opened.recording);
   }
   const [first, ...others] = parts;
   if (first === undefined) return { ok: false, code: 'refused', message: 'no directory is named' };
@@ -175,16 +182,16 @@ export function limitedTo(recording: Recording, last: number): Recording {
   };
 }
 
-async function joinParts(parts: readonly Part[]): Promise<OpenedRecording> {
+async function joinParts(parts: readonly Recording[]): Promise<OpenedRecording> {
   const ids = new Set(parts.flatMap(({ clusterId }) => (clusterId === null ? [] : [clusterId])));
   const message = clustersProblem(ids);
   if (message !== null) {
     for (const part of parts) await part.close();
     return { ok: false, code: 'refused', message };
   }
-  const ends = new Map<Part, Pick<LogEntry, 'index' | 'term'>>();
-  for (const part of parts) ends.set(part, await lastOf(part.log, part.segments));
-  const endOf = (part: Part): Pick<LogEntry, 'index' | 'term'> =>
+  const ends = new Map<Recording, Pick<LogEntry, 'index' | 'term'>>();
+  for (const part of parts) ends.set(part, await lastOf(part, part.segments));
+  const endOf = (part: Recording): Pick<LogEntry, 'index' | 'term'> =>
     ends.get(part) ?? { index: 0, term: 0 };
   // Sort the most up-to-date log first. Entries that other logs have beyond its end were never committed.
   const sorted = parts.toSorted((one, other) => {
@@ -196,7 +203,6 @@ async function joinParts(parts: readonly Part[]): Promise<OpenedRecording> {
   const last = endOf(first).index;
   const starts = new Set(sorted.flatMap(({ segments }) => segments));
   const healed = new Set<string>();
-  const logs = sorted.map(({ log }) => log);
   const stores = sorted.flatMap(({ snapshots }) => (snapshots === null ? [] : [snapshots]));
   const isOneWhole = sorted.some(
     ({ problems, snapshots }) => snapshots !== null && problems.length === 0,
@@ -210,13 +216,13 @@ async function joinParts(parts: readonly Part[]): Promise<OpenedRecording> {
     lastIndex: Infinity,
     clock: first.clock,
     unrecorded: [],
-    read: (range) => readJoined(range, logs, healed),
+    read: (range) => readJoined(range, sorted, healed),
     load: () => Promise.resolve(null),
     commitIndex: () => first.commitIndex(),
     healed,
     clusterId: first.clusterId,
     segments: [...starts].filter((from) => from <= Math.max(last, 1)).sort((a, b) => a - b),
-    manifests: joinedManifests(sorted),
+    manifests: joinedManifests(sorted.flatMap(({ manifests }) => manifests)),
     snapshots: joinSnapshots(stores),
     problems: isOneWhole ? [] : problems,
     exportedFrom: sorted.every(({ exportedFrom }) => exportedFrom !== null)
@@ -233,26 +239,11 @@ async function joinParts(parts: readonly Part[]): Promise<OpenedRecording> {
   return { ok: true, recording };
 }
 
-/**
- * Merges the manifests of all directories. Members take snapshots at the same indexes, so equal manifests are listed
- * once.
- */
-function joinedManifests(parts: readonly Part[]): readonly ManifestHead[] {
-  const found = new Map<string, ManifestHead>();
-  for (const manifest of parts.flatMap(({ manifests }) => manifests)) {
-    const { chain, index, root } = manifest;
-    const key = `${index} ${root} ${chain}`;
-    if (!found.has(key)) found.set(key, manifest);
-  }
-  return [...found.values()].sort((a, b) => a.index - b.index);
-}
-
-async function openPart(directory: string, heads?: readonly ManifestHead[]): Promise<OpenedPart> {
-  const log: ReadModules = {
-    disk: createReadOnlyDisk({ directory: path.join(directory, 'log') }),
-    digest: nodeDigest,
-    compressor: brotliCompressor,
-  };
+async function openPart(
+  directory: string,
+  heads?: readonly ManifestHead[],
+): Promise<OpenedRecording> {
+  const log = logIn(directory);
   const found = await segmentsIn(log, directory);
   if (!found.ok) return found;
   const { snapshots, problem, remarks } = await openSnapshots(path.join(directory, 'snapshots'));
@@ -261,8 +252,7 @@ async function openPart(directory: string, heads?: readonly ManifestHead[]): Pro
   const note = await exportNoteIn(directory);
   return {
     ok: true,
-    part: {
-      log,
+    recording: {
       logFolder: log.disk.directory,
       directories: [directory],
       lastIndex: Infinity,
