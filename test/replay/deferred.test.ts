@@ -176,8 +176,8 @@ describe('tocsin tune', () => {
     const folder = await recorded(storm());
     const { lines, talk } = await ask(tuneCommand, folder, ...TUNE);
     expect(lines.slice(1)).toEqual([
-      '10s | 3 | ok 3 | 12.0s | · | · | now',
-      '5m | · | · | · | 1 | 60.0s | ·',
+      '10s | 3 | ok 3 | 12s | - | - | now',
+      '5m | - | - | - | 1 | 1m | -',
     ]);
     expect(talk).toContain('note: with no change, 1 deferred alert never fired');
     expect(talk).not.toContain('with 5m, 1 deferred');
@@ -191,8 +191,8 @@ describe('tocsin tune', () => {
   test('knows the breaches that began before its range', async () => {
     const from = ['--from', '2026-01-05T00:00:30Z'];
     const { lines, talk } = await ask(tuneCommand, await recorded(storm()), ...TUNE, ...from);
-    expect(lines[1]).toMatch(/ · \| · \| now$/);
-    expect(lines[2]).toMatch(/ 1 \| 60.0s \| ·$/);
+    expect(lines[1]).toMatch(/ - \| - \| now$/);
+    expect(lines[2]).toMatch(/ 1 \| 1m \| -$/);
     expect(talk).toContain('with no change, 1 deferred alert never fired');
   });
 
@@ -200,13 +200,13 @@ describe('tocsin tune', () => {
     const desk = storm().at('6:00:00').reading('s.4', 1).at('6:10:00').reading('other', 1);
     const from = ['--from', '2026-01-05T05:30:00Z'];
     const { lines, talk } = await ask(tuneCommand, await recorded(desk), ...TUNE, ...from);
-    expect(lines[1]).toMatch(/ · \| · \| now$/);
+    expect(lines[1]).toMatch(/ - \| - \| now$/);
     expect(talk).toContain('with no change, 1 deferred alert never fired');
   });
 });
 
 describe('the time that an alert is deferred', () => {
-  const SPLIT = '= 10.000 for + 110.000 deferred + 2.000 group wait';
+  const SPLIT = '= 10s for + 1m50s deferred + 2s group wait';
 
   async function explained(series: string, ...flags: readonly string[]) {
     const folder = await recorded(storm(), [4]);

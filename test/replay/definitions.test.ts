@@ -193,7 +193,7 @@ test('tune edits every version of a check, and bisect finds the name that a file
     '--to',
     '2026-01-05T00:05:30Z',
   );
-  expect(tuned.lines.map((line) => line.split(' | ')[1])).toEqual(['FIRINGS', '2', '2', '1', '·']);
+  expect(tuned.lines.map((line) => line.split(' | ')[1])).toEqual(['FIRINGS', '2', '2', '1', '-']);
   expect(tuned.talk).toContain('with 90 and 80');
   const files = [FILE, `${FILE}checks: [{name: Load, series: x, above: 1}]`];
   const [a = '', b = ''] = await Promise.all(files.map(fileWith));

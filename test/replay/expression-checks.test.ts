@@ -112,7 +112,7 @@ describe('tocsin explain', () => {
   test('has the value of each input when the alert fired', async () => {
     const { lines } = await explained('ErrorRatio');
 
-    expect(lines[3]).toContain('21.000 s after it began = 20.000 for + 1.000 group wait');
+    expect(lines[3]).toContain('21s after it began = 20s for + 1s group wait');
     expect(lines.slice(5)).toEqual([
       ' | when it fired:',
       ' | step: the 10s before 01:30',
@@ -192,7 +192,7 @@ describe('a what-if', () => {
     [['HighLoad', '--level', 'warning', '--recover', '0'], '8 | 2', '0 | 2'],
     [['HighLoad', '--cooldown', '10s'], '2m | 2', '10s | 3'],
     [['HighLoad', '--keep-firing-for', '1m'], '0s | 2', '1m | 2'],
-    [['Slow', '--for', '1 of 3'], '2 of 3 | ·', '1 of 3 | 1'],
+    [['Slow', '--for', '1 of 3'], '2 of 3 | -', '1 of 3 | 1'],
   ] as const)('tunes %j', async ([flags, ...firings]) => {
     const { lines } = await ask(tuneCommand, await recorded(DESK), '--check', ...flags);
 
@@ -214,7 +214,7 @@ describe('a what-if', () => {
     expect(lines.slice(1).map((line) => line.split(' | ', 2).join(' | '))).toEqual([
       '10s | 2',
       '1 of 1 | 2',
-      '2 of 2 | ·',
+      '2 of 2 | -',
     ]);
     expect(code).toBe(0);
   });
@@ -261,7 +261,7 @@ test('a report has the time that an alert was pending before its range, and the 
   await report({ directory: await recorded(DESK), range, output: 'md' }, { stdout, stderr });
 
   expect(stdout.text).toContain(
-    '| ErrorRatio on dc=lisbon | shopteam | 21s | for 20s, group wait 1.0s |',
+    '| ErrorRatio on dc=lisbon | shopteam | 21s | for 20s, group wait 1s |',
   );
   expect(stdout.text).toMatch(/When it last fired: step: .*; failed: shop.lisbon.node1.failed = 9/);
 });

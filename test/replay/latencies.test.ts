@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { storiesSchema } from '../../src/io/api/stories.ts';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
+import { roundedParts } from '../../src/io/replay/story/latency-parts.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
 import type { Desk } from '../support/scenario.ts';
 import { ask, deskWith } from './incident.ts';
@@ -31,33 +32,29 @@ async function recorded(desk: Desk): Promise<string> {
 }
 
 test.each<readonly [string, () => Desk, string]>([
-  ['a new group', () => deskWith(FILE).push(fan('a')), '30.000 group wait'],
-  ['a group that has notified', () => joined(deskWith(FILE)), '270.000 group interval'],
-  ['a silence', () => silenced('13:00').push(fan('a')), '780.000 muted + 150.000 group interval'],
+  ['a new group', () => deskWith(FILE).push(fan('a')), '30s group wait'],
+  ['a group that has notified', () => joined(deskWith(FILE)), '4m30s group interval'],
+  ['a silence', () => silenced('13:00').push(fan('a')), '13m muted + 2m30s group interval'],
   [
     'a silence that ends before the next tick',
     () => joined(silenced('1:20')),
-    '20.000 muted + 250.000 group interval',
+    '20s muted + 4m10s group interval',
   ],
   [
     'a silence that begins later',
     () => joined(deskWith(FILE)).at('2:00').silence('5e1f', ['host=a'], { until: '7:00' }),
-    '300.000 muted + 270.000 group interval',
+    '5m muted + 4m30s group interval',
   ],
   [
     'an inhibition',
     () => deskWith(FILE).push(POWER).push(fan('a')).at('2:00').push(POWER, { until: '2:00' }),
-    '120.000 muted + 210.000 group interval',
+    '2m muted + 3m30s group interval',
   ],
-  [
-    'a time interval',
-    () => deskWith(FILE).push(fan('night')),
-    '420.000 muted + 210.000 group interval',
-  ],
+  ['a time interval', () => deskWith(FILE).push(fan('night')), '7m muted + 3m30s group interval'],
   [
     'a new group without a leader',
     () => deskWith(FILE).push(fan('a')).at('0:10').push(fan('b')).dies().at('0:50').leads('n2'),
-    '10.000 group wait + 40.000 no leader',
+    '10s group wait + 40s no leader',
   ],
 ])('explain names the delay of %s', async (_, desk, parts) => {
   const { text } = await ask(explainCommand, await recorded(desk()), 'host=~"a|night"');
@@ -74,4 +71,20 @@ test('the report has the same parts, and `groupMs` in JSON includes the group in
     latency: { mutedMs: 780_000, groupMs: 150_000 },
     groupIntervalMs: 150_000,
   });
+});
+
+test('`--full` keeps the milliseconds', async () => {
+  const folder = await recorded(deskWith(FILE).push(fan('a')));
+  const { text } = await ask(explainCommand, folder, 'host=a', '--full');
+  expect(text).toContain('30.000 s after it began = 30.000 group wait');
+});
+
+test.each([
+  { exactMs: [300_000, 6_305, 15], shownMs: [300_000, 6_000] },
+  { exactMs: [1_400, 2_450, 3_400], shownMs: [1_000, 3_000, 3_000] },
+  { exactMs: [1_600, 2_500], shownMs: [2_000, 2_000] },
+  { exactMs: [400, 300], shownMs: [] },
+])('the parts $exactMs are rounded such that they add up', ({ exactMs, shownMs }) => {
+  const parts = roundedParts(exactMs.map((ms) => ({ name: 'part', ms })));
+  expect(parts.map(({ ms }) => ms)).toEqual(shownMs);
 });

@@ -96,7 +96,7 @@ describe('a what-if', () => {
       .map((line) => line.split(' | ').slice(0, 2).join(' '));
 
   test('judges the recorded results by another for or keep_firing_for', async () => {
-    expect(await tuned('--for', '1m,10m')).toEqual(['2m 1', '1m 3', '10m ·']);
+    expect(await tuned('--for', '1m,10m')).toEqual(['2m 1', '1m 3', '10m -']);
     expect(await tuned('--keep-firing-for', '3m')).toEqual(['0s 1', '3m 1']);
     const kept = await ask(replayCommand, folder, '--set', 'rules.HostDown.keep_firing_for=3m');
     expect(kept.lines.join('\n')).toContain('2m50s later; B: HostDown still fires');

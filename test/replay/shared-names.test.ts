@@ -42,7 +42,7 @@ test('a what-if does not take a pending alert for lost because the other check f
 test('tune measures each breach from its own beginning, and says which check it changes', async () => {
   const folder = await recorded(rising().at('1:08').reading('s', 1).at('3:00').reading('other', 1));
   const { lines, talk } = await ask(tuneCommand, folder, '--check', 'Hi', '--for', '20s');
-  expect(lines[1]).toBe('30s | · | · | · | 2 | 8.0s | now');
+  expect(lines[1]).toBe('30s | - | - | - | 2 | 8s | now');
   expect(talk).toContain('2 checks have the name Hi: the values come from the first check');
 });
 

@@ -44,7 +44,7 @@ test('tune counts the breaches of closed steps, and not the breaches of the wind
   const { lines } = await ask(tuneCommand, await recorded(burst()), ...flags);
 
   const rows = lines.slice(1).map((line) => line.split(' | ', 2).join(' | '));
-  expect(rows).toEqual(['55 | 1', '5 | 1', '59 | 1', '60 | ·']);
+  expect(rows).toEqual(['55 | 1', '5 | 1', '59 | 1', '60 | -']);
 });
 
 test.for([

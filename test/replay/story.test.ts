@@ -110,9 +110,9 @@ describe('the story of an alert', () => {
         "  00:00:17.000 – 00:00:59.932  #8       web was not reached by webhook: 503 (33 tries of 5 notifications)",
         "  00:01:00.000                 #77      new configuration: goes to chat instead of web",
         "  00:01:00.000                 #77      web will not get the pending message by webhook: the new configuration has no such group for it",
-        "  00:01:00.000                 #80      chat was notified by webhook · first notification  55.000 s after it began = 10.000 for + 45.000 routing",
+        "  00:01:00.000                 #80      chat was notified by webhook · first notification  55s after it began = 10s for + 45s routing",
         "  00:02:00.000                 #81      new configuration: goes to web instead of chat",
-        "  00:02:00.000                 #84      web was notified by webhook · first notification  115.000 s after it began = 10.000 for + 2.000 group wait + 60.000 routing + 43.000 receiver",
+        "  00:02:00.000                 #84      web was notified by webhook · first notification  1m55s after it began = 10s for + 2s group wait + 1m routing + 43s receiver",
         "  00:03:00.000                 #91      it resolved · recovered",
         "  00:03:10.000                 #94      web was told by webhook that it resolved · all alerts resolved",
       ]
@@ -137,7 +137,7 @@ describe('the story of an alert', () => {
         "  00:01:00.000                 #15      alice silenced it, until 2026-01-05T00:02:00.000Z · silence 5e1f1234 of alice",
         "  00:01:07.000 – 00:01:57.000  #17      nothing was sent to web by webhook: muted by silence 5e1f1234 of alice  ×6",
         "  00:02:00.000                 #23      the silence of alice ran out · silence 5e1f1234 of alice",
-        "  00:02:07.000                 #25      web was notified by webhook · first notification  122.000 s after it began = 10.000 for + 105.000 muted + 7.000 group interval",
+        "  00:02:07.000                 #25      web was notified by webhook · first notification  2m2s after it began = 10s for + 1m45s muted + 7s group interval",
       ]
     `);
   });
@@ -258,7 +258,7 @@ describe('the story of an alert', () => {
     desk.at('1:01').reading('servers.a.cpu', 99).at('2:00');
     const { lines } = await explained(desk, 'HighCpu');
     const notified = lines.filter((line) => / web was (notified|told)/.test(line));
-    const split = / 12\.000 s after it began = 10\.000 for \+ 2\.000 group wait$/;
+    const split = / 12s after it began = 10s for \+ 2s group wait$/;
     expect(notified).toEqual([
       expect.stringMatching(split),
       expect.stringContaining('web was told by webhook that it resolved'),

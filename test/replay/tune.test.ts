@@ -32,10 +32,10 @@ describe('tocsin tune', () => {
 
     expect(lines).toEqual([
       'FOR | FIRINGS | NOTIFIED | DELAY | NOT-FIRED | LONGEST | NOW',
-      '10s | 2 | web-pager 2 | 15.0s | · | · | now',
-      '5s | 2 | web-pager 3 | 10.1s | · | · | ·',
-      '15s | 1 | web-pager 2 | 20.0s | 1 | 12.0s | ·',
-      '5m | · | · | · | 2 | 240.0s | ·',
+      '10s | 2 | web-pager 2 | 15s | - | - | now',
+      '5s | 2 | web-pager 3 | 10s | - | - | -',
+      '15s | 1 | web-pager 2 | 20s | 1 | 12s | -',
+      '5m | - | - | - | 2 | 4m | -',
     ]);
     expect(code).toBe(0);
   });

@@ -34,7 +34,7 @@ describe('another configuration', () => {
 
     expect(lines).toEqual([
       'RECEIVER | A | B | ONLY-A | ONLY-B | EARLIER-B | LATER-B',
-      'web-pager/webhook[0] | 2 | 2 | · | · | · | 2',
+      'web-pager/webhook[0] | 2 | 2 | - | - | - | 2',
       '',
       'TIME | WHAT | WHO | ALERTS | BECAUSE',
       '01:15 | later B | web-pager/webhook[0] | A: HighCpu servers.a.cpu firing; HighCpu servers.b.cpu resolved' +

@@ -8,6 +8,7 @@
 
 import { rename, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { preciseSpanText } from '../../lib/time/time-text.ts';
 import type { Random } from '../../ports/system.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member } from './member.ts';
@@ -120,7 +121,7 @@ export class FaultMaker {
     const victim = this.#cluster.members[fault.victim];
     if (victim === undefined || this.#signal.aborted) return;
     this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
-    const lasts = `for ${(fault.lengthMs / 1_000).toFixed(1)} s`;
+    const lasts = `for ${preciseSpanText(fault.lengthMs)}`;
     switch (fault.kind) {
       case 'kill':
         this.#report(`kill -9 ${nameOf(victim, leader)} ${lasts}`);

@@ -3,6 +3,7 @@
 import { tableLines, type Column } from '../shared/render-table.ts';
 import type { Percentiles, ChaosReport, ClusterReport, ShadowReport } from './report.ts';
 import { counted, withCommas } from '../../lib/text/counted.ts';
+import { preciseSpanText } from '../../lib/time/time-text.ts';
 
 export interface Run {
   readonly nodes: number;
@@ -78,7 +79,7 @@ function rowsOf(verdict: ChaosReport, run: Run): readonly Row[] {
     ...clusterRows(verdict, run),
     figureRow('notification after its 200', percentileTexts(verdict.delayMs)),
     figureRow('notification after its push', percentileTexts(verdict.delayFromPushMs)),
-    figureRow('no push acknowledged', [`for ${secondsText(verdict.silenceMsMax)} at most`]),
+    figureRow('no push acknowledged', [`for ${preciseSpanText(verdict.silenceMsMax)} at most`]),
     figureRow('readings sent', [withCommas(verdict.readingsSent)]),
     runRow(run),
   ];
@@ -153,11 +154,11 @@ function figureRow(what: string, figures: readonly string[]): Row {
 }
 
 function percentileTexts({ p50, p99, max }: Percentiles): readonly string[] {
-  return [`p50 ${secondsText(p50)}`, `p99 ${secondsText(p99)}`, `max ${secondsText(max)}`];
-}
-
-function secondsText(ms: number): string {
-  return ms < 1_000 ? `${ms} ms` : `${(ms / 1_000).toFixed(2)} s`;
+  return [
+    `p50 ${preciseSpanText(p50)}`,
+    `p99 ${preciseSpanText(p99)}`,
+    `max ${preciseSpanText(max)}`,
+  ];
 }
 
 function sum(values: readonly number[]): number {

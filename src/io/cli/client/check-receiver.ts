@@ -4,6 +4,7 @@
  */
 
 import { Command, Option } from 'commander';
+import { preciseSpanText } from '../../lib/time/time-text.ts';
 import { receiverTestedSchema, type ReceiverTestAnswer } from '../../api/receivers.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
@@ -64,7 +65,11 @@ const COLUMNS: readonly Column<Sent>[] = [
   { title: 'ALERT', text: ({ alert }) => alert },
   { title: 'RESULT', text: ({ result }) => result },
   { title: 'STATUS', text: ({ status }) => (status === 0 ? '' : String(status)) },
-  { title: 'TOOK', text: ({ tookMs }) => `${tookMs} ms` },
+  {
+    title: 'TOOK',
+    text: ({ tookMs }) => preciseSpanText(tookMs),
+    csvText: ({ tookMs }) => `${tookMs} ms`,
+  },
   { title: 'DETAIL', text: ({ detail }) => detail },
 ];
 

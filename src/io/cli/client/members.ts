@@ -8,6 +8,7 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
+import { spanText } from '../../lib/time/time-text.ts';
 import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
 import { memberSchema } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
@@ -104,7 +105,8 @@ const COLUMNS: readonly Column<Member>[] = [
   { title: 'LAG', text: ({ lag }) => String(lag ?? '') },
   {
     title: 'HEARD',
-    text: ({ silentMs }) => (silentMs === null ? '' : `${(silentMs / 1_000).toFixed(1)} s ago`),
+    text: ({ silentMs }) => (silentMs === null ? '' : `${spanText(silentMs)} ago`),
+    csvText: ({ silentMs }) => (silentMs === null ? '' : `${(silentMs / 1_000).toFixed(1)} s ago`),
   },
   { title: 'CLOCK', text: ({ clockOffsetMs: ms }) => (ms === null ? '' : `${Math.round(ms)} ms`) },
   { title: 'PEER', text: ({ peerAddress }) => peerAddress },

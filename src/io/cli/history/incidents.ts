@@ -6,7 +6,7 @@
 
 import { Command } from 'commander';
 import type { ExitCode } from '../../daemon/process/exit.ts';
-import { incidentColumns, SECONDS_COLUMNS } from '../../replay/incidents/columns.ts';
+import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
@@ -91,10 +91,7 @@ async function printIncidents(
   const { count, incidents } = found;
   const findings = findingsOf(reader);
   progress.clear();
-  const columns = [
-    ...incidentColumns(terms.zone ?? null),
-    ...(output === 'csv' ? SECONDS_COLUMNS : []),
-  ];
+  const columns = incidentColumns(terms.zone ?? null, output === 'csv');
   await new Output(stdout).lines(listLines('incidents', columns, incidents, output));
   const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
   await new Output(stderr).lines([

@@ -8,7 +8,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { secondsCell } from '../../lib/text/csv.ts';
 import { durationText } from '../../lib/time/durations.ts';
-import { spanText } from '../../lib/time/time-text.ts';
+import { preciseSpanText, spanText } from '../../lib/time/time-text.ts';
 import type { ExitCode } from '../../daemon/process/exit.ts';
 import { Noise, NOISE_NEEDS, type NoiseRow } from '../../replay/noise.ts';
 import type { Range } from '../../replay/recording/point.ts';
@@ -151,12 +151,17 @@ const PERSON_COLUMNS: readonly Column<NoiseRow>[] = [
   {
     title: 'TO-ACK',
     text: ({ ackMedianMs = null }) => (ackMedianMs === null ? '' : spanText(ackMedianMs)),
+    csvText: ({ ackMedianMs = null }) => (ackMedianMs === null ? '' : preciseSpanText(ackMedianMs)),
   },
 ];
 
 const ALERT_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'FIRINGS', text: ({ firings }) => String(firings) },
-  { title: 'MEDIAN', text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)) },
+  {
+    title: 'MEDIAN',
+    text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)),
+    csvText: ({ medianMs }) => (medianMs === null ? '' : preciseSpanText(medianMs)),
+  },
   { title: 'FLAPS', text: ({ flaps }) => String(flaps) },
   {
     title: 'QUIET-FOR',

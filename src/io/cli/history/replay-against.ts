@@ -23,7 +23,7 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { spanText, timeText } from '../../lib/time/time-text.ts';
+import { preciseSpanText, spanText, timeText } from '../../lib/time/time-text.ts';
 import {
   compare,
   LATE_MS_MAX,
@@ -320,7 +320,11 @@ function columnsFor(labels: LabelsOf): readonly Column<Difference>[] {
     { title: 'WHO', text: ({ notification }) => notification.integration },
     { title: 'GROUP', text: ({ notification }) => notification.group },
     { title: 'ALERTS', text: ({ notification }) => alertsText(notification, labels) },
-    { title: 'WHY', text: (difference) => whyText(difference, labels) },
+    {
+      title: 'WHY',
+      text: (difference) => whyText(difference, labels, spanText),
+      csvText: (difference) => whyText(difference, labels, preciseSpanText),
+    },
   ];
 }
 
@@ -359,8 +363,9 @@ function shortName(labels: Labels): string {
 function whyText(
   { what, a, b, laterMs, instead, notification }: Difference,
   labels: LabelsOf,
+  formatSpan: typeof spanText,
 ): string {
-  if (a !== null && b !== null) return `by ${spanText(laterMs)}; ${reasonText(a)}`;
+  if (a !== null && b !== null) return `by ${formatSpan(laterMs)}; ${reasonText(a)}`;
   const other = what === 'only in A' ? 'B' : 'A';
   if (instead === null) return `${other} decided nothing about it`;
   const { decidedAt: at, until, group, muted } = instead;

@@ -30,7 +30,10 @@ export interface Column<Row> {
    * changes.
    */
   readonly csvTitle?: string;
+  /** Returns the cell for people. An empty string means "nothing", and a table shows it as `-`. */
   readonly text: (row: Row) => string;
+  /** Returns the CSV cell, if it differs from `text`. A CSV cell stays when the text for people changes. */
+  readonly csvText?: (row: Row) => string;
 }
 
 /** Returns the lines of a table, beginning with the titles. */
@@ -146,11 +149,12 @@ export function cellLines<Row>(
   rows: readonly Row[],
   format: 'csv' | 'md',
 ): readonly string[] {
-  const titles = columns.map(({ title }) => title);
-  const cells = rows.map((row) => columns.map(({ text }) => text(row)));
-  return format === 'csv'
-    ? [csvHead(columns.map(({ csvTitle, title }) => csvTitle ?? title)), ...cells.map(csvLine)]
-    : [...markdownHead(titles), ...cells.map(markdownLine)];
+  if (format === 'md') {
+    const lines = rows.map((row) => markdownLine(columns.map(({ text }) => text(row) || '-')));
+    return [...markdownHead(columns.map(({ title }) => title)), ...lines];
+  }
+  const lines = rows.map((row) => csvLine(columns.map(({ text, csvText = text }) => csvText(row))));
+  return [csvHead(columns.map(({ csvTitle, title }) => csvTitle ?? title)), ...lines];
 }
 
 /** Formats a size in decimal units, such as `512 B`, `12.3 kB` or `4.5 MB`. */

@@ -8,6 +8,7 @@ import type { Condition } from '../../../commands/config/config.ts';
 import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { durationText } from '../../lib/time/durations.ts';
+import { spanText } from '../../lib/time/time-text.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { missingMsOf } from '../../replay/checks/breach-words.ts';
 import {
@@ -241,7 +242,7 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
     if (known !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
     if (rows.length === 0) return known;
     await new Output(terminals.stdout).lines(
-      listLines('values', columnsOf(args.knob), rows, args.format),
+      listLines('values', columnsOf(args.knob, args.format), rows, args.format),
     );
     if (waiting.length === 0) return known;
     await stderr.lines([`unknown: with ${waiting.join(' and ')}, ${STILL_WAITS}`]);
@@ -278,24 +279,23 @@ function callbacksOf(
   };
 }
 
-function columnsOf({ flag }: Knob): readonly Column<Row>[] {
-  const count = (value: number): string => (value === 0 ? '·' : String(value));
+function columnsOf({ flag }: Knob, format: Format): readonly Column<Row>[] {
+  // Programs read the CSV, so it keeps its own sign for "nothing" and its plain seconds.
+  const nothing = format === 'csv' ? '·' : '';
+  const span = format === 'csv' ? (ms: number): string => `${(ms / 1_000).toFixed(1)}s` : spanText;
   return [
     { title: flag.toUpperCase(), text: ({ value }) => value },
-    { title: 'FIRINGS', text: ({ firings }) => count(firings) },
-    { title: 'NOTIFIED', text: ({ delivered }) => deliveredText(delivered) },
-    { title: 'DELAY', text: ({ delayMs }) => (delayMs === null ? '·' : secondsText(delayMs)) },
-    { title: 'NOT-FIRED', text: ({ notFired }) => count(notFired) },
-    { title: 'LONGEST', text: ({ longestMs }) => (longestMs === 0 ? '·' : secondsText(longestMs)) },
-    { title: 'NOW', text: ({ isNow }) => (isNow ? 'now' : '·') },
+    { title: 'FIRINGS', text: ({ firings }) => String(firings || nothing) },
+    { title: 'NOTIFIED', text: ({ delivered }) => deliveredText(delivered) || nothing },
+    { title: 'DELAY', text: ({ delayMs }) => (delayMs === null ? nothing : span(delayMs)) },
+    { title: 'NOT-FIRED', text: ({ notFired }) => String(notFired || nothing) },
+    { title: 'LONGEST', text: ({ longestMs }) => (longestMs === 0 ? nothing : span(longestMs)) },
+    { title: 'NOW', text: ({ isNow }) => (isNow ? 'now' : nothing) },
   ];
 }
 
 function deliveredText(delivered: Row['delivered']): string {
-  const texts = Object.entries(delivered).map(([receiver, times]) => `${receiver} ${times}`);
-  return texts.length === 0 ? '·' : texts.join(', ');
-}
-
-function secondsText(ms: number): string {
-  return `${(ms / 1_000).toFixed(1)}s`;
+  return Object.entries(delivered)
+    .map(([receiver, times]) => `${receiver} ${times}`)
+    .join(', ');
 }

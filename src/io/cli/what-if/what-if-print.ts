@@ -4,7 +4,7 @@
  */
 
 import type { WhatIfDocument } from '../../api/what-if.ts';
-import { spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';
+import { preciseSpanText, spanText, timeText, timeTextIn } from '../../lib/time/time-text.ts';
 import {
   deferredSentence,
   deferredText,
@@ -107,7 +107,7 @@ export function filterByText(document: WhatIfDocument, text = ''): WhatIfDocumen
   return { ...document, pages };
 }
 
-const count = (value: number): string => (value === 0 ? '·' : String(value));
+const count = (value: number): string => (value === 0 ? '' : String(value));
 
 const RECEIVERS: readonly Column<ReceiverLine>[] = [
   { title: 'RECEIVER', text: ({ name }) => name },
@@ -132,7 +132,11 @@ const differenceColumns = (zone: string | null): readonly Column<Row>[] => [
   { title: 'WHAT', text: ({ what }) => what },
   { title: 'WHO', text: ({ integration }) => integration },
   { title: 'ALERTS', text: sidesText },
-  { title: 'BECAUSE', text: (row) => inZone(becauseText(row), zone) },
+  {
+    title: 'BECAUSE',
+    text: (row) => inZone(becauseText(row, spanText), zone),
+    csvText: (row) => inZone(becauseText(row, preciseSpanText), zone),
+  },
 ];
 
 /** The maximum number of alert names in one line. The remaining alerts are only counted. */
@@ -177,7 +181,7 @@ function namesText(names: readonly string[], what: string): string {
   return `${shown}${more} ${what}`;
 }
 
-function becauseText(row: Row): string {
+function becauseText(row: Row, formatSpan: typeof spanText): string {
   const { a, b, because, deltaMs } = row;
   // If both sides sent the message, only the later side needs a reason.
   const causes = because.filter((each) => deltaMs === null || (each.a === null) === deltaMs >= 0);
@@ -185,7 +189,7 @@ function becauseText(row: Row): string {
   sentences.unshift(...onlyTexts(row));
   if (deltaMs !== null && Math.abs(deltaMs) >= 1_000) {
     const from = b?.deliveredFrom ?? null;
-    const distance = spanText(Math.abs(deltaMs));
+    const distance = formatSpan(Math.abs(deltaMs));
     const known =
       from === null
         ? ''

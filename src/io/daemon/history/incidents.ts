@@ -1,7 +1,7 @@
 /** Answers `GET /history/incidents` from the journal. */
 
 import { csvBody, csvHead, csvLine } from '../../lib/text/csv.ts';
-import { incidentColumns, SECONDS_COLUMNS } from '../../replay/incidents/columns.ts';
+import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -27,7 +27,7 @@ export async function incidents(
   const question = { range, isQuick: true, onProgress: asked.onProgress };
   const { found } = await searchIncidents(recording, terms.value, question);
   if (query.get('csv') !== 'true') return Response.json(found);
-  const columns = [...incidentColumns(terms.value.zone ?? null), ...SECONDS_COLUMNS];
+  const columns = incidentColumns(terms.value.zone ?? null, true);
   const lines = [
     csvHead(columns.map(({ title }) => title)),
     ...found.incidents.map((incident) => csvLine(columns.map(({ text }) => text(incident)))),

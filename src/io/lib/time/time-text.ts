@@ -20,13 +20,19 @@ export function timeTextIn(epochMs: number, zone: string | null): string {
   return timeText(epochMs + offset).replace('Z', offsetText(offset));
 }
 
-/**
- * Formats a measured duration for people: `350ms`, `1.8s`, `5m6s`. From a minute on, it is rounded to whole seconds.
- */
+/** Formats a measured duration for people, in whole seconds: `5m6s`, `2s`, `<1s`. Only a duration of 0 is `0s`. */
 export function spanText(ms: number): string {
+  return ms > 0 && ms < 1_000 ? '<1s' : durationText(Math.round(ms / 1_000) * 1_000);
+}
+
+/**
+ * Formats a duration with fractions of a second: `350ms`, `1.8s`, `5m6s`. Use it only where the fraction is the
+ * information, as in a network latency. CSV and `--full` also have this form, so it must not change.
+ */
+export function preciseSpanText(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)}ms`;
   const tenths = Math.round(ms / 100);
-  return tenths < 600 ? `${tenths / 10}s` : durationText(Math.round(ms / 1_000) * 1_000);
+  return tenths < 600 ? `${tenths / 10}s` : spanText(ms);
 }
 
 /** Formats an offset from UTC as in RFC 3339: `+01:00`. */

@@ -11,6 +11,7 @@ import type { OnCallContext } from '../../../projections/tables/notifications.ts
 import { counted } from '../../lib/text/counted.ts';
 import { listText } from '../../lib/text/message-words.ts';
 import { durationText } from '../../lib/time/durations.ts';
+import { spanText } from '../../lib/time/time-text.ts';
 
 /** Returns an alert as PromQL writes it, with the name in front: `HighCpu{series="servers.a.cpu"}`. */
 export function alertName(labels: Labels): string {
@@ -75,9 +76,9 @@ export function silenceName(id: string, createdBy: string): string {
   return `silence ${id.slice(0, ID_CHARACTERS)} of ${createdBy}`;
 }
 
-/** Formats a duration. From one second on, it is rounded to whole seconds. */
+/** Like {@link spanText}, for sentences that JSON also has. Those sentences give milliseconds in place of `<1s`. */
 export function roundedSpan(ms: number): string {
-  return durationText(ms < 1_000 ? ms : Math.round(ms / 1_000) * 1_000);
+  return ms < 1_000 ? durationText(ms) : spanText(ms);
 }
 
 /** Returns `step 2` in the first round of an escalation, and `step 1 of round 2` in later rounds. */

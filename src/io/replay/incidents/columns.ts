@@ -2,14 +2,18 @@
 
 import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { secondsCell } from '../../lib/text/csv.ts';
-import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
+import { preciseSpanText, spanText, timeTextIn } from '../../lib/time/time-text.ts';
 
 interface IncidentColumn {
   readonly title: string;
   readonly text: (incident: IncidentAnswer) => string;
 }
 
-export function incidentColumns(zone: string | null): readonly IncidentColumn[] {
+export function incidentColumns(zone: string | null, isCsv: boolean): readonly IncidentColumn[] {
+  const spanBetween = (from: string, to: string | null): string => {
+    const ms = msBetween(from, to);
+    return ms === null ? '' : (isCsv ? preciseSpanText : spanText)(ms);
+  };
   return [
     { title: 'STARTED', text: ({ startedAt }) => timeTextIn(Date.parse(startedAt), zone) },
     { title: 'LASTED', text: ({ endedAt, startedAt }) => spanBetween(startedAt, endedAt) },
@@ -24,11 +28,12 @@ export function incidentColumns(zone: string | null): readonly IncidentColumn[] 
     { title: 'LAST-OWNER', text: ({ lastOwner }) => lastOwner ?? '' },
     { title: 'FINGERPRINT', text: ({ fingerprint }) => fingerprint },
     { title: 'NOTE', text: ({ notes }) => notes.at(-1)?.text ?? '' },
+    ...(isCsv ? SECONDS_COLUMNS : []),
   ];
 }
 
 /** The further columns of CSV, which give the durations as numbers. */
-export const SECONDS_COLUMNS: readonly IncidentColumn[] = [
+const SECONDS_COLUMNS: readonly IncidentColumn[] = [
   {
     title: 'LASTED-SECONDS',
     text: ({ endedAt, startedAt }) => secondsCell(msBetween(startedAt, endedAt)),
@@ -42,11 +47,6 @@ export const SECONDS_COLUMNS: readonly IncidentColumn[] = [
 
 function msBetween(from: string, to: string | null): number | null {
   return to === null ? null : Math.max(0, Date.parse(to) - Date.parse(from));
-}
-
-function spanBetween(from: string, to: string | null): string {
-  const ms = msBetween(from, to);
-  return ms === null ? '' : spanText(ms);
 }
 
 function pagedText({ pages }: IncidentAnswer): string {

@@ -3,12 +3,12 @@
 import { addToList } from '../../../projections/store/collections.ts';
 import type { Stories } from '../../api/stories.ts';
 import { countedWithCommas } from '../../lib/text/counted.ts';
-import { latencyParts, totalMsOf, type LatencyPart } from '../story/latency-parts.ts';
+import { spanText } from '../../lib/time/time-text.ts';
+import { latencyParts, roundedParts, totalMsOf, type LatencyPart } from '../story/latency-parts.ts';
 import type { Cell, Section } from './blocks.ts';
 import type { ReportedNotification } from './notifications.ts';
 import type { Report } from './report.ts';
 import type { SectionContext } from './section-context.ts';
-import { shortSpanText } from './times.ts';
 
 const ROWS_MAX = 40;
 
@@ -76,10 +76,13 @@ export function latencySection({ names, report, times }: SectionContext): readon
   const shown = [...together.values()].slice(0, ROWS_MAX);
   const rows = shown.map(({ alerts, row }) => {
     const { at, parts, receiver, totalMs } = row;
-    const text = parts.map(({ ms, name }) => `${name} ${shortSpanText(ms)}`).join(', ');
+    const text =
+      roundedParts(parts)
+        .map(({ ms, name }) => `${name} ${spanText(ms)}`)
+        .join(', ') || '-';
     const shares = parts.map(({ ms, name }) => ({ name, fraction: ms / longest.totalMs }));
     const where: Cell = { text, shares: { title: text, parts: shares } };
-    return [times.time(at), names.all(alerts), receiver, shortSpanText(totalMs), where];
+    return [times.time(at), names.all(alerts), receiver, spanText(totalMs), where];
   });
   const more = together.size - rows.length;
   const notes = [

@@ -2,9 +2,9 @@
 
 import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { durationText } from '../../lib/time/durations.ts';
+import { spanText } from '../../lib/time/time-text.ts';
 import type { Section } from './blocks.ts';
 import type { SectionContext } from './section-context.ts';
-import { shortSpanText } from './times.ts';
 
 const ROWS_MAX = 20;
 
@@ -13,12 +13,12 @@ export function noiseSection({ report: { noise } }: SectionContext): readonly Se
   const rows = noise
     .slice(0, ROWS_MAX)
     .map((row) => [
-      row.by['alertname'] ?? '',
+      row.by['alertname'] ?? '-',
       withCommas(row.firings),
-      row.medianMs === null ? '–' : shortSpanText(row.medianMs),
-      row.flaps === 0 ? '–' : `${withCommas(row.flaps)}${quietText(row.quietForMs)}`,
+      row.medianMs === null ? '-' : spanText(row.medianMs),
+      row.flaps === 0 ? '-' : `${withCommas(row.flaps)}${quietText(row.quietForMs)}`,
       withCommas(row.notified),
-      row.needless === 0 ? '–' : withCommas(row.needless),
+      row.needless === 0 ? '-' : withCommas(row.needless),
     ]);
   const columns = [
     'Alert',

@@ -4,7 +4,7 @@ import { causeFrom } from '../../../commands/notifications/causes.ts';
 import { addToList } from '../../../projections/store/collections.ts';
 import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
 import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
 import { needsCount } from '../story/story-text.ts';
 import { detailText, whoText } from '../timeline/timeline-event.ts';
@@ -18,7 +18,7 @@ import { attemptCount, type ReportedNotification } from './notifications.ts';
 import { omissionsOf } from './omissions.ts';
 import type { SectionContext } from './section-context.ts';
 import type { Report } from './report.ts';
-import { ReportTimes, shortSpanText, ticksOf } from './times.ts';
+import { ReportTimes, ticksOf } from './times.ts';
 import { onCallRowText } from './on-call.ts';
 import { unreachedRows } from './unreached.ts';
 
@@ -40,7 +40,7 @@ export function sheetOf(report: Report): Sheet {
     subtitle:
       facts.firstIndex === 0
         ? 'The range holds no entry of the log.'
-        : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${shortSpanText(spanMs)}`,
+        : `${times.full(facts.beganAt)} to ${times.full(facts.endedAt)}, ${spanText(spanMs)}`,
     // Zeros would claim that nothing has happened.
     figures: facts.firstIndex === 0 && facts.problems.length > 0 ? [] : figuresOf(context),
     ticks: ticksOf(facts.beganAt, facts.endedAt, times),
@@ -112,13 +112,13 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
     },
     {
       name: 'slowest first notification',
-      value: slowest === 0 ? '–' : shortSpanText(slowest),
+      value: slowest === 0 ? '-' : spanText(slowest),
       note: `measured from the breach${report.moreStories > 0 ? `, of the first ${report.stories.length} alerts` : ''}`,
       tone: 'soft',
     },
     {
       name: 'time without a leader',
-      value: withoutLeaderMs === 0 ? 'none' : shortSpanText(withoutLeaderMs),
+      value: withoutLeaderMs === 0 ? '-' : spanText(withoutLeaderMs),
       note: countedWithCommas(report.facts.leaderChanges, 'leader change'),
       tone: withoutLeaderMs > LEADERLESS_BAD_MS ? 'warn' : 'soft',
     },
@@ -380,9 +380,9 @@ function changeSection({ report, times }: SectionContext): readonly Section[] {
             silences.map(({ comment, createdBy, ending, from, matchers, to }) => [
               matchers.join(', '),
               createdBy,
-              comment,
+              comment || '-',
               times.span(from, to),
-              ending,
+              ending || '-',
             ]),
             inRange.length - silences.length,
           ),

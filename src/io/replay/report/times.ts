@@ -3,7 +3,6 @@
  * several days.
  */
 
-import { durationText } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 
 export class ReportTimes {
@@ -37,13 +36,6 @@ export class ReportTimes {
 
 function dayOf(at: number, zone: string | null): string {
   return timeTextIn(at, zone).slice(0, 10);
-}
-
-/** Formats a duration. From ten seconds on, it is rounded to whole seconds. */
-export function shortSpanText(ms: number): string {
-  if (ms < 1_000) return `${Math.round(ms)}ms`;
-  if (ms < 10_000) return `${(ms / 1_000).toFixed(1)}s`;
-  return durationText(Math.round(ms / 1_000) * 1_000);
 }
 
 /** The possible distances between the ticks of the time axis, in seconds. */

@@ -26,3 +26,19 @@ export function latencyParts({ groupIntervalMs = 0, latency }: StoryLine): reado
 export function totalMsOf(parts: readonly LatencyPart[]): number {
   return parts.reduce((sum, { ms }) => sum + ms, 0);
 }
+
+/**
+ * Rounds the parts to whole seconds, such that they add up to the rounded total: the parts with the largest fractions
+ * are rounded up. Parts that become 0 are left out. A total of less than a second has no parts.
+ */
+export function roundedParts(parts: readonly LatencyPart[]): readonly LatencyPart[] {
+  if (totalMsOf(parts) < 1_000) return [];
+  const fractionsMs = parts.reduce((sum, { ms }) => sum + (ms % 1_000), 0);
+  const roundedUp = parts
+    .toSorted((a, b) => (b.ms % 1_000) - (a.ms % 1_000))
+    .slice(0, Math.round(fractionsMs / 1_000));
+  return parts.flatMap((part) => {
+    const seconds = Math.floor(part.ms / 1_000) + Number(roundedUp.includes(part));
+    return seconds === 0 ? [] : [{ name: part.name, ms: seconds * 1_000 }];
+  });
+}

@@ -11,10 +11,10 @@ import { printable } from '../../lib/text/characters.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { isNamedBySummary } from '../../lib/text/intake-text.ts';
 import { withoutStatusTag } from '../../lib/text/status-tag.ts';
-import { timeTextIn } from '../../lib/time/time-text.ts';
+import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';
-import { latencyParts, totalMsOf } from './latency-parts.ts';
+import { latencyParts, roundedParts, totalMsOf } from './latency-parts.ts';
 import { shorten } from './shorten.ts';
 import { END_NOT_KNOWN } from './story-lines.ts';
 import { breachText } from '../../queries/wording/waiting.ts';
@@ -165,7 +165,7 @@ function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): str
   const when = times === 1 ? clock(at) : `${clock(at)} – ${clock(until)}`;
   const often = needsCount(line) ? `  ×${times}` : '';
   // A merged line has only the latency of its first notification.
-  const took = latency === null || times > 1 ? '' : `  ${latencyText(line)}`;
+  const took = latency === null || times > 1 ? '' : `  ${latencyText(line, options)}`;
   return `  ${when.padEnd(isOneDay ? 27 : 49)}  #${String(index).padEnd(7)} ${text}${often}${took}`;
 }
 
@@ -173,10 +173,13 @@ function dayOf(at: string, { zone }: TextOptions): string {
   return timeTextIn(Date.parse(at), zone).slice(0, 10);
 }
 
-/** Formats a latency: `12.016 s after it began = 10.000 for + 2.001 group wait + 0.015 receiver`. */
-function latencyText(line: StoryLine): string {
-  const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
-  const parts = latencyParts(line);
-  const why = parts.map(({ ms, name }) => `${seconds(ms)} ${name}`).join(' + ');
-  return `${seconds(totalMsOf(parts))} s after it began${parts.length === 0 ? '' : ` = ${why}`}`;
+/** Formats a latency: `5m6s after it began = 5m for + 6s group wait`. `--full` gives seconds with three decimals. */
+function latencyText(line: StoryLine, { isFull }: TextOptions): string {
+  const format = isFull ? (ms: number): string => (ms / 1_000).toFixed(3) : spanText;
+  const exact = latencyParts(line);
+  const parts = (isFull ? exact : roundedParts(exact)).map(
+    ({ ms, name }) => `${format(ms)} ${name}`,
+  );
+  const total = `${format(totalMsOf(exact))}${isFull ? ' s' : ''} after it began`;
+  return parts.length === 0 ? total : `${total} = ${parts.join(' + ')}`;
 }

@@ -5,7 +5,7 @@ import { actorText } from '../../../../commands/actor.ts';
 import type { AdminAction } from '../../../../commands/cluster/admin.ts';
 import { leaderBegan, longGapBefore } from '../../../../projections/time/gaps.ts';
 import { counted } from '../../../lib/text/counted.ts';
-import { spanText, timeText } from '../../../lib/time/time-text.ts';
+import { preciseSpanText, timeText } from '../../../lib/time/time-text.ts';
 import { actorName } from '../../../queries/wording/sentences.ts';
 import type { UnknownCause } from '../../recording/unknown.ts';
 import type { LineContent } from '../../story/story-lines.ts';
@@ -26,7 +26,8 @@ export const leader = defineEvent(
     stage: 'input',
     subject: ({ node }) => node,
     text({ leaderlessMs, term }) {
-      const after = leaderlessMs === 0 ? '' : `, after ${spanText(leaderlessMs)} without a leader`;
+      const after =
+        leaderlessMs === 0 ? '' : `, after ${preciseSpanText(leaderlessMs)} without a leader`;
       return `leads from here on, term ${term}${after}`;
     },
     concerns: anySelected,
@@ -72,7 +73,7 @@ export const gap = defineEvent(
       const until = knownFrom === null ? 'from here on' : `before entry ${knownFrom}`;
       switch (cause) {
         case 'nobody listened':
-          return `nobody listened for ${spanText(quietMs)}`;
+          return `nobody listened for ${preciseSpanText(quietMs)}`;
         case 'before the log':
           if (missingTo === 0 && knownAt > 0)
             return `the history begins at ${timeText(knownAt + 1)}; what happened before is not known`;
@@ -137,7 +138,7 @@ export const lost = defineEvent(
 
 function lostText({ count, losses, withinMs }: EventIn<typeof lost>): string {
   const why = losses.map((each) => `${each.count} ${each.reason}`).join(', ');
-  return `${counted(count, 'reading')} lost within ${spanText(withinMs)} (${why})`;
+  return `${counted(count, 'reading')} lost within ${preciseSpanText(withinMs)} (${why})`;
 }
 
 const ACTIONS: Readonly<Record<AdminAction, string>> = {
