@@ -72,6 +72,11 @@ export interface Yield {
   readonly to: RouteNode;
 }
 
+/** Whether a subscription is among `routes`. Only its name identifies it: a draft has no index, and a catch-all is copied. */
+export function hasSubscription(routes: readonly RouteNode[], node: RouteNode): boolean {
+  return routes.some(({ route }) => route.subscription === node.route.subscription);
+}
+
 /** Returns the subscriptions that yield an alert. `routes` are the routes that the alert takes. */
 export function yieldsOf(
   { subscriptions, yielding }: Subscribed,
@@ -84,7 +89,7 @@ export function yieldsOf(
     .toSorted((a, b) => yielding.takesUpTo(b) - yielding.takesUpTo(a))[0];
   if (to === undefined) return [];
   return [...subscriptions.candidates(labels)]
-    .filter((from) => yielding.yieldsTo(from, to) && !routes.includes(from))
+    .filter((from) => yielding.yieldsTo(from, to) && !hasSubscription(routes, from))
     .filter((from) => matchesAll(from.route.matchers, labels))
     .map((from) => ({ from, to }));
 }
@@ -103,11 +108,13 @@ export function catchAllsOf(
   const found = [...subscriptions.candidates(labels)].filter(
     (from) =>
       takers.some((to) => yielding.yieldsTo(from, to)) &&
-      !routes.some(({ index }) => index === from.index) &&
+      !hasSubscription(routes, from) &&
       !takers.some(({ route }) => route.escalation === from.route.escalation) &&
       matchesAll(from.route.matchers, labels),
   );
   // The problems of an intake share one `alertname`. In one group, one answer would cover them all.
-  const isAlone = takers.some(({ route }) => route.groupBy.includes(INTAKE_ID_LABEL));
+  const isAlone = takers.some(
+    ({ route }) => route.groupByAll || route.groupBy.includes(INTAKE_ID_LABEL),
+  );
   return isAlone ? found.map((node) => yielding.byIntakeId(node)) : found;
 }

@@ -169,17 +169,20 @@ describe('the catch-all, for a check that names its policy in its own routes,', 
   });
 });
 
-it("the catch-all gets each problem of a team's intake as a page of its own", () => {
-  const more = `intakes: [{name: kuma, key: ${'k'.repeat(20)}, routes: [{escalation: pay}]}]`;
-  const site = siteOf({ more });
-  const [cache, database] = ['cache', 'database'].map((id) => trigger('kuma', id));
-  site.append(cache, database).at('1:00');
-  expect(pages(site)).toEqual(['0:00 ana', '0:00 ana']);
-  site
-    .acknowledge(critical('kuma', { intake: 'kuma', intake_id: 'cache' }))
-    .reload(fileOf({ more: `${more} # edited` }));
-  expect(pages(site.at('19:00'))).toEqual(['0:00 ana', '0:00 ana', '15:00 ben']);
-});
+it.each(['', ", group_by: ['...']"])(
+  "the catch-all gets each problem of a team's intake as a page of its own%s",
+  (keys) => {
+    const more = `intakes: [{name: kuma, key: ${'k'.repeat(20)}, routes: [{escalation: pay${keys}}]}]`;
+    const site = siteOf({ more });
+    const [cache, database] = ['cache', 'database'].map((id) => trigger('kuma', id));
+    site.append(cache, database).at('1:00');
+    expect(pages(site)).toEqual(['0:00 ana', '0:00 ana']);
+    site
+      .acknowledge(critical('kuma', { intake: 'kuma', intake_id: 'cache' }))
+      .reload(fileOf({ more: `${more} # edited` }));
+    expect(pages(site.at('19:00'))).toEqual(['0:00 ana', '0:00 ana', '15:00 ben']);
+  },
+);
 
 describe('a reassigned alert', () => {
   const OTHER = critical('A');

@@ -13,7 +13,7 @@ import {
   routingWithDrafts,
   type DraftSubscription,
 } from '../../../projections/match/draft-subscriptions.ts';
-import { yieldsOf } from '../../../projections/match/subscriptions.ts';
+import { hasSubscription, yieldsOf } from '../../../projections/match/subscriptions.ts';
 import { configOf, routesOf, type RouteNode } from '../../../projections/match/routing.ts';
 import { policyOf } from '../../../projections/on-call/directory.ts';
 import { OnCallNow } from '../../../projections/on-call/schedules/on-call-now.ts';
@@ -91,7 +91,7 @@ export function* previewSubscription(
     const taken = new CatchAlls(staff, routing).addTo(labels, routesOf(routing, labels, origin));
     if (yieldsOf(routing, labels, taken).some(({ from }) => from === node))
       yielded.add(fingerprint);
-    else if (!taken.includes(node)) ownRouted.add(owner);
+    else if (!hasSubscription(taken, node)) ownRouted.add(owner);
     else if (at >= (latest.get(fingerprint)?.at ?? 0)) latest.set(fingerprint, firing);
     if (latest.has(fingerprint) && isMereSignal(labels)) signals.add(alertname);
   }
