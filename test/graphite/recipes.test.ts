@@ -264,7 +264,8 @@ const STORIES: readonly Story[] = [
 
 it('every recipe of the page has traffic or a story to test it', () => {
   const tested = new Set([...Object.keys(TRAFFIC), ...STORIES.map(({ recipe }) => recipe)]);
-  expect(RECIPES.map(({ name }) => name)).toEqual([...tested]);
+  // relay-recipe.test.ts has the story of the relay, which needs routes.
+  expect(RECIPES.map(({ name }) => name)).toEqual([...tested, 'RelaySilent']);
 });
 
 it.each(RECIPES)('the recipe $name loads without a warning', ({ yaml }) => {

@@ -47,7 +47,7 @@ escalations: [{name: privat-ops, ack_hold: 1h, steps: [{notify: [privat-ana], wa
     const values = {
       pod: ['privat-x2k4l', 'privat-q8wzn', 'privat-db-0', 'privat-cache'],
       series: ['servers.privat-1.privat', 'servers.privat-2.privat', 'privat-1.privat'],
-      instance: ['privat-1:80', 'privat-2:80', 'https://privat.example.com'],
+      instance: ['privat-1:9100', 'privat-2:9100', 'privat-3:443', 'https://privat.example.com'],
     };
     for (const [name, [first, ...others]] of Object.entries(values)) {
       const labels = { alertname: `Privat${name}`, [name]: first };
