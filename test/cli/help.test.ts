@@ -42,8 +42,14 @@ it('the help lists every command under the heading of its task, and gives exampl
 
   const sections = stdout.split(/\n ?\n/);
   for (const [name, { group }] of Object.entries(COMMANDS)) {
-    expect(sections.find((text) => text.startsWith(GROUPS[group]))).toContain(`\n  ${name}  `);
+    const section = sections.find((text) => text.startsWith(GROUPS[group]));
+    expect(section).toMatch(new RegExp(`\n  (\\S+\\|)?${name}[ |]`));
   }
+  const history = sections.find((text) => text.startsWith(GROUPS.history));
+  expect(history?.match(/(?<=^ {2})\S+/gm)).toEqual([
+    ...'incidents explain replay what-if report review'.split(' '),
+    expect.stringMatching(/message\|.*\|bisect/),
+  ]);
   expect(sections.at(-1)).toMatch(/^Examples:\n {2}tocsin /);
   expect(stdout.split('\n').filter((line) => line.length > 100)).toEqual([]);
 });

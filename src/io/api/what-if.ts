@@ -1,5 +1,5 @@
 /**
- * The schema of the document that `tocsin replay --what-if` and related commands print.
+ * The schema of the document that `tocsin what-if` and related commands print.
  *
  * Side A is what happened, and side B is what would have happened with the change. The key `pages` lists the
  * notifications that differ.

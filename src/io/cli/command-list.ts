@@ -21,7 +21,6 @@ export const GROUPS = {
   alerts: 'Handle alerts:',
   configure: 'Change and test the configuration:',
   history: 'Find out what happened:',
-  whatIf: 'Try a change on past data:',
   operate: 'Operate a cluster:',
   migrate: 'Move from another alerter:',
 } as const;
@@ -109,6 +108,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'render notification templates, to test them',
     load: async (io) => (await import('./check/template.ts')).templateCommand(io),
   },
+  incidents: {
+    group: 'history',
+    description: 'search past incidents by words, labels, person and time',
+    load: async (io) => (await import('./history/incidents.ts')).incidentsCommand(io),
+  },
   explain: {
     group: 'history',
     description: 'explain who was notified of an alert, when, and why others were not',
@@ -116,38 +120,38 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   },
   replay: {
     group: 'history',
-    description: 'show a timeline of past alerts and notifications, or simulate a change',
+    description: 'show a timeline of past alerts and notifications',
     load: async (io) => (await import('./history/replay.ts')).replayCommand(io),
+  },
+  'what-if': {
+    group: 'history',
+    description: 'try a change on past data, and show who would have been notified differently',
+    load: async (io) => (await import('./what-if/what-if-command.ts')).whatIfCommand(io),
+  },
+  report: {
+    group: 'history',
+    description: 'write the postmortem of one incident: its timeline, pages and delays',
+    load: async (io) => (await import('./history/report.ts')).reportCommand(io),
+  },
+  review: {
+    group: 'history',
+    description: 'sum up a month on call: incidents, interruptions and hours of each person',
+    load: async (io) => (await import('./history/review.ts')).reviewCommand(io),
   },
   message: {
     group: 'history',
     description: 'show the text of a past notification',
     load: async (io) => (await import('./history/message.ts')).messageCommand(io),
   },
-  incidents: {
-    group: 'history',
-    description: 'search past incidents by words, labels, person and time',
-    load: async (io) => (await import('./history/incidents.ts')).incidentsCommand(io),
-  },
   noise: {
     group: 'history',
     description: 'find noisy alerts: count firings, flaps and notifications',
     load: async (io) => (await import('./history/noise.ts')).noiseCommand(io),
   },
-  review: {
-    group: 'history',
-    description: 'review a month: incidents, interruptions and hours on call',
-    load: async (io) => (await import('./history/review.ts')).reviewCommand(io),
-  },
   config: {
     group: 'history',
     description: 'show past configurations and what changed between them',
     load: async (io) => (await import('./history/config.ts')).configCommand(io),
-  },
-  report: {
-    group: 'history',
-    description: 'write an incident report about a time range',
-    load: async (io) => (await import('./history/report.ts')).reportCommand(io),
   },
   export: {
     group: 'history',
@@ -155,12 +159,12 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     load: async (io) => (await import('./history/export.ts')).exportCommand(io),
   },
   tune: {
-    group: 'whatIf',
+    group: 'history',
     description: 'show how a check would have behaved with other thresholds or durations',
     load: async (io) => (await import('./what-if/tune.ts')).tuneCommand(io),
   },
   bisect: {
-    group: 'whatIf',
+    group: 'history',
     description: 'find the change between two configurations that adds or loses a notification',
     load: async (io) => (await import('./what-if/bisect.ts')).bisectCommand(io),
   },
@@ -191,7 +195,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   },
   snapshot: {
     group: 'operate',
-    description: 'inspect the snapshots of a data directory',
+    description: 'show the alerts, silences and series at a past moment, and what changed since',
     load: async (io) => (await import('./snapshot/snapshot.ts')).snapshotCommand(io),
   },
   chaos: {
@@ -210,6 +214,18 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     load: async (io) => (await import('./client/import.ts')).importCommand(io),
   },
 };
+
+/** The help describes this many commands of the group `history`. It names the remaining commands in one line. */
+const DESCRIBED_HISTORY_COMMANDS = 6;
+
+/** Formats one section of `tocsin --help`. `items` has the formatted line of each command in the section. */
+export function helpSection(heading: string, items: readonly string[]): string[] {
+  if (heading !== GROUPS.history) return items.length === 0 ? [] : [heading, ...items, ''];
+  // Scripts that list the commands read the first word of each line, and split it at these bars.
+  const names = items.slice(DESCRIBED_HISTORY_COMMANDS).map((item) => item.trim().split(' ')[0]);
+  const rest = `  ${names.join('|')}  more tools; see tocsin help COMMAND`;
+  return [heading, ...items.slice(0, DESCRIBED_HISTORY_COMMANDS), rest, ''];
+}
 
 /** Returns a function for each command name that loads the complete command. */
 export function commandList(io: Io, exit: Exit): Readonly<Record<string, () => Promise<Command>>> {

@@ -8,7 +8,7 @@ import { FULL_VERSION } from '../daemon/version.ts';
 import { PRIVATE_UMASK } from '../disk/private-files.ts';
 import { forgetEmptyVariables } from './shared/environment.ts';
 import { withAges } from './shared/ages.ts';
-import { commandList, COMMANDS, GROUPS } from './command-list.ts';
+import { commandList, COMMANDS, GROUPS, helpSection } from './command-list.ts';
 import { NODE_TOOLS } from './node-tools.ts';
 import { withHelpLayout } from './shared/help-layout.ts';
 import { isClosed, OutputFailed } from './shared/render-output.ts';
@@ -47,7 +47,10 @@ const program = new Command('tocsin')
   .helpCommand('help [command]', 'show the flags and examples of a command')
   .addHelpText('after', EXAMPLES)
   .showSuggestionAfterError();
-withHelpLayout(program, { subcommandTerm: (command) => command.name() });
+withHelpLayout(program, {
+  subcommandTerm: (command) => command.name(),
+  formatItemList: helpSection,
+});
 
 const called = process.argv[2] ?? '';
 // Only the command that the command line names is loaded, as in `tocsin start` or `tocsin help start`. The other

@@ -1,5 +1,5 @@
 /**
- * Parses and applies edits of single values, such as `checks.HighCpu.for=30s`. Tools such as `replay --set` apply them
+ * Parses and applies edits of single values, such as `checks.HighCpu.for=30s`. Tools such as `what-if --set` apply them
  * to a parsed file before it is read.
  *
  * The edited file is validated like any other file, and child routes inherit an edited value. A path selects a list

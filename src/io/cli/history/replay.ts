@@ -40,7 +40,7 @@ import {
   type AlertQuery,
 } from '../../replay/timeline/alert-filter.ts';
 import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { clockOf, POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { isWhatIf, whatIfOptions, type WhatIfFlags } from '../what-if/what-if-options.ts';
@@ -68,9 +68,7 @@ interface Flags extends RangeFlags, WhatIfFlags {
   readonly full?: true;
   readonly alert?: AlertQuery;
   readonly against?: string;
-  readonly tolerance?: number;
   readonly otherCluster?: true;
-  readonly output: Format;
   readonly color: boolean;
 }
 
@@ -130,17 +128,8 @@ export function replayCommand(io: CommandIo): Command {
       const [refused] = NOT_IN_WHAT_IF.filter((flag) => flags[flag] !== undefined);
       if (refused !== undefined)
         command.error(`error: --${refused} cannot be combined with a what-if`);
-      const { replayWhatIf, WHAT_IF_TOLERANCE_MS } = await import('../what-if/replay-what-if.ts');
-      const toleranceMs = flags.tolerance ?? WHAT_IF_TOLERANCE_MS;
-      const asked = {
-        directory,
-        ...range,
-        flags,
-        clock: clockOf(flags),
-        toleranceMs,
-        format: output,
-      };
-      io.finish(await replayWhatIf(asked, io));
+      const { replayWhatIf } = await import('../what-if/replay-what-if.ts');
+      io.finish(await replayWhatIf({ directory, ...range, flags }, io));
       return;
     }
     if (flags.tolerance !== undefined) {
@@ -209,22 +198,16 @@ directory. It prints a line for each notification that only one side sent, with 
 decided instead. It also prints a line for each notification whose times differ by more than
 --tolerance.
 
---what-if, --set, --without, --with-silence and --outcomes start a what-if. A what-if compares what
-happened (A) with a simulation of what would have happened (B), and prints each notification that
-would differ, with the reason.
+--what-if, --set, --without, --with-silence and --outcomes run tocsin what-if; see its help.
 
 Exit codes (the first that applies):
   2  invalid command line
-  70 internal error: the simulation could not reproduce the recorded history
   5  stored data is damaged
   1  the replay failed, or the replayed state differs from a snapshot
   3  part of the range is not known, because its entries are not in the log and no snapshot
      covers them
-  1  with --against or a what-if, the notifications of A and B differ
-  3  in a what-if, one side has sent a notification that the other side is still waiting to send
-     at the end
-  0  the replay matches the snapshots; with --against or a what-if, A and B also have the same
-     notifications
+  1  with --against, the notifications of A and B differ
+  0  the replay matches the snapshots; with --against, A and B also have the same notifications
 
 Examples:
   tocsin replay /var/lib/tocsin --from -2h
@@ -232,7 +215,6 @@ Examples:
   tocsin replay /var/lib/tocsin --from 2026-01-05T03:00:00Z --to 2026-01-05T04:00:00Z
   tocsin replay /var/lib/tocsin --alert 'alertname=HighCpu,series=~"servers.web-1.*"'
   tocsin replay /var/lib/tocsin --against /var/lib/tocsin-shadow --from -1d
-  tocsin replay /var/lib/tocsin --from -2h --set checks.HighCpu.for=30s --without silence:4f1c
   tocsin replay /var/lib/tocsin -o jsonl | jq 'select(.what == "withhold")'`;
 
 /** Replays a data directory, prints the timeline, and returns the exit code. */

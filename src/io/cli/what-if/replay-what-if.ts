@@ -1,5 +1,5 @@
 /**
- * `tocsin replay DATA-DIR --what-if …` shows which notifications would have been sent with another configuration,
+ * `tocsin what-if DATA-DIR` shows which notifications would have been sent with another configuration,
  * without a silence, or with a receiver that is down. A is the recorded history, and B is the simulated one.
  *
  * The command proves that the simulation without the change reproduces the recorded history. If that proof fails, it
@@ -10,7 +10,6 @@ import type { WhatIfDocument } from '../../api/what-if.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { VERSION } from '../../daemon/version.ts';
 import { AlertFilter } from '../../replay/timeline/alert-filter.ts';
-import type { Clock } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
@@ -22,7 +21,7 @@ import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { receiverProblem } from '../history/receiver-names.ts';
 import { Output } from '../shared/render-output.ts';
-import type { Format } from '../shared/render-table.ts';
+import { clockOf, type ZoneFlag } from '../history/range-options.ts';
 import { Progress } from '../history/replay-progress.ts';
 import {
   filterByText,
@@ -44,19 +43,16 @@ import {
 
 export interface WhatIfArgs extends WrittenRange {
   readonly directory: string;
-  readonly flags: WhatIfFlags;
-  readonly clock: Clock;
-  readonly toleranceMs: number;
-  readonly format: Format;
+  readonly flags: WhatIfFlags & ZoneFlag;
 }
 
 /** The default of `--tolerance` in a what-if. Notifications that are closer in time than this count as simultaneous. */
-export const WHAT_IF_TOLERANCE_MS = 1_000;
+const TOLERANCE_MS = 1_000;
 
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
   return inWhatIf(args.directory, terminals, async (recording) => {
-    const query = orUsageError(await queryOf(recording, args.flags, args.clock));
+    const query = orUsageError(await queryOf(recording, args.flags, clockOf(args.flags)));
     const span = await spanOf(recording, args, stderr);
     await stderr.lines(recording.remarks);
     return runAndPrint(recording, { ...args, query, ...span }, terminals);
@@ -77,7 +73,8 @@ async function runAndPrint(
   args: WhatIfArgs & Span & { readonly query: WhatIfQuery },
   terminals: Terminals,
 ): Promise<ExitCode> {
-  const { query, end, flags, format, start, toleranceMs } = args;
+  const { query, end, flags, start } = args;
+  const { output: format, tolerance: toleranceMs = TOLERANCE_MS, tz: zone = null } = flags;
   const stderr = new Output(terminals.stderr);
   const progress = new Progress(terminals.stderr, recording, { kind: 'time', at: end });
   const alertFilter = flags.alert === undefined ? undefined : new AlertFilter(flags.alert);
@@ -123,7 +120,7 @@ async function runAndPrint(
   const whole = documentOf(run, differences, {
     build: VERSION,
     node: process.version,
-    tz: args.clock.zone,
+    tz: zone,
     directory: args.directory,
     clusterId: recording.clusterId,
     from: start,
@@ -152,7 +149,6 @@ async function runAndPrint(
     return stderr.fail(EXIT.usage, `${message} (hint: ${hint})`);
   }
   const overdue = differences.overdue.length;
-  const { zone } = args.clock;
   await stderr.lines(proofLines(document).map((line) => inZone(line, zone)));
   await new Output(terminals.stdout).lines(
     reportLines(document, { format, zone, overdue, isKnown }),

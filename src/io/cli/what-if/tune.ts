@@ -190,7 +190,7 @@ export function tuneCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 Give exactly one flag with values to try, such as --for or --above. The command simulates the range
-once for each value, as tocsin replay --set does. The first row shows what really happened.
+once for each value, as tocsin what-if --set does. The first row shows what really happened.
 
 Some of the columns:
   DELAY      the median time from the start of a breach to its first notification

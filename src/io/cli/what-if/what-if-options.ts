@@ -1,4 +1,4 @@
-/** Defines the what-if flags of `tocsin replay`, and resolves their values against a recording. */
+/** Defines the what-if flags of `tocsin what-if` and `tocsin replay`, and resolves their values against a recording. */
 
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
@@ -20,6 +20,7 @@ import { pointIn } from '../../replay/recording/written-range.ts';
 import type { RequestedChange } from '../../replay/what-if/changes.ts';
 import type { OutcomeModel } from '../../replay/what-if/receivers.ts';
 import { durationFlag } from '../shared/flag-values.ts';
+import type { Format } from '../shared/render-table.ts';
 import type { WantedEdit } from './what-if-edits.ts';
 
 export interface WhatIfFlags {
@@ -33,6 +34,9 @@ export interface WhatIfFlags {
   readonly senders?: 'all';
   readonly failIfLost?: true;
   readonly allSeries?: true;
+  /** Notifications whose times differ by at most this many milliseconds count as simultaneous. */
+  readonly tolerance?: number;
+  readonly output: Format;
   /**
    * These filter the output: `receiver` by receiver, `text` by a word in an alert, a group or a reason, and `alert` by
    * alert.
@@ -47,10 +51,11 @@ const collectRepeated = (text: string, before: readonly string[] = []): readonly
   text,
 ];
 
-export function whatIfOptions(): readonly Option[] {
+/** `fileFlag` has the names of the flag that takes another configuration file. The last name must be `--what-if`. */
+export function whatIfOptions(fileFlag = '--what-if'): readonly Option[] {
   return [
     new Option(
-      '--what-if <file[@point]>',
+      `${fileFlag} <file[@point]>`,
       'simulate this configuration file, optionally only from a point on, and compare it with what happened',
     ),
     new Option(
@@ -94,12 +99,16 @@ export function allSeriesOption(): Option {
 
 const PARTS = ['whatIf', 'set', 'without', 'withSilence', 'outcomes'] as const;
 
+export function hasChange(flags: WhatIfFlags): boolean {
+  return PARTS.some((part) => flags[part] !== undefined);
+}
+
 /**
  * Returns whether the flags request a what-if. Exits with a usage error if a flag that only modifies a what-if is given
  * without one.
  */
 export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
-  if (PARTS.some((part) => flags[part] !== undefined)) return true;
+  if (hasChange(flags)) return true;
   const [flag] = (['warmUp', 'senders', 'failIfLost', 'allSeries'] as const).filter(
     (each) => flags[each] !== undefined,
   );

@@ -1,4 +1,4 @@
-/** Runs one what-if over a range. `tocsin replay`, `tocsin tune` and `tocsin bisect` share this code. */
+/** Runs one what-if over a range. `tocsin what-if`, `tocsin tune` and `tocsin bisect` share this code. */
 
 import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
 import type { Parsed } from '../../lib/parsed.ts';
