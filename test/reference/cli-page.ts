@@ -39,10 +39,13 @@ const REPEATED_LENGTH_MAX = 30;
 /** A flag or argument that this many commands define alike is described once. */
 const SHARED_MIN = 3;
 
+/** The name under which the pages list the `--timeout` of the history commands, which has a default of its own. */
+const HISTORY_TIMEOUT = '--timeout (5m)';
+
 /** Shared flags that go together. A command that has all flags of a set names only the set. */
 const FLAG_SETS: Readonly<Record<string, readonly string[]>> = {
   node: ['--url', '--timeout', '--web-client-config'],
-  history: ['--url', '--web-client-config', '--data-dir'],
+  history: ['--url', HISTORY_TIMEOUT, '--web-client-config', '--data-dir'],
   range: ['--from', '--to', '--around', '--within', '--tz'],
   import: [
     '--api-url',
@@ -216,6 +219,10 @@ function isOutput({ long }: Option): boolean {
   return long === '--output';
 }
 
+function nameOf({ defaultValue, flags, long = flags }: Option): string {
+  return long === '--timeout' && defaultValue === '5m' ? HISTORY_TIMEOUT : long;
+}
+
 function entriesOf({ options, registeredArguments }: Command): readonly Entry[] {
   const entry = (name: string, syntax: string, of: Argument | Option): Entry => {
     const facts = factsOf(of).join('; ');
@@ -227,7 +234,7 @@ function entriesOf({ options, registeredArguments }: Command): readonly Entry[] 
     ...registeredArguments.map((each) => entry(each.name(), each.name(), each)),
     ...options
       .filter((option) => !option.hidden && !isOutput(option))
-      .map((option) => entry(option.long ?? option.flags, option.flags, option)),
+      .map((option) => entry(nameOf(option), option.flags, option)),
   ].filter(({ meaning }) => meaning !== '');
 }
 

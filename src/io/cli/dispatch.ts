@@ -64,6 +64,10 @@ for (const [name, { description, group }] of Object.entries(COMMANDS)) {
 
 for (const command of withSubcommands(program)) {
   command.showHelpAfterError('(add --help for the flags)').exitOverride();
+  // Commander quotes an invalid value, and an invalid URL may contain a password.
+  command.configureOutput({
+    outputError: (text, write) => write(text.replace(/(?<=--url(?:=| <url>' \w+ ')).*@/s, '…@')),
+  });
   nameUnknownFlagsFirst(command);
 }
 

@@ -28,6 +28,7 @@ import { durationText } from '../../lib/time/durations.ts';
 import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
+import { urlOf } from '../shared/failover.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines, type Column } from '../shared/render-table.ts';
 import { durationOf, userName } from './change-flags.ts';
@@ -106,7 +107,7 @@ async function acknowledge(
     }),
   );
   if (take && earlier.size > 0) {
-    const message = `${flags.url} has not taken over these alerts (hint: a member that runs an earlier release ignores --take; upgrade the member, or run \`tocsin alert unack\` and acknowledge again)`;
+    const message = `${urlOf(flags)} has not taken over these alerts (hint: a member that runs an earlier release ignores --take; upgrade the member, or run \`tocsin alert unack\` and acknowledge again)`;
     return printFailure({ exit: EXIT.refused, message }, io);
   }
   await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));

@@ -25,7 +25,7 @@ import { send, textOf } from '../shared/http-request.ts';
 import { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
-import type { NodeFlags } from '../shared/ask-node.ts';
+import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
 
 export function backupCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('backup'))
@@ -66,20 +66,30 @@ async function backup(
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const output = new Output(stderr);
-  try {
-    const [name, writing] =
-      file === '-' ? ['stdout', toStdout(stdout, flags)] : [file, toFile(file, flags)];
-    const { at, bytes, clusterId, index, warnings } = await writing;
-    const time = new Date(at).toISOString();
-    await output.lines([
-      ...warnings.map((text) => `warning: ${text}`),
-      `${name}: cluster ${clusterId} up to entry ${index} (${time}), ${bytes} bytes`,
-    ]);
-    return EXIT.ok;
-  } catch (error) {
-    if (!(error instanceof CommandFailed)) throw error;
-    return output.fail(error.exit, error.message);
-  }
+  let isPrinting = false;
+  const result = await askInTurn(flags, async (url) => {
+    const member = { ...flags, url };
+    try {
+      const written = await (file === '-'
+        ? toStdout(stdout, member, () => (isPrinting = true))
+        : toFile(file, member));
+      return { ok: true, ...written } as const;
+    } catch (error) {
+      if (!(error instanceof CommandFailed)) throw error;
+      const { exit, message } = error;
+      const canTryNext = exit === EXIT.unavailable && !isPrinting;
+      return { ok: false, exit, message, canTryNext } as const;
+    }
+  });
+  if (!result.ok) return output.fail(result.exit, result.message);
+  const { at, bytes, clusterId, index, warnings } = result;
+  const time = new Date(at).toISOString();
+  const source = typeof flags.url === 'string' ? '' : `, from ${urlOf(flags)}`;
+  await output.lines([
+    ...warnings.map((text) => `warning: ${text}`),
+    `${file === '-' ? 'stdout' : file}: cluster ${clusterId} up to entry ${index} (${time}), ${bytes} bytes${source}`,
+  ]);
+  return EXIT.ok;
 }
 
 function toFile(file: string, flags: NodeFlags): Promise<Written> {
@@ -87,7 +97,7 @@ function toFile(file: string, flags: NodeFlags): Promise<Written> {
   return withCleanup([unfinished], async () => {
     await refuseExisting(file);
     const bytes = await fetchBackup(flags, (chunks) => write(unfinished, chunks));
-    const head = await validateBackup(createReadStream(unfinished));
+    const head = await validateBackup(createReadStream(unfinished), flags);
     await publish(unfinished, file);
     return { ...head, bytes };
   });
@@ -97,7 +107,7 @@ function toFile(file: string, flags: NodeFlags): Promise<Written> {
  * Streams the backup to stdout and checks it on the way. No temporary file is used, because a container may have no
  * writable directory.
  */
-async function toStdout(stdout: Terminal, flags: NodeFlags): Promise<Written> {
+async function toStdout(stdout: Terminal, flags: NodeFlags, onPrint: () => void): Promise<Written> {
   if (stdout.isTTY === true) {
     const hint = 'redirect it to a file, and run kubectl exec or docker exec without -t';
     throw new CommandFailed(EXIT.usage, `a backup is binary, and stdout is a terminal: ${hint}`);
@@ -105,12 +115,13 @@ async function toStdout(stdout: Terminal, flags: NodeFlags): Promise<Written> {
   let bytes = 0;
   async function* copyToStdout(chunks: Chunks): Chunks {
     for await (const chunk of chunks) {
+      onPrint();
       await writeChunk(stdout, chunk).catch(cannotWrite('stdout'));
       bytes += chunk.length;
       yield chunk;
     }
   }
-  const head = await fetchBackup(flags, (chunks) => validateBackup(copyToStdout(chunks)));
+  const head = await fetchBackup(flags, (chunks) => validateBackup(copyToStdout(chunks), flags));
   return { ...head, bytes };
 }
 
@@ -133,10 +144,11 @@ type Chunks = AsyncIterable<Uint8Array>;
 
 /** Requests a backup from the node, and passes its bytes to `take`. */
 async function fetchBackup<Result>(
-  { timeout, url, webClientConfig: web }: NodeFlags,
+  flags: NodeFlags,
   take: (chunks: Chunks) => Promise<Result>,
 ): Promise<Result> {
-  const endpoint = `${url}/tocsin/v1/backup`;
+  const { timeout, webClientConfig: web } = flags;
+  const endpoint = `${urlOf(flags)}/tocsin/v1/backup`;
   const ask = (headers: Readonly<Record<string, string>>) =>
     send(endpoint, { headers, web, silenceMsMax: timeout }).catch((error: Error) => {
       throw new CommandFailed(EXIT.unavailable, `${endpoint} did not respond: ${error.message}`);
@@ -157,7 +169,7 @@ async function fetchBackup<Result>(
       }
     }
     if (answer.status !== 200) {
-      const text = (await textOf(answer)).slice(0, 1_000);
+      const text = (await textOf(answer).catch(() => '')).slice(0, 1_000);
       const code = answer.status < 500 ? EXIT.refused : EXIT.unavailable;
       throw new CommandFailed(code, `${endpoint} answered ${answer.status}: ${text}`);
     }
@@ -228,7 +240,7 @@ function isLoopback(host: string): boolean {
  * Validates the backup and returns its header. Reads it to the end, because at the HTTP level a truncated response can
  * look like a complete one.
  */
-async function validateBackup(chunks: Chunks): Promise<Validated> {
+async function validateBackup(chunks: Chunks, flags: NodeFlags): Promise<Validated> {
   try {
     const warnings: string[] = [];
     let found: BackupHead | null = null;
@@ -242,7 +254,7 @@ async function validateBackup(chunks: Chunks): Promise<Validated> {
     if (!(error instanceof BackupDamaged)) throw error;
     throw new CommandFailed(
       EXIT.unavailable,
-      `the received file is not a complete backup: ${error.message}`,
+      `the received file is not a complete backup: ${error.message} (from ${urlOf(flags)})`,
     );
   }
 }

@@ -61,7 +61,7 @@ export async function previewDefinitions(
   for (const { definition: check, located, name } of itemsOf('checks')) {
     const body = { check, from, to, ...Object.fromEntries(assumed) };
     const request = { method: 'POST', path: TOCSIN_API + PREVIEW_PATH, body } as const;
-    const asked = await askNode(request, previewSchema, flags);
+    const asked = await askNode({ ...request, isRead: true }, previewSchema, flags);
     if (!asked.ok) {
       if (asked.reason?.startsWith('check: ') !== true) return printFailure(asked, io);
       await stderr.lines([located(asked.reason.slice('check: '.length))]);

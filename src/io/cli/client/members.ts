@@ -12,7 +12,7 @@ import { spanText } from '../../lib/time/time-text.ts';
 import { finalizedSchema, type TransferRequest } from '../../api/administration.ts';
 import { memberSchema } from '../../api/status.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { CLIENT_EXIT_CODES, call, nodeSubcommands, type Call } from '../shared/client.ts';
+import { CLIENT_EXIT_CODES, nodeSubcommands, type Call } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, healthOf } from './member-health.ts';
 import { removalWarnings } from './member-history.ts';
@@ -26,7 +26,8 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
+import { urlOf } from '../shared/failover.ts';
+import { callNode, fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
 
 interface Flags extends NodeFlags {
   readonly output?: Format;
@@ -156,16 +157,17 @@ async function historyWarnings(node: string, flags: Flags): Promise<readonly str
 type Change = Pick<Call, 'method' | 'body'> & { readonly path: string };
 
 async function change(
-  { path, ...what }: Change,
-  { timeout, url, webClientConfig: web }: Flags,
+  request: Change,
+  flags: Flags,
   io: Terminals,
   print: (json: unknown) => Promise<ExitCode> = () => printDone(io),
 ): Promise<ExitCode> {
-  const answer = await call({ ...what, url: `${url}${path}`, timeoutMs: timeout, web });
+  const answer = await callNode(request, flags);
   if (!answer.ok) return new Output(io.stderr).fail(EXIT.unavailable, answer.message);
   const { json, status } = answer;
   if (status === 200) return print(json);
-  if (status === 404 && path === FINALIZE_PATH) {
+  const url = urlOf(flags);
+  if (status === 404 && request.path === FINALIZE_PATH) {
     const why = `${url} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
     return new Output(io.stderr).fail(EXIT.refused, why);
   }
@@ -181,20 +183,16 @@ async function printDone(
   return EXIT.ok;
 }
 
-async function printFinalized(
-  json: unknown,
-  { output, url }: Flags,
-  io: Terminals,
-): Promise<ExitCode> {
+async function printFinalized(json: unknown, flags: Flags, io: Terminals): Promise<ExitCode> {
   const { data } = finalizedSchema.safeParse(json);
   if (data === undefined)
     return new Output(io.stderr).fail(
       EXIT.unavailable,
-      `${url} is not a Tocsin node: unexpected response`,
+      `${urlOf(flags)} is not a Tocsin node: unexpected response`,
     );
   const result = data.changed ? 'upgrade finalized' : 'nothing to finalize';
   await new Output(io.stdout).lines([
-    output === 'json'
+    flags.output === 'json'
       ? JSON.stringify({ schema: 'tocsin.finalize/1', ...data }, null, 2)
       : `${result}: the cluster runs reducer version ${data.reducerVersion}`,
   ]);

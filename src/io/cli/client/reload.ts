@@ -6,6 +6,7 @@ import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { urlOf } from '../shared/failover.ts';
 import { Output } from '../shared/render-output.ts';
 
 export function reloadCommand(io: CommandIo): Command {
@@ -25,7 +26,7 @@ const HELP = `
 The node reads the files that it was started with, as it does on SIGHUP. If it refuses a file, each
 problem is printed with its place in the file. The files of --config and --web-config are applied
 separately: if one is refused, the other still takes effect. On a node with credentials, this needs
-the scope admin.
+the scope admin. If --url lists several members, only one of them reloads, and the output names it.
 
 Exit codes:
   0  the configuration is in force, although it may have warnings
@@ -43,14 +44,14 @@ async function reload(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await askNode(request, z.string().startsWith('OK\n'), flags);
   if (asked.ok) {
     await new Output(io.stderr).lines(linesOf(asked.value).slice(1));
-    await new Output(io.stdout).lines([`${flags.url} has reloaded its configuration`]);
+    await new Output(io.stdout).lines([`${urlOf(flags)} has reloaded its configuration`]);
     return EXIT.ok;
   }
   if (asked.status !== 400) return printFailure({ ...asked, message: asked.message.trimEnd() }, io);
   const lines = linesOf(asked.reason ?? '');
   const isPartial = lines.some((line) => /^(applied|not confirmed): /.test(line));
   await new Output(io.stderr).lines([
-    `error: ${flags.url} refused ${isPartial ? 'one of its two files' : 'the reload'}:`,
+    `error: ${urlOf(flags)} refused ${isPartial ? 'one of its two files' : 'the reload'}:`,
     ...lines.map((line) => `  ${line}`),
   ]);
   return EXIT.refused;

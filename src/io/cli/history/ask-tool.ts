@@ -3,28 +3,22 @@
  * printed here.
  */
 
-import { Command, InvalidArgumentError, type Option } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { HISTORY_PATHS, toolLineSchema } from '../../api/history.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Terminals } from '../shared/command-io.ts';
-import { CREDENTIALS_HINT, errorText, jsonOf, parseUrl, parseWebClient } from '../shared/client.ts';
+import { CREDENTIALS_HINT, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
+import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
-import { urlOption, webClientOption } from '../shared/node-address.ts';
-import { Output } from '../shared/render-output.ts';
+import { historyNodeOptions } from '../shared/node-address.ts';
+import { Output, OutputFailed } from '../shared/render-output.ts';
 import { FILE_FLAG } from './node-flags.ts';
 import { formatOf, problemOfReport, writeReport } from './report-file.ts';
-import type { WebClient } from '../shared/web-client.ts';
-
-/**
- * The timeout is long because the node may answer another query first, and may read a long log before it has any
- * output.
- */
-const TIMEOUT_MS = 300_000;
 
 const NO_NODE_HINT =
   'hint: no data directory was given, so a running node was asked. Name another node with --url, or a data directory with --data-dir.';
 
-const OWN_FLAGS = ['--url', '--web-client-config'] as const;
+const OWN_FLAGS = ['--url', '--timeout', '--web-client-config'] as const;
 
 interface Given {
   readonly own: ReadonlyMap<string, string>;
@@ -32,10 +26,21 @@ interface Given {
   readonly args: readonly string[];
 }
 
-/** The URL of the node, and the credentials and TLS settings for reaching it. */
-interface AskedNode {
-  readonly url: string;
-  readonly web: WebClient | undefined;
+/** The exit code of a tool that has run to its end, or the reason why it has not. */
+type Outcome =
+  | { readonly ok: true; readonly exit: ExitCode }
+  | {
+      readonly ok: false;
+      readonly exit: ExitCode;
+      readonly message: string;
+      readonly canTryNext?: boolean;
+    };
+
+/** Where the output of a tool goes. If `file` is given, the tool's result goes into that file, and not to `out`. */
+interface Targets {
+  readonly out: Output;
+  readonly diagnostics: Output;
+  readonly file: string | undefined;
 }
 
 /**
@@ -48,14 +53,13 @@ export async function askTool(
 ): Promise<ExitCode> {
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   const { args: rest, own } = withoutOwnFlags(args);
-  let node: AskedNode;
+  let node: NodeFlags;
   try {
     node = readNode(own);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     return diagnostics.fail(EXIT.usage, error.message);
   }
-  const { web } = node;
   const file = own.get(FILE_FLAG);
   const refused = file === undefined ? null : await problemOfReport(file, diagnostics);
   if (refused !== null) return refused;
@@ -64,16 +68,39 @@ export async function askTool(
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
   const query = new URLSearchParams({ catch_up: 'true' });
   for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
-  const url = `${node.url}${HISTORY_PATHS.output}`;
+  const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
+  const outcome = await askInTurn(node, (url) =>
+    printAnswer({ url, query, hint }, node, { out, diagnostics, file }),
+  );
+  if (!outcome.ok) return diagnostics.fail(outcome.exit, outcome.message);
+  // The first member needs no mention, except for snapshots, which each member keeps for itself.
+  const { url: list } = node;
+  if (typeof list !== 'string' && (list.chosen !== list.all[0] || name === 'snapshot'))
+    await diagnostics.lines([`note: the answer comes from ${list.chosen}`]);
+  return outcome.exit;
+}
+
+/** Prints the answer of one member. `hint` is appended to the error if the member does not respond. */
+async function printAnswer(
+  asked: { readonly url: string; readonly query: URLSearchParams; readonly hint: string },
+  { timeout: silenceMsMax, webClientConfig: web }: NodeFlags,
+  { diagnostics, file, out }: Targets,
+): Promise<Outcome> {
+  const url = `${asked.url}${HISTORY_PATHS.output}`;
+  // Once a part of the answer is printed, no other member is asked, because it would print that part again.
+  let hasPrinted = false;
+  const failure = (message: string, exit: ExitCode = EXIT.unavailable): Outcome => {
+    return { ok: false, exit, message, canTryNext: exit === EXIT.unavailable && !hasPrinted };
+  };
   try {
-    const answer = await send(`${url}?${query.toString()}`, { web, silenceMsMax: TIMEOUT_MS });
+    const answer = await send(`${url}?${asked.query.toString()}`, { web, silenceMsMax });
     const { body, status } = answer;
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${CREDENTIALS_HINT})` : '';
-      return await diagnostics.fail(
-        status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
+      return failure(
         `${errorText(url, { status, json })}${hint}`,
+        status === 429 || status >= 500 ? EXIT.unavailable : EXIT.refused,
       );
     }
     let report = '';
@@ -81,48 +108,31 @@ export async function askTool(
       const line = toolLineSchema.parse(JSON.parse(text));
       if ('exit' in line) {
         const exit = line.exit as ExitCode;
-        return file === undefined || report === ''
-          ? exit
-          : await writeReport(file, report, { exit, diagnostics });
+        if (file === undefined || report === '') return { ok: true, exit };
+        return { ok: true, exit: await writeReport(file, report, { exit, diagnostics }) };
       }
       if ('err' in line) await diagnostics.text(line.err);
-      else if (file === undefined) await out.text(line.out);
-      else report += line.out;
-      if (out.isClosed) return EXIT.ok;
+      else if (file !== undefined) report += line.out;
+      else {
+        hasPrinted = true;
+        await out.text(line.out);
+      }
+      if (out.isClosed) return { ok: true, exit: EXIT.ok };
     }
-    return await diagnostics.fail(EXIT.unavailable, `the response of ${url} was interrupted`);
+    return failure(`the response of ${url} was interrupted`);
   } catch (error) {
+    if (error instanceof OutputFailed) throw error;
     const { code, message } = error as NodeJS.ErrnoException;
-    await diagnostics.lines([
-      `error: ${url} did not respond: ${message || code}`,
-      ...(own.has('--url') ? [] : [NO_NODE_HINT]),
-    ]);
-    return EXIT.unavailable;
+    return failure(`${url} did not respond: ${message || code}${asked.hint}`);
   }
 }
 
-/**
- * Parses `--url` and `--web-client-config`, or their environment variables, as all other clients of a node do. Throws
- * an InvalidArgumentError that names the invalid flag or variable.
- */
-function readNode(own: ReadonlyMap<string, string>): AskedNode {
-  const [url, web] = [urlOption(), webClientOption()];
+/** Parses the flags that say which node to ask, or their environment variables. */
+function readNode(own: ReadonlyMap<string, string>): NodeFlags {
+  const command = new Command();
+  for (const option of historyNodeOptions()) command.addOption(option);
   const args = OWN_FLAGS.flatMap((flag) => (own.has(flag) ? [`${flag}=${own.get(flag)}`] : []));
-  const command = new Command().addOption(url).addOption(web).parse(args, { from: 'user' });
-  const read = <T>(option: Option, parse: (text: string) => T): T => {
-    const key = option.attributeName();
-    const text = command.getOptionValue(key) as string;
-    try {
-      return parse(text);
-    } catch (error) {
-      const name = command.getOptionValueSource(key) === 'env' ? option.envVar : option.long;
-      throw new InvalidArgumentError(
-        `${name} ${JSON.stringify(text)}: ${(error as Error).message}`,
-      );
-    }
-  };
-  const hasWebClient = command.getOptionValue(web.attributeName()) !== undefined;
-  return { url: read(url, parseUrl), web: hasWebClient ? read(web, parseWebClient) : undefined };
+  return readNodeFlags(command.parse(args, { from: 'user' }));
 }
 
 async function* linesOf(body: AsyncIterable<Buffer>): AsyncGenerator<string> {

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { parsePoint } from '../../replay/recording/point.ts';
 import { beforeArguments } from '../shared/aliases.ts';
 import type { CommandIo } from '../shared/command-io.ts';
-import { urlOption, webClientOption } from '../shared/node-address.ts';
+import { historyNodeOptions } from '../shared/node-address.ts';
 import { withSubcommands } from '../shared/subcommands.ts';
 import { FILE_FLAG, NODE_FLAGS } from './node-flags.ts';
 
@@ -14,7 +14,7 @@ const HELP = `
 Without a data directory, the command asks the running node at --url, which answers from its log.`;
 
 /** The flags that the client handles itself, and does not send to the node. */
-const CLIENT_FLAGS = ['--url', '--web-client-config', FILE_FLAG];
+const CLIENT_FLAGS = ['--url', '--timeout', '--web-client-config', FILE_FLAG];
 
 /**
  * Lets `tool` and its subcommands run without their first argument, the data directory. Call this before
@@ -26,7 +26,7 @@ export function withOptionalDirectory(tool: Command, io: CommandIo): Command {
     if (directory?.name() !== 'data-dir') continue;
     directory.required = false;
     directory.description += ' (default: ask the node at --url)';
-    command.addOption(urlOption()).addOption(webClientOption());
+    for (const option of historyNodeOptions()) command.addOption(option);
     const flags = recordFlags(command);
     let forNode: readonly string[] | null = null;
     beforeArguments(command, () => {

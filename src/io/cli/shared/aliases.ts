@@ -38,17 +38,27 @@ function addDataFlag(command: Command, position: number): void {
       isVariadic ? [...(earlier ?? []), dir] : [dir],
     ),
   );
+  // Most history tools ask a running node if no directory is given, so a user expects that of the other tools too.
+  const needsDirectory =
+    position === 0 &&
+    command.registeredArguments[0]?.required === true &&
+    command.name() !== 'restore';
+  const refuse = (problem: string): never => {
+    const reason = command.name() === 'export' ? ', because the log contains secrets' : '';
+    return command.error(
+      `error: ${problem}: this command cannot ask a running node${reason} (hint: run it on the machine of a member, with the directory of tocsin start --data-dir; replay, explain and report also work with --url)`,
+    );
+  };
+  if (needsDirectory) {
+    command.addOption(new Option('--url <url>').hideHelp());
+    command.on('option:url', () => refuse('--url is not supported'));
+  }
   beforeArguments(command, () => {
     const directories = (command.getOptionValue('dataDir') ?? []) as readonly string[];
     // Insert the directory only if all earlier arguments are present. Otherwise it would be taken for the missing
     // argument.
     if (command.args.length >= position) command.args.splice(position, 0, ...directories);
-    // Most history tools ask a running node if no directory is given, so a user expects that here too.
-    if (command.args.length === 0 && command.registeredArguments[0]?.required && position === 0) {
-      command.error(
-        "error: missing required argument 'data-dir' (hint: this command cannot ask a running node; give the directory of tocsin start --data-dir)",
-      );
-    }
+    if (needsDirectory && command.args.length === 0) refuse("missing required argument 'data-dir'");
   });
 }
 

@@ -2,24 +2,54 @@
 
 import type { z } from 'zod';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
-import { call, errorText, type Call } from './client.ts';
+import { call, errorText, type Call, type CallAnswer } from './client.ts';
 import type { Terminals } from './command-io.ts';
+import { askInTurn, urlOf, type NodeFlags } from './failover.ts';
 import { Output } from './render-output.ts';
-import type { WebClient } from './web-client.ts';
 
-/** The values of the flags that `nodeOptions` defines. */
-export interface NodeFlags {
-  readonly url: string;
-  readonly timeout: number;
-  readonly webClientConfig?: WebClient;
-}
+export type { NodeFlags };
 
 /** The maximum size of an answer. It is generous, because the list of alerts can be long during a large outage. */
 const LIST_BYTES_MAX = 256 * 1024 * 1024;
 
-interface Request extends Pick<Call, 'method' | 'body' | 'textType'> {
+interface Request extends Pick<Call, 'method' | 'body' | 'textType' | 'answerBytesMax'> {
   readonly path: string;
   readonly query?: URLSearchParams;
+  /** Whether the request changes nothing, and may therefore be sent twice. By default, that is true only for GET. */
+  readonly isRead?: boolean;
+}
+
+const UNKNOWN_OUTCOME =
+  'the outcome is unknown, because the node may have applied the change. Before you repeat the command, check with the matching ls command, or with: tocsin replay --from -5m';
+
+/** A server's answer with the URL that was requested, or the reason why there is no usable answer. */
+type NodeCall =
+  | (Extract<CallAnswer, { readonly ok: true }> & { readonly url: string })
+  | { readonly ok: false; readonly message: string; readonly canTryNext?: boolean };
+
+/**
+ * Sends a request to the node of `--url`, or to one member of a list. A read goes on to the next member after a failure.
+ * A change goes on only if the member cannot have received it.
+ */
+export function callNode(
+  { path, query, isRead, ...request }: Request,
+  flags: NodeFlags,
+): Promise<NodeCall> {
+  const asked = query?.toString() ?? '';
+  const isChange = !(isRead ?? request.method === 'GET');
+  return askInTurn(flags, async (base): Promise<NodeCall> => {
+    const url = `${base}${path}${asked === '' ? '' : '?'}${asked}`;
+    const web = flags.webClientConfig;
+    const answer = await call({ ...request, url, timeoutMs: flags.timeout, web });
+    if (answer.ok && (answer.status < 500 || typeof flags.url === 'string'))
+      return { ...answer, url };
+    if (!answer.ok && answer.isUnauthorized) return answer;
+    const message = answer.ok ? errorText(url, answer).trimEnd() : answer.message;
+    if (!isChange || (!answer.ok && answer.isUnsent))
+      return { ok: false, message, canTryNext: true };
+    const isRejected = answer.ok && /^not (accepted|applied)/.test(String(answer.json));
+    return { ok: false, message: isRejected ? message : `${message}\n  ${UNKNOWN_OUTCOME}` };
+  });
 }
 
 export type NodeResponse<Answer> =
@@ -37,21 +67,13 @@ export type NodeResponse<Answer> =
  * Sends a request to `path` on the node, and validates the answer with `schema`. Failures are returned, never thrown.
  */
 export async function askNode<Answer>(
-  { path, query, ...request }: Request,
+  request: Request,
   schema: z.ZodType<Answer>,
-  { timeout: timeoutMs, url: base, webClientConfig: web }: NodeFlags,
+  flags: NodeFlags,
 ): Promise<NodeResponse<Answer>> {
-  const asked = query?.toString() ?? '';
-  const url = `${base}${path}${asked === '' ? '' : '?'}${asked}`;
-  const answer = await call({
-    ...request,
-    url,
-    timeoutMs,
-    web,
-    answerBytesMax: LIST_BYTES_MAX,
-  });
+  const answer = await callNode({ ...request, answerBytesMax: LIST_BYTES_MAX }, flags);
   if (!answer.ok) return { ok: false, exit: EXIT.unavailable, message: answer.message };
-  const { json, status } = answer;
+  const { json, status, url } = answer;
   if (![200, 201, 202].includes(status)) {
     // A retry can succeed after a 429 or a 5xx, such as from a node without a leader. Other errors are final.
     const isRefusal = status < 500 && status !== 429;
@@ -84,11 +106,11 @@ export type Fetched<Answer> =
 export async function fetchDocument<Answer>(
   path: string,
   schema: z.ZodType<Answer>,
-  { timeout: timeoutMs, url: base, webClientConfig: web }: NodeFlags,
+  flags: NodeFlags,
 ): Promise<Fetched<Answer>> {
-  const url = `${base}${path}`;
-  const answer = await call({ method: 'GET', url, timeoutMs, web });
+  const answer = await callNode({ method: 'GET', path }, flags);
   if (!answer.ok) return answer;
+  const { url } = answer;
   if (answer.status !== 200) return { ok: false, message: errorText(url, answer) };
   const parsed = schema.safeParse(answer.json);
   if (parsed.success) return { ok: true, value: parsed.data, json: answer.json };
@@ -100,7 +122,7 @@ export function flagsForMember(
   flags: NodeFlags,
   member: { readonly httpAddress: string },
 ): NodeFlags {
-  const url = new URL(flags.url);
+  const url = new URL(urlOf(flags));
   url.host = member.httpAddress;
   return { ...flags, url: url.href.replace(/\/+$/, '') };
 }

@@ -6,8 +6,9 @@
 import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { parseDuration } from '../../lib/time/durations.ts';
 import { envOption } from './environment.ts';
+import type { NodeFlags } from './failover.ts';
 import { DELAY_MS_MAX, send, textOf } from './http-request.ts';
-import { urlOption, webClientOption } from './node-address.ts';
+import { urlOption, webClientOption, type UrlList } from './node-address.ts';
 import { readWebClient, type WebClient } from './web-client.ts';
 
 /** For the help of a subcommand that has no exit codes of its own. */
@@ -34,7 +35,14 @@ export interface Call {
 
 export type CallAnswer =
   | { readonly ok: true; readonly status: number; readonly json: unknown }
-  | { readonly ok: false; readonly message: string };
+  | {
+      readonly ok: false;
+      readonly message: string;
+      /** Present if the server cannot have received the request, because no connection was established. */
+      readonly isUnsent?: true;
+      /** Present if the server has answered that it requires credentials. */
+      readonly isUnauthorized?: true;
+    };
 
 /**
  * The default limit on the size of an answer. A status has a few kilobytes, so a server that sends a thousand times as
@@ -56,12 +64,15 @@ export async function call({
   web,
 }: Call): Promise<CallAnswer> {
   const signal = AbortSignal.timeout(timeoutMs);
+  let isConnected = false;
+  const onConnect = (): void => void (isConnected = true);
   try {
-    const answer = await send(url, { body, method, signal, web });
+    const answer = await send(url, { body, method, onConnect, signal, web });
     const { status } = answer;
     if (status === 401) {
       answer.close();
-      return { ok: false, message: `${url} requires credentials: ${CREDENTIALS_HINT}` };
+      const message = `${url} requires credentials: ${CREDENTIALS_HINT}`;
+      return { ok: false, message, isUnauthorized: true };
     }
     const text = await textOf(answer, answerBytesMax);
     // A body without a length ends without an error when the timeout closes its connection.
@@ -70,7 +81,8 @@ export async function call({
     return { ok: true, status, json: isText ? text : jsonOf(text, status) };
   } catch (error) {
     const cause = signal.aborted ? `timed out after ${timeoutMs} ms` : causeOf(error as Error);
-    return { ok: false, message: `${url} did not respond: ${cause}` };
+    const message = `${url} did not respond: ${cause}`;
+    return isConnected ? { ok: false, message } : { ok: false, message, isUnsent: true };
   }
 }
 
@@ -132,10 +144,47 @@ export function nodeSubcommands(parent: Command): (name: string, description: st
   return (name, description) => withNodeOptions(parent.command(name).description(description));
 }
 
-export function parseUrl(text: string): string {
-  const url = text.includes('://') ? text : `http://${text}`;
-  if (URL.canParse(url) && /^https?:\/\/./.test(url)) return url.replace(/\/+$/, '');
-  throw new InvalidArgumentError('write for example http://127.0.0.1:9093.');
+/** Parses the value of `--url`. It drops a user and password, which are never sent and must not appear in messages. */
+export function parseUrl(text: string): string | UrlList {
+  const urls = text.split(/,\s*(?=\w+:\/\/)/).flatMap((part) => {
+    // A comma in a password or in a path does not separate two URLs.
+    const [, scheme = 'http://', hosts = '', path = ''] =
+      /^(\w+:\/\/)?(?:[^/?#]*@)?([^/?#]*)(.*)$/s.exec(part.trim()) ?? [];
+    return hosts.split(',').map((host, i, { length }) => {
+      const url = `${scheme}${host.trim()}${i === length - 1 ? path : ''}`;
+      if (URL.canParse(url) && /^https?:\/\/[^/]/.test(url)) return url.replace(/\/+$/, '');
+      throw new InvalidArgumentError(
+        'write for example http://127.0.0.1:9093, or a list such as http://a:9093,http://b:9093.',
+      );
+    });
+  });
+  const all = [...new Set(urls)];
+  return all.length > 1 ? { all } : all.join();
+}
+
+/**
+ * Parses the values that `command` has for the flags of `historyNodeOptions`. A history command does this only when it
+ * asks a node, so that an invalid environment variable has no effect on reading a data directory. Throws an
+ * InvalidArgumentError that names the invalid flag or variable.
+ */
+export function readNodeFlags(command: Command): NodeFlags {
+  const read = <T>(key: string, parse: (text: string) => T): T => {
+    const text = command.getOptionValue(key) as string;
+    try {
+      return parse(text);
+    } catch (error) {
+      const option = command.options.find((each) => each.attributeName() === key);
+      const name = command.getOptionValueSource(key) === 'env' ? option?.envVar : option?.long;
+      const shown = JSON.stringify(key === 'url' ? text.replace(/.*@/s, '…@') : text);
+      throw new InvalidArgumentError(`${name} ${shown}: ${(error as Error).message}`);
+    }
+  };
+  const hasWebClient = command.getOptionValue('webClientConfig') !== undefined;
+  return {
+    url: read('url', parseUrl),
+    timeout: read('timeout', parseTimeout),
+    webClientConfig: hasWebClient ? read('webClientConfig', parseWebClient) : undefined,
+  };
 }
 
 function parseTimeout(text: string): number {
@@ -144,7 +193,7 @@ function parseTimeout(text: string): number {
   throw new InvalidArgumentError('write for example 5s.');
 }
 
-export function parseWebClient(file: string): WebClient {
+function parseWebClient(file: string): WebClient {
   const read = readWebClient(file);
   if (read.ok) return read.value;
   throw new InvalidArgumentError(read.message);

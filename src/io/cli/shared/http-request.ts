@@ -23,6 +23,8 @@ export interface HttpRequest {
   /** The longest wait for the headers of the answer, and for each part of its body. The default is no limit. */
   readonly silenceMsMax?: number;
   readonly signal?: AbortSignal;
+  /** Called when the connection is established. Until then, the server cannot have received the request. */
+  readonly onConnect?: () => void;
 }
 
 export interface HttpAnswer {
@@ -37,7 +39,7 @@ export interface HttpAnswer {
 /** Resolves when the headers of the answer have arrived. Rejects with an error whose message is meant for the user. */
 export async function send(
   url: string,
-  { body, headers, method = 'GET', signal, silenceMsMax = Infinity, web }: HttpRequest,
+  { body, headers, method = 'GET', onConnect, signal, silenceMsMax = Infinity, web }: HttpRequest,
 ): Promise<HttpAnswer> {
   const isTls = /^https:/i.test(url);
   // An `import` would evaluate all lazy exports of `node:http`, and the export `WebSocket` loads a copy of undici.
@@ -64,7 +66,10 @@ export async function send(
   const connecting = destroyAfter(CONNECT_MS, sent, `Connect Timeout Error (${target})`);
   const waiting = destroyAfter(silenceMsMax, sent, 'Headers Timeout Error');
   sent.once('socket', (socket) =>
-    socket.once(isTls ? 'secureConnect' : 'connect', () => clearTimeout(connecting)),
+    socket.once(isTls ? 'secureConnect' : 'connect', () => {
+      clearTimeout(connecting);
+      onConnect?.();
+    }),
   );
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {

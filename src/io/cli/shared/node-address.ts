@@ -6,8 +6,28 @@
 import type { Option } from 'commander';
 import { envOption } from './environment.ts';
 
+/** The value of `--url` if it lists several members. */
+export interface UrlList {
+  readonly all: readonly string[];
+  /** The URL of the member that has answered this command. Undefined until a member has answered. */
+  chosen?: string;
+}
+
 export function urlOption(): Option {
-  return envOption('--url <url>', 'HTTP address of the node').default('http://127.0.0.1:9093');
+  return envOption(
+    '--url <url>',
+    'HTTP address of the node, or of several members separated by commas',
+  ).default('http://127.0.0.1:9093');
+}
+
+/** Returns the flags of a history command that asks a node. `readNodeFlags` parses their values. */
+export function historyNodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
+  // The default is long because the node may answer another query first, and may read a long log before it prints.
+  const timeout = envOption(
+    '--timeout <duration>',
+    "how long to wait for each part of the node's answer",
+  ).default('5m');
+  return [urlOption(), timeout, webClientOption()];
 }
 
 export function webClientOption(): Option {

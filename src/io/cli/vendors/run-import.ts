@@ -36,6 +36,7 @@ import { timeText } from '../../lib/time/time-text.ts';
 import { definitionsIn } from '../client/definition-file.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { readInput } from '../shared/json-file.ts';
+import { urlOf } from '../shared/failover.ts';
 import { Output } from '../shared/render-output.ts';
 import { recordImport } from './apply-record.ts';
 import type { ConvertTask, ImportTask, OverridesTask } from './import-task.ts';
@@ -79,7 +80,7 @@ function runOverrides(
 ): Promise<ExitCode> {
   checkSavedFolder(folder, vendor);
   const file = path.join(folder, DEFINITIONS_FILE);
-  const applyCommand = `tocsin definition apply ${existsSync(file) ? shellQuoted(file) : 'FILE'} --url ${shellQuoted(node.url)}`;
+  const applyCommand = `tocsin definition apply ${existsSync(file) ? shellQuoted(file) : 'FILE'} --url ${shellQuoted(urlOf(node))}`;
   const saved = readOverrides(vendor, folder);
   return postOverrides({ ...saved, vendorTitle: vendor.title, applyCommand }, node, io);
 }
