@@ -710,7 +710,7 @@ describe('the command line', () => {
   });
 
   test.each([
-    [['x', '--from', 'yesterday'], 'is not a point in the log'],
+    [['x', '--from', 'soon'], 'is not a point in the log'],
     [['x', '--from', '2026-01-05T24:00'], 'there is no such day or time'],
     [['x', '--from', '2026-01-05T03:00', '--to', '2026-01-05'], '--from is after --to'],
     [['x', '--around', 'now', '--to', '5'], 'remove --from and --to'],

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Rotation } from '../../../src/commands/on-call/schedules.ts';
 import type { ListedShift, OnCallAnswer } from '../../../src/io/api/schedules.ts';
 import { oncallCommand } from '../../../src/io/cli/client/oncall.ts';
@@ -456,6 +456,20 @@ describe('tocsin oncall', () => {
       /^warning: no route or subscription uses a policy that names the schedule "primary"/,
     );
     expect(await run('berlin')).toMatchObject({ exit: 0, stderr: '' });
+  });
+
+  it('reads times in the zone of --tz, whereas TOCSIN_TZ changes only how they are printed', async () => {
+    const { url } = await open();
+    const run = (line: string) => oncall(...line.split(' '), '--url', url, '--timeout', '1m');
+    vi.stubEnv('TOCSIN_TZ', 'Asia/Tokyo');
+    onTestFinished(() => void vi.unstubAllEnvs());
+
+    await run('override berlin cy --start 2027-03-01T10:00 --end 11:00');
+    await run('override berlin cy --start 2027-03-01T12:00 --end 13:00 --tz UTC');
+
+    const day = 'shifts berlin --from 2027-03-01 --to 2027-03-01';
+    expect((await run(day)).stdout).toMatch(/T18:00:00\+09:00 .* cy [^]*T21:00:00\+09:00 .* cy /);
+    expect((await run(`${day} -o csv`)).stdout).toContain('\n2027-03-01T10:00:00+01:00,');
   });
 
   it('overrides, lists and cancels on a node, with times in the zone of the schedule', async () => {

@@ -84,6 +84,13 @@ it('prints each figure beside the period before, and nothing about teams if ther
   expect(text).not.toMatch(/team/i);
 });
 
+it('reviews the whole day if both flags name that day', async () => {
+  const { periods, summary } = await jsonOf((await site()).directory, ...days('07', '07'));
+
+  expect(periods.current.to).toBe('2026-01-08T00:00:00.000Z');
+  expect(summary.current?.incidents).toBe(1);
+});
+
 it('begins with the history by default, and shows the time before it as unknown', async () => {
   const { directory } = await site();
   const { code, lines } = await ask(reviewCommand, directory);
@@ -262,7 +269,7 @@ it.for([
 
 it.for([
   [['--team', 'nobody'], 'there is no team "nobody" (hint: no team is defined)'],
-  [days('06', '06'), 'the period is empty'],
+  [days('06T03:00', '06T03:00'), 'the period is empty'],
   [['--from', '1990-01-01'], 'a review covers at most 10 years'],
 ] as const)('refuses %j', async ([flags, message]) => {
   const { code, talk, text } = await ask(

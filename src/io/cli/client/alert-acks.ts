@@ -32,6 +32,7 @@ import { urlOf } from '../shared/failover.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines, type Column } from '../shared/render-table.ts';
 import { durationOf, userName } from './change-flags.ts';
+import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 const PATH = `${TOCSIN_API}/acks`;
 
@@ -70,6 +71,7 @@ export function ackCommands(io: CommandIo): readonly Command[] {
     .addArgument(matchersArgument())
     .option('-a, --author <name>', 'name of the person who escalates the alerts', userName())
     .option('-c, --comment <text>', 'a note for whoever is paged next')
+    .addOption(zoneOption())
     .action(async (matchers: readonly Matcher[], flags: AckFlags) =>
       io.finish(await takeNextStep(matchers, flags, io)),
     );
@@ -189,7 +191,8 @@ async function takeNextStep(
   const asked = await askNode(request, z.array(escalationSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
   if (asked.value.length === 0) await new Output(io.stderr).lines([NO_STEP_YET]);
-  await new Output(io.stdout).lines(tableLines(ESCALATION_COLUMNS, asked.value));
+  const rows = withLocalTimes(asked.value, flags);
+  await new Output(io.stdout).lines(tableLines(ESCALATION_COLUMNS, rows));
   if ((await askSignedInName(flags)) === null) await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;
 }

@@ -19,7 +19,6 @@ import {
   collectMatchers,
   collectPairs,
   filterQuery,
-  parseInstant,
   type LabelPairs,
 } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -40,6 +39,13 @@ import { numberText } from '../../lib/text/evaluation-text.ts';
 import { askDetails, keepAlertsOfTeam } from './alert-values.ts';
 import { askStaleness } from './stale-alerts.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
+import {
+  periodOf,
+  timeParser,
+  withLocalTimes,
+  zoneOption,
+  type PeriodFlags,
+} from '../shared/time-flags.ts';
 
 interface ListFlags extends TeamFlags {
   readonly output: Format;
@@ -51,10 +57,8 @@ interface ListFlags extends TeamFlags {
   readonly receiver?: string;
 }
 
-interface AddFlags extends NodeFlags {
+interface AddFlags extends NodeFlags, PeriodFlags {
   readonly annotation: LabelPairs;
-  readonly start?: string;
-  readonly end?: string;
   readonly generatorUrl?: string;
 }
 
@@ -77,6 +81,7 @@ export function alertCommand(io: CommandIo): Command {
       'show alerts whose receiver matches this regular expression',
     )
     .addOption(teamOption('alerts'))
+    .addOption(zoneOption())
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listAlerts(matchers, flags, io)),
@@ -89,8 +94,13 @@ export function alertCommand(io: CommandIo): Command {
         .default([], 'none')
         .argParser(collectPairs),
     )
-    .option('--start <time>', 'start time (default: now)', parseInstant)
-    .option('--end <time>', 'end time (default: after resolve_timeout)', parseInstant)
+    .option(
+      '--start <time>',
+      'when the alert began, such as 09:00 or 2h for two hours ago (default: now)',
+      timeParser('past'),
+    )
+    .option('--end <time>', 'end time (default: after resolve_timeout)', timeParser('end'))
+    .addOption(zoneOption())
     .option('--generator-url <url>', 'URL of the source of the alert')
     .action(async (labels: LabelPairs, flags: AddFlags) =>
       io.finish(await addAlert(labels, flags, io)),
@@ -124,7 +134,7 @@ Examples:
 function columnsOf(
   isStale: (labels: AlertAnswer['labels']) => boolean,
   details: ReadonlyMap<string, AlertDetails>,
-  isForPeople: boolean,
+  flags: ListFlags,
 ): readonly Column<AlertAnswer>[] {
   const stateOf = ({ fingerprint, labels, status }: AlertAnswer): string => {
     const { acknowledgedBy = null, unstaffed = null } = details.get(fingerprint) ?? {};
@@ -142,7 +152,7 @@ function columnsOf(
   };
   const hasValues = [...details.values()].some(({ value }) => value !== null);
   const noDataSince = ({ fingerprint }: AlertAnswer): string =>
-    details.get(fingerprint)?.noDataSince ?? '';
+    withLocalTimes(details.get(fingerprint), flags)?.noDataSince ?? '';
   const hasNoData = [...details.values()].some((each) => each.noDataSince !== undefined);
   return [
     { title: 'ALERT', text: ({ labels }) => labels['alertname'] ?? '' },
@@ -154,7 +164,7 @@ function columnsOf(
     {
       title: 'SUMMARY',
       text: ({ annotations, fingerprint, labels }) =>
-        (isForPeople
+        (flags.output !== 'csv'
           ? intakeHeadline(labelsFrom(Object.entries(labels)), annotations)
           : undefined) ??
         annotations['summary'] ??
@@ -205,8 +215,9 @@ async function listAlerts(
   const [isStale, details] = isForPeople
     ? await Promise.all([askStaleness(flags), askDetails(matchers, flags)])
     : [() => false, new Map<string, AlertDetails>()];
-  const columns = columnsOf(isStale, details, output !== 'csv');
-  await new Output(io.stdout).lines(listLines('alerts', columns, asked.value, output));
+  const columns = columnsOf(isStale, details, flags);
+  const rows = withLocalTimes(asked.value, flags);
+  await new Output(io.stdout).lines(listLines('alerts', columns, rows, output));
   // Only the overview warns. A script that looks for certain alerts keeps an empty stderr, which cron would mail.
   if (matchers.length === 0) await new Output(io.stderr).lines(reachWarnings(asked.value, details));
   return EXIT.ok;
@@ -236,7 +247,7 @@ async function listAcked(
 ): Promise<ExitCode> {
   const asked = await askAcks(flags);
   if (!asked.ok) return printFailure(asked, io);
-  const acks = new Map(asked.value.map((ack) => [ack.fingerprint, ack]));
+  const acks = new Map(withLocalTimes(asked.value, flags).map((ack) => [ack.fingerprint, ack]));
   const rows = alerts.flatMap((alert): readonly AckedAlert[] => {
     const ack = acks.get(alert.fingerprint);
     return ack === undefined ? [] : [{ ...alert, ack }];
@@ -246,12 +257,13 @@ async function listAcked(
 }
 
 async function addAlert(labels: LabelPairs, flags: AddFlags, io: Terminals): Promise<ExitCode> {
-  const { annotation: annotations, end, generatorUrl, start } = flags;
+  const { annotation: annotations, generatorUrl } = flags;
+  const { notes, ...period } = periodOf(flags);
+  await new Output(io.stderr).lines(notes);
   const alert: PostedAlert = {
     labels: Object.fromEntries(labels),
     annotations: Object.fromEntries(annotations),
-    ...(start === undefined ? {} : { startsAt: start }),
-    ...(end === undefined ? {} : { endsAt: end }),
+    ...period,
     ...(generatorUrl === undefined ? {} : { generatorURL: generatorUrl }),
   };
   const request = { method: 'POST', path: '/api/v2/alerts', body: [alert] } as const;

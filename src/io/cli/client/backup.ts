@@ -26,11 +26,13 @@ import { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
+import { zoneOption } from '../shared/time-flags.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 
 export function backupCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('backup'))
     .argument('<file>', 'backup file to create, which must not exist yet, or - for stdout')
-
+    .addOption(zoneOption())
     .addHelpText('after', HELP)
     .action(async (file: string, flags: NodeFlags) => io.finish(await backup(file, flags, io)));
 }
@@ -83,7 +85,7 @@ async function backup(
   });
   if (!result.ok) return output.fail(result.exit, result.message);
   const { at, bytes, clusterId, index, warnings } = result;
-  const time = new Date(at).toISOString();
+  const time = timeTextIn(at, flags.tz ?? null);
   const source = typeof flags.url === 'string' ? '' : `, from ${urlOf(flags)}`;
   await output.lines([
     ...warnings.map((text) => `warning: ${text}`),

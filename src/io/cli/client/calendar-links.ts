@@ -14,6 +14,7 @@ import { TOCSIN_API } from '../../api/operation.ts';
 import { calendarLinkId, tokenOfFileName } from '../../lib/calendar-tokens.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
+import { withLocalTimes } from '../shared/time-flags.ts';
 
 const PATH = `${TOCSIN_API}/calendar-links`;
 
@@ -60,7 +61,10 @@ export async function listLinks(schedule: string | undefined, flags: LinksFlags)
     flags,
   );
   if (!asked.ok) return asked;
-  return { ok: true, value: listLines('links', COLUMNS, asked.value, flags.output) };
+  return {
+    ok: true,
+    value: listLines('links', COLUMNS, withLocalTimes(asked.value, flags), flags.output),
+  };
 }
 
 /**

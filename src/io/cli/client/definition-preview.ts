@@ -9,6 +9,8 @@ import { PREVIEW_PATH, previewSchema, type Preview } from '../../api/preview.ts'
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { printable } from '../../lib/text/characters.ts';
 import { counted } from '../../lib/text/counted.ts';
+import type { WrittenPoint } from '../../replay/recording/point.ts';
+import { parseRange } from '../../replay/recording/written-range.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -22,6 +24,7 @@ import {
 } from '../shared/render-table.ts';
 import { readDefinitionFile } from './definition-file.ts';
 import { REFERRED_KINDS } from '../../../commands/config/definitions.ts';
+import { withLocalTimes } from '../shared/time-flags.ts';
 
 export interface PreviewFlags extends NodeFlags {
   readonly from: string;
@@ -56,7 +59,7 @@ export async function previewDefinitions(
   const assumed = REFERRED_KINDS.filter((kind) => itemsOf(kind).length > 0).map(
     (kind) => [kind, itemsOf(kind).map(({ definition }) => definition)] as const,
   );
-  const { from, to } = flags;
+  const { from, to } = rangeForNode(flags);
   const previews: Named[] = [];
   for (const { definition: check, located, name } of itemsOf('checks')) {
     const body = { check, from, to, ...Object.fromEntries(assumed) };
@@ -70,8 +73,17 @@ export async function previewDefinitions(
     await stderr.lines(asked.value.warnings.map((each) => printable(`note: ${name}: ${each}`)));
     previews.push({ name, ...asked.value });
   }
-  await new Output(io.stdout).lines(linesOf(previews, flags.output));
+  await new Output(io.stdout).lines(linesOf(withLocalTimes(previews, flags), flags.output));
   return EXIT.ok;
+}
+
+/** A node reads times in UTC, so with `--tz` they are converted here. The node reports a range that is invalid. */
+function rangeForNode({ from, to, tz }: PreviewFlags): Record<'from' | 'to', string | undefined> {
+  const read = tz === undefined ? null : parseRange({ from, to }, { now: Date.now(), zone: tz });
+  if (!read?.ok) return { from, to };
+  const textOf = (point: WrittenPoint | null, text?: string): string | undefined =>
+    point?.kind === 'time' ? `@${point.at}ms` : point === null ? undefined : text;
+  return { from: textOf(read.value.range.from, from) ?? from, to: textOf(read.value.range.to, to) };
 }
 
 function linesOf(checks: readonly Named[], format: Format): readonly string[] {

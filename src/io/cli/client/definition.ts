@@ -35,6 +35,7 @@ import {
 import { previewDefinitions, type PreviewFlags } from './definition-preview.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
+import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 type Row = z.infer<typeof listedDefinitionSchema>;
 
@@ -52,6 +53,7 @@ export function definitionCommand(io: CommandIo): Command {
   sub('ls', 'list definitions with their owner, version and status')
     .addArgument(new Argument('[kind]', 'show only this kind').choices(DEFINITION_KINDS))
     .addOption(teamOption('definitions'))
+    .addOption(zoneOption())
     .addOption(outputOption())
     .action(async (kind: DefinitionKind | undefined, flags: ListFlags) =>
       io.finish(await listDefinitions(kind === undefined ? DEFINITION_KINDS : [kind], flags, io)),
@@ -89,8 +91,9 @@ export function definitionCommand(io: CommandIo): Command {
     'show which alerts the checks in a file would have fired, without applying them',
   )
     .argument('<file>', 'YAML file with a checks section, or - for stdin')
-    .option('--from <point>', 'start of the range', '-24h')
-    .option('--to <point>', 'end of the range (default: now)')
+    .option('--since, --from <point>', 'start of the range', '-24h')
+    .option('--until, --to <point>', 'end of the range (default: now)')
+    .addOption(zoneOption())
     .addOption(outputOption())
     .action(async (file: string, flags: PreviewFlags) =>
       io.finish(await previewDefinitions(file, flags, io)),
@@ -163,7 +166,9 @@ async function listDefinitions(
     // A node of an earlier release does not know every kind.
     if (!asked.ok && asked.status === 404 && kind !== kinds[0]) continue;
     if (!asked.ok) return printFailure(asked, io);
-    const items = asked.value.filter(({ team }) => team === (flags.team ?? team));
+    const items = withLocalTimes(asked.value, flags).filter(
+      ({ team }) => team === (flags.team ?? team),
+    );
     rows = [...rows, ...items.map((item) => ({ kind, ...item }))];
   }
   const hasTeams = rows.some(({ team }) => team !== undefined);

@@ -17,6 +17,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { printTested, TEST_ANSWER_MS } from './check-receiver.ts';
+import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 const PATH = `${TOCSIN_API}/me`;
 
@@ -44,7 +45,8 @@ export function meCommand(io: CommandIo): Command {
           'high',
           'low',
         ]),
-      );
+      )
+      .addOption(zoneOption());
   const NUMBER = 'number of the channel in `tocsin me ls`';
   sub('ls', 'list your channels, in the order in which a page uses them')
     .addOption(outputOption())
@@ -192,7 +194,7 @@ async function send(
   const timeout = Math.max(flags.timeout, TEST_ANSWER_MS);
   const asked = await askNode({ ...request, path }, changedChannelsSchema, { ...flags, timeout });
   if (!asked.ok) return printFailure(asked, io);
-  const { pending, warnings = [] } = asked.value;
+  const { pending, warnings = [] } = withLocalTimes(asked.value, flags);
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
   await new Output(io.stdout).lines([
     pending === undefined

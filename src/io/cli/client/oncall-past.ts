@@ -6,11 +6,11 @@ import { HISTORY_PATHS } from '../../api/history.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
 import { servedShiftsSchema, type OnCallNow } from '../../api/schedules.ts';
 import { EXIT } from '../../daemon/process/exit.ts';
-import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeText } from '../../lib/time/time-text.ts';
 import { unknownName } from '../../queries/on-call/schedules.ts';
 import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
-import type { WrittenTime } from './oncall-times.ts';
+import type { TimeFlag } from '../shared/time-flags.ts';
+import type { ScheduleZoneFlags } from './people/absences.ts';
 
 const zonesSchema = z.object({
   now: z.string(),
@@ -21,21 +21,22 @@ const zonesSchema = z.object({
 
 export async function whoWasOnCall(
   name: string | undefined,
-  written: WrittenTime,
-  flags: NodeFlags,
+  written: TimeFlag,
+  flags: NodeFlags & ScheduleZoneFlags,
 ): Promise<NodeResponse<readonly OnCallNow[]>> {
   const path = `${TOCSIN_API}/on-call`;
   const today = await askNode({ method: 'GET', path }, zonesSchema, flags);
   if (!today.ok) return today;
   const { now, schedules } = today.value;
   const zones = schedules.filter((it) => it.name === (name ?? it.name)).map((it) => it.location);
-  // A time of day means its next occurrence after yesterday's "now", which is its last occurrence.
   const instants = (zones.length > 0 ? zones : ['UTC']).map((zone) =>
-    written(zone, Date.parse(now) - DAY_MS),
+    written.at(flags.inputZone ?? zone, Date.parse(now)),
   );
   const [at = 0] = instants;
   if (instants.some((each) => each !== at))
-    return refused('the schedules have different time zones: name one, or give --at an offset');
+    return refused(
+      'the schedules have different time zones: name one, or give --at an offset, or add --tz',
+    );
   if (at >= Date.parse(now))
     return refused('--at is not in the past: for the future, use `tocsin oncall shifts`');
   const query = new URLSearchParams({ from: timeText(at), to: now });

@@ -20,6 +20,7 @@ import {
 import { TOCSIN_API } from '../../api/operation.ts';
 import { problemText } from '../../config/problems.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import { localTimeIn } from '../../lib/time/zone.ts';
 import {
@@ -49,29 +50,32 @@ import {
   type AbsencesFlags,
   type AwayFlags,
   type LeaveFlags,
+  type ScheduleZoneFlags,
 } from './people/absences.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { whoWasOnCall } from './oncall-past.ts';
-import {
-  parseEndOfAbsence,
-  parseLengthOfAbsence,
-  parseTime,
-  type WrittenTime,
-} from './oncall-times.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
+import {
+  daysLater,
+  printedZone,
+  timeParser,
+  withLocalTimes,
+  zoneOption,
+  type TimeFlag,
+} from '../shared/time-flags.ts';
 
-interface ListFlags extends TeamFlags {
+interface ListFlags extends TeamFlags, ScheduleZoneFlags {
   readonly output: Format;
   readonly config?: string;
-  readonly at?: WrittenTime;
-  readonly from?: WrittenTime;
-  readonly to?: WrittenTime;
+  readonly at?: TimeFlag;
+  readonly from?: TimeFlag;
+  readonly to?: TimeFlag;
 }
 
-interface OverrideFlags extends NodeFlags {
-  readonly start?: WrittenTime;
-  readonly end?: WrittenTime;
+interface OverrideFlags extends NodeFlags, ScheduleZoneFlags {
+  readonly start?: TimeFlag;
+  readonly end?: TimeFlag;
   readonly duration?: number;
   readonly nobody?: true;
   readonly replace?: string;
@@ -90,22 +94,22 @@ export function oncallCommand(io: CommandIo): Command {
     .addOption(teamOption('schedules').conflicts(['config', 'at']))
     .addOption(
       new Option('--at <time>', 'show who was on call at this past time')
-        .argParser(parseTime)
+        .argParser(timeParser('past'))
         .conflicts('config'),
     )
     .action((name: string | undefined, flags: ListFlags) => print(who(name, flags)));
   listing('shifts', 'show the shifts of a schedule; past shifts are shown as they were served')
     .argument('<schedule>', 'name of the schedule')
-    .option('--from <time>', 'start of the range (default: now)', parseTime)
-    .option('--to <time>', 'end of the range (default: 4 weeks later)', parseTime)
+    .option('--since, --from <time>', 'start of the range (default: now)', timeParser('from'))
+    .option('--until, --to <time>', 'end of the range (default: 4 weeks later)', timeParser('end'))
     .action((name: string, flags: ListFlags) => print(shifts(name, flags)));
   sub('override', 'put people, or nobody, on call for a period, and print the id of the override')
     .argument('<schedule>', 'name of the schedule')
     .argument('[person...]', 'name of each person to put on call')
     .option('--nobody', 'put nobody on call; use it instead of names')
     .option('--replace <person>', 'replace only this person, and not everybody on call')
-    .option('--start <time>', 'start time (default: now)', parseTime)
-    .option('--end <time>', 'end time', parseTime)
+    .option('--start <time>', 'start time (default: now)', timeParser('start'))
+    .option('--end <time>', 'end time', timeParser('end'))
     .addOption(durationOption('how long the override lasts; use it instead of --end'))
     .option('-a, --author <name>', 'author of the override', userName())
     .option('-c, --comment <text>', 'comment that gives the reason')
@@ -123,8 +127,8 @@ export function oncallCommand(io: CommandIo): Command {
   sub('away', "give a person's shifts in every schedule to a cover, and show the resulting shifts")
     .argument('<person>', 'name of the person who is away')
     .requiredOption('--cover <person>', 'person who takes the shifts')
-    .option('--start <time>', 'start time (default: now)', parseTime)
-    .option('--end <time>', 'end time, or the date of the last day', parseEndOfAbsence)
+    .option('--start <time>', 'start time (default: now)', timeParser('start'))
+    .option('--end <time>', 'end time, or the date of the last day', timeParser('last day'))
     .addOption(
       durationOption('how long the person is away; use it instead of --end').argParser(
         parseLengthOfAbsence,
@@ -180,7 +184,12 @@ export function oncallCommand(io: CommandIo): Command {
   sub('revoke', 'revoke a secret link to a calendar')
     .argument('<link>', 'id or URL of the link')
     .action((link: string, flags: NodeFlags) => print(revokeLink(link, flags)));
-  return command;
+  for (const each of command.commands)
+    if (COMMANDS_WITH_TIMES.includes(each.name())) each.addOption(zoneOption());
+  return command.hook('preAction', (_, called) => {
+    if (called.getOptionValueSource('tz') === 'cli')
+      called.setOptionValue('inputZone', called.getOptionValue('tz'));
+  });
 
   function listing(name: string, description: string): Command {
     return sub(name, description)
@@ -198,6 +207,18 @@ export function oncallCommand(io: CommandIo): Command {
   }
 }
 
+const COMMANDS_WITH_TIMES = ['who', 'shifts', 'override', 'away', 'absences', 'leave', 'links'];
+
+/**
+ * Parses the duration of an absence, and returns its end. Whole days and weeks follow the local clock, like shifts, so
+ * the absence ends at the time of day at which it began, also across a daylight saving change.
+ */
+function parseLengthOfAbsence(text: string): TimeFlag {
+  const ms = durationOf(text);
+  const isDays = /^(?:\d+[wd])+$/.test(text);
+  return { text, at: (zone, start) => (isDays ? daysLater(start, ms / DAY_MS, zone) : start + ms) };
+}
+
 function durationOption(description: string): Option {
   return new Option('-d, --duration <duration>', description)
     .argParser(durationOf)
@@ -205,10 +226,10 @@ function durationOption(description: string): Option {
 }
 
 const HELP = `
-Write a time as 2027-01-05T09:00:00+01:00, now, +2h or -1d. A time without a zone, such as
-2027-01-05T09:00 or 2027-01-05, is in the time zone of the schedule. A time of day, such as 09:00,
-means its next occurrence. The command away uses the zone of the person's first schedule,
-and its --end includes the whole day if you give only a date.
+Write a time as 2027-01-05T09:00:00+01:00, "tomorrow 09:00", now, +2h or -1d. A time of day, such as
+09:00, means its next occurrence. The --end of away includes the whole day if you give only a date.
+A time without a zone is in the time zone of the schedule, unless you give --tz; TOCSIN_TZ changes
+only how times are printed. The command away uses the zone of the person's first schedule.
 
 ${CLIENT_EXIT_CODES}
 
@@ -248,7 +269,7 @@ async function who(name: string | undefined, flags: ListFlags): Promise<Lines> {
   if (!asked.ok) return asked;
   const named = asked.value.filter((each) => each.name === (name ?? each.name));
   if (name !== undefined && named.length === 0) return noSchedule(name, asked.value);
-  const rows = named.filter(({ team }) => team === (flags.team ?? team));
+  const rows = withLocalTimes(named, flags).filter(({ team }) => team === (flags.team ?? team));
   const hasUnreachable = rows.some(({ unreachable }) => unreachable !== undefined);
   const columns = hasUnreachable ? [...WHO_COLUMNS, UNREACHABLE_COLUMN] : WHO_COLUMNS;
   return { ok: true, value: listLines('schedules', columns, rows, flags.output) };
@@ -288,7 +309,7 @@ async function shifts(name: string, flags: ListFlags): Promise<Lines> {
     ? nodeShifts(name, flags)
     : fileShifts(name, config, flags));
   if (!asked.ok) return asked;
-  const { rows, zone } = asked.value;
+  const [rows, zone] = [asked.value.rows, printedZone(flags) ?? asked.value.zone];
   const local = (time: string): string => timeTextIn(Date.parse(time), zone).replace('.000', '');
   const columns: readonly Column<ListedShift>[] = [
     { title: 'STARTS', text: ({ startsAt }) => local(startsAt) },
@@ -309,9 +330,9 @@ async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<
   const clock = await clockOf(name, flags);
   if (!clock.ok) return clock;
   const { now, zone } = clock.value;
-  const from = flags.from?.(zone, now) ?? now;
+  const from = flags.from?.at(flags.inputZone ?? zone, now) ?? now;
   const query = new URLSearchParams({ from: iso(from) });
-  if (flags.to !== undefined) query.set('to', iso(flags.to(zone, from)));
+  if (flags.to !== undefined) query.set('to', iso(flags.to.at(flags.inputZone ?? zone, from)));
   const path = pathOf(name, 'shifts');
   const asked = await askNode(
     { method: 'GET', path, query },
@@ -335,8 +356,9 @@ async function fileShifts(
       rosters.value.map(({ schedule }) => schedule),
     );
   const [now, { zone }] = [Date.now(), roster.schedule];
-  const from = flags.from?.(zone, now) ?? now;
-  const listed = runToCompletion(shiftsBetween(roster, from, flags.to?.(zone, from)));
+  const from = flags.from?.at(flags.inputZone ?? zone, now) ?? now;
+  const to = flags.to?.at(flags.inputZone ?? zone, from);
+  const listed = runToCompletion(shiftsBetween(roster, from, to));
   if (!listed.ok) return rejected(`${listed.message}; ${listed.hint}`);
   return { ok: true, value: { zone, rows: listed.value.map(shiftJson) } };
 }
@@ -364,8 +386,8 @@ async function override(
   if (!clock.ok) return clock;
   const { now, zone } = clock.value;
   const { author, comment, duration = 0, end, start } = flags;
-  const from = start?.(zone, now) ?? now;
-  const to = end?.(zone, from) ?? from + duration;
+  const from = start?.at(flags.inputZone ?? zone, now) ?? now;
+  const to = end?.at(flags.inputZone ?? zone, from) ?? from + duration;
   // A node of an earlier release knows only `person`.
   const who = people.length === 1 ? { person: people[0] } : { people };
   const body: PostedOverride = {

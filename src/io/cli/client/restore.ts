@@ -21,14 +21,17 @@ import {
 import type { StatePage } from '../../../projections/tables/snapshot-pages.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
+import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 
 export function restoreCommand(io: CommandIo): Command {
   return new Command('restore')
     .argument('<file>', 'file that tocsin backup wrote, or - for stdin')
     .argument('<data-dir>', 'data directory to create; it must be empty or not exist')
+    .addOption(zoneOption())
     .addHelpText('after', HELP)
-    .action(async (file: string, directory: string) => {
-      io.finish(await restore(file, directory, io));
+    .action(async (file: string, directory: string, flags: ZoneFlag) => {
+      io.finish(await restore(file, directory, flags, io));
     });
 }
 
@@ -59,7 +62,12 @@ const AFTER_A_RESTORE = [
   '  4. A cron job that was due after the backup is reported as late. If the job did run, send its ping by hand.',
 ];
 
-async function restore(file: string, directory: string, { stderr }: Terminals): Promise<ExitCode> {
+async function restore(
+  file: string,
+  directory: string,
+  { tz }: ZoneFlag,
+  { stderr }: Terminals,
+): Promise<ExitCode> {
   const output = new Output(stderr);
   if (file === '-' && process.stdin.isTTY) {
     const hint =
@@ -82,7 +90,7 @@ async function restore(file: string, directory: string, { stderr }: Terminals): 
     );
     // After severe damage, the rest of the journal stays unread.
     source.destroy();
-    const time = new Date(head.at).toISOString();
+    const time = timeTextIn(head.at, tz ?? null);
     await output.lines([
       `${directory}: cluster ${clusterId} continues from entry ${index} (${time}) of ${head.clusterId}`,
       ...AFTER_A_RESTORE,

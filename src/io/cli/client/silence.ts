@@ -24,12 +24,18 @@ import {
   collectMatchers,
   collectPairs,
   filterQuery,
-  parseInstant,
   matchersArgument,
   type LabelPairs,
 } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import {
+  periodOf,
+  timeParser,
+  withLocalTimes,
+  zoneOption,
+  type PeriodFlags,
+} from '../shared/time-flags.ts';
 
 const PATH = '/api/v2/silences';
 
@@ -41,10 +47,8 @@ interface ListFlags extends NodeFlags {
   readonly createdBy?: string;
 }
 
-interface TimeFlags extends NodeFlags {
+interface TimeFlags extends NodeFlags, PeriodFlags {
   readonly duration?: number;
-  readonly start?: string;
-  readonly end?: string;
   readonly comment?: string;
 }
 
@@ -67,6 +71,7 @@ export function silenceCommand(io: CommandIo): Command {
     )
     .option('--created-by <name>', 'show only silences that this author created')
     .option('-q, --quiet', 'print only the ids')
+    .addOption(zoneOption())
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
       io.finish(await listSilences(matchers, flags, io)),
@@ -109,10 +114,14 @@ export function silenceCommand(io: CommandIo): Command {
 const HELP = `
 If the first matcher or label has no operator, it is the alert name: Down means alertname=Down.
 
+Write a time as 18:00, "tomorrow 09:00", 2027-01-05T09:00:00+01:00 or +2h. A time without a date is
+the next such time. A time without a zone is in UTC, or in the zone of --tz.
+
 ${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin silence add Down host=h1 --duration 2h --comment "new disk"
+  tocsin silence add host=db1 --end 18:00 --tz Europe/Berlin
   tocsin silence update 5c1f… --duration 4h
   tocsin silence expire $(tocsin silence ls -q --created-by alice)
   tocsin silence export | amtool silence import --force`;
@@ -124,8 +133,9 @@ function addTimeFlags(command: Command): Command {
       'how long the silence lasts (default for a new silence: 1h)',
       durationOf,
     )
-    .option('--start <time>', 'start time (default: now)', parseInstant)
-    .option('--end <time>', 'end time; use it instead of --duration', parseInstant)
+    .option('--start <time>', 'start time (default: now)', timeParser('start'))
+    .option('--end <time>', 'end time; use it instead of --duration', timeParser('end'))
+    .addOption(zoneOption())
     .option('-c, --comment <text>', 'comment that gives the reason');
 }
 
@@ -146,7 +156,7 @@ async function listSilences(
   const { createdBy, expired: wantsExpired = false, output, quiet = false, within } = flags;
   const asked = await askSilences(matchers, flags);
   if (!asked.ok) return printFailure(asked, io);
-  const found = asked.value.filter(
+  const found = withLocalTimes(asked.value, flags).filter(
     (silence) =>
       (silence.status.state === 'expired') === wantsExpired &&
       (createdBy === undefined || silence.createdBy === createdBy) &&
@@ -179,8 +189,9 @@ async function addSilence(
   flags: AddFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const { annotation, author, comment = '', duration = HOUR_MS, end, start } = flags;
-  const startsAt = start ?? new Date().toISOString();
+  const { annotation, author, comment = '', duration = HOUR_MS } = flags;
+  const { endsAt, notes, startsAt = new Date().toISOString() } = periodOf(flags);
+  await new Output(io.stderr).lines(notes);
   const body = {
     matchers: matchers.map(({ name, op, value }) => ({
       name,
@@ -189,7 +200,7 @@ async function addSilence(
       isEqual: op.startsWith('='),
     })),
     startsAt,
-    endsAt: end ?? new Date(Date.parse(startsAt) + duration).toISOString(),
+    endsAt: endsAt ?? new Date(Date.parse(startsAt) + duration).toISOString(),
     createdBy: author,
     comment,
     annotations: Object.fromEntries(annotation),
@@ -206,7 +217,10 @@ async function updateSilence(
   const asked = await askNode({ method: 'GET', path }, silenceSchema, flags);
   if (!asked.ok) return asked;
   const { status: _status, updatedAt: _updatedAt, ...silence } = asked.value;
-  const { comment = silence.comment, duration, end, start = silence.startsAt } = flags;
+  const { comment = silence.comment, duration } = flags;
+  const period = periodOf(flags, Date.parse(silence.startsAt));
+  const { endsAt: end, startsAt: start = silence.startsAt } = period;
+  await new Output(io.stderr).lines(period.notes);
   // As in amtool, a duration counts from the start of the silence, or from now if the start is in the past.
   const from = Math.max(Date.parse(start), Date.now());
   const lasting = duration === undefined ? silence.endsAt : new Date(from + duration).toISOString();

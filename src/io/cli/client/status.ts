@@ -31,6 +31,7 @@ import {
   type Column,
 } from '../shared/render-table.ts';
 import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
+import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 
 const STATUS_FORMATS = ['table', 'json'] as const;
 
@@ -40,6 +41,7 @@ export interface StatusFlags extends NodeFlags {
 
 export function statusCommand(io: CommandIo): Command {
   return withNodeOptions(new Command('status'))
+    .addOption(zoneOption())
     .addOption(outputOption(STATUS_FORMATS))
     .addHelpText('after', HELP)
     .action(async (flags: StatusFlags) => io.finish(await status(flags, io)));
@@ -475,6 +477,7 @@ async function fetchMemberStatus(
     : { ok: false, message: `its address leads to ${other.name}` };
 }
 
-export function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
-  return fetchDocument('/tocsin/v1/status', nodeSchema, flags);
+export async function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
+  const answer = await fetchDocument('/tocsin/v1/status', nodeSchema, flags);
+  return answer.ok ? { ...answer, value: withLocalTimes(answer.value, flags) } : answer;
 }

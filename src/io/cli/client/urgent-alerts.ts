@@ -8,6 +8,7 @@ import { intakeProblem, isNamedBySummary } from '../../lib/text/intake-text.ts';
 import { askNode, type NodeFlags } from '../shared/ask-node.ts';
 import { cellText } from '../shared/render-table.ts';
 import { askDetailsOf } from './alert-values.ts';
+import { withLocalTimes } from '../shared/time-flags.ts';
 
 /** The most alerts that are named. The status stays short during an outage, and `tocsin alert ls` lists the rest. */
 const ALERTS_MAX = 5;
@@ -31,7 +32,7 @@ export async function urgentAlertLines(flags: NodeFlags): Promise<readonly strin
     flags,
   );
   const names = alerts.map(({ annotations, fingerprint, labels }) => {
-    const since = details.get(fingerprint)?.noDataSince;
+    const since = withLocalTimes(details.get(fingerprint), flags)?.noDataSince;
     const list = labelsFrom(Object.entries(labels));
     const name = isNamedBySummary(list)
       ? intakeProblem(list, annotations).headline

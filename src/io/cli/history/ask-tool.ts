@@ -12,7 +12,8 @@ import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
 import { Output, OutputFailed } from '../shared/render-output.ts';
-import { FILE_FLAG } from './node-flags.ts';
+import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+import { FILE_FLAG, NODE_FLAGS } from './node-flags.ts';
 import { formatOf, problemOfReport, writeReport } from './report-file.ts';
 
 const NO_NODE_HINT =
@@ -67,7 +68,7 @@ export async function askTool(
   // The format that the file name implies goes first. The last `--output` wins, so the user's flag overrides it.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
   const query = new URLSearchParams({ catch_up: 'true' });
-  for (const arg of [name, ...format, ...flags]) query.append('arg', arg);
+  for (const arg of [name, ...format, ...flags, ...zoneFlag(name, flags)]) query.append('arg', arg);
   const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
   const outcome = await askInTurn(node, (url) =>
     printAnswer({ url, query, hint }, node, { out, diagnostics, file }),
@@ -133,6 +134,18 @@ function readNode(own: ReadonlyMap<string, string>): NodeFlags {
   for (const option of historyNodeOptions()) command.addOption(option);
   const args = OWN_FLAGS.flatMap((flag) => (own.has(flag) ? [`${flag}=${own.get(flag)}`] : []));
   return readNodeFlags(command.parse(args, { from: 'user' }));
+}
+
+/**
+ * Returns a last `--tz` with the name of the zone, or nothing if the user has chosen no zone. The node knows neither
+ * TOCSIN_TZ nor which zone is "local" here.
+ */
+function zoneFlag(tool: string, args: readonly string[]): readonly string[] {
+  if (NODE_FLAGS[tool]?.includes('--tz') !== true) return [];
+  const command = new Command().addOption(zoneOption()).exitOverride();
+  command.allowUnknownOption().allowExcessArguments().parse(args, { from: 'user' });
+  const { tz } = command.opts<ZoneFlag>();
+  return tz === undefined ? [] : [`--tz=${tz}`];
 }
 
 async function* linesOf(body: AsyncIterable<Buffer>): AsyncGenerator<string> {

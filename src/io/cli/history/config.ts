@@ -36,7 +36,7 @@ import {
 } from './config-definitions.ts';
 import { parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
 import { namesakesOf } from '../../../projections/conditions/check-of-alert.ts';
 import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
 import { pointIn } from '../../replay/recording/written-range.ts';
@@ -45,8 +45,9 @@ import { clockOf, POINT_HELP, sentenceOf, zoneOption, type ZoneFlag } from './ra
 import { inRecording } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
+import { withLocalTimes } from '../shared/time-flags.ts';
 
-interface Flags {
+interface Flags extends ZoneFlag {
   readonly output: Format;
 }
 
@@ -59,9 +60,10 @@ export function configCommand(io: CommandIo): Command {
       'list every configuration and every change of a definition, with a summary of what changed',
     )
     .argument('<data-dir>', DATA_DIR)
+    .addOption(zoneOption())
     .addOption(outputOption())
-    .action(async (directory: string, { output }: Flags) =>
-      io.finish(await inSession(directory, io, (session) => log(session, output))),
+    .action(async (directory: string, flags: Flags) =>
+      io.finish(await inSession(directory, io, (session) => log(session, flags))),
     );
   command
     .command('show')
@@ -146,8 +148,9 @@ const COLUMNS: readonly Column<LogRow>[] = [
 
 async function log(
   { out, read, recording, diagnostics }: Session,
-  format: Format,
+  flags: Flags,
 ): Promise<ExitCode> {
+  const format = flags.output;
   const rows: LogRow[] = [];
   const repetitions = new Repetitions(recording);
   const unknown: string[] = [];
@@ -189,7 +192,7 @@ async function log(
     }
     stateBefore = rest.state;
   }
-  await out.lines(listLines('configurations', COLUMNS, rows, format));
+  await out.lines(listLines('configurations', COLUMNS, withLocalTimes(rows, flags), format));
   await diagnostics.lines(unknown.map((sentence) => `unknown: ${sentence}`));
   // The list has every configuration that this member has applied, so the unrecorded times do not change the exit code.
   const unrecorded = recording.clock.inWallTime(recording.unrecorded);
@@ -209,7 +212,7 @@ async function show(session: Session, name: string): Promise<ExitCode> {
   if (configuration === undefined) return EXIT.refused;
   const { file, state } = configuration;
   const notes = state === null ? [`note: ${DEFINITIONS_UNKNOWN}`] : [];
-  await session.diagnostics.lines([headOf(configuration), ...notes]);
+  await session.diagnostics.lines([headOf(configuration, session.clock), ...notes]);
   await session.out.lines([redactSecrets(file.command.source).trimEnd()]);
   const defined = state === null ? '' : definitionsText(definitionsIn(state)).trimEnd();
   if (defined === '') return EXIT.ok;
@@ -232,7 +235,7 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
   const ofApi = defined?.texts.some((text) => text !== '') === true ? defined.texts : null;
   const heads = [a, b].map(({ index }) => `definitions of the API at ${index}`);
   const text = [
-    ...patchLines([headOf(a), headOf(b)], texts),
+    ...patchLines([headOf(a, session.clock), headOf(b, session.clock)], texts),
     ...(ofApi === null ? [] : patchLines(heads, ofApi)),
   ];
   if (isSameText === null) {
@@ -266,10 +269,10 @@ function patchLines(
   return patch?.trimEnd().split('\n').slice(1) ?? ['the files differ too much to be compared'];
 }
 
-function headOf({ at, by, file, index, isReload }: Revision): string {
+function headOf({ at, by, file, index, isReload }: Revision, { zone }: Clock): string {
   const who = by === '' ? '' : ` by ${by}`;
   const what = isReload ? 'applied' : 'definitions changed';
-  return `config:${file.number} ${file.command.origin}, ${what} at ${index} (${timeText(at)})${who}`;
+  return `config:${file.number} ${file.command.origin}, ${what} at ${index} (${timeTextIn(at, zone)})${who}`;
 }
 
 /**

@@ -3,7 +3,8 @@
  * flags names a file, so a client cannot read files on the node's machine.
  */
 
-const RANGE = ['--from', '--to', '--around', '--within', '--tz'];
+const PERIOD = ['--from', '--since', '--to', '--until', '--tz'];
+const RANGE = [...PERIOD, '--around', '--within'];
 const OUTPUT = ['-o', '--output'];
 const FILTERS = ['--receiver', '--what', '--by', '--text', '--failed', '--uncertain'];
 const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', '--answer'];
@@ -15,7 +16,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--limit'],
   message: OUTPUT,
   noise: [...RANGE, ...OUTPUT, '--by'],
-  review: ['--from', '--to', '--tz', ...OUTPUT, '--team', '--table'],
+  review: [...PERIOD, ...OUTPUT, '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if'],
   snapshot: [...OUTPUT, '--tz', '--path', '--table', '--where'],

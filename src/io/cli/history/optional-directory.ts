@@ -100,12 +100,9 @@ function commandLineForNode(
       `error: ${refused.name} needs a data directory, because a running node does not accept this flag (hint: write tocsin ${words.join(' ')} DATA-DIR ${refused.name} …)`,
     );
   }
-  // The zone may come from TOCSIN_TZ, or be "local". The node knows neither, so it gets the name of the zone.
-  const zone = command.getOptionValue('tz') as string | undefined;
   return [
     ...words,
     ...command.args,
     ...flags.map(({ name, value }) => (value === undefined ? name : `${name}=${value}`)),
-    ...(zone === undefined ? [] : [`--tz=${zone}`]),
   ];
 }

@@ -3,13 +3,14 @@
  * them.
  */
 
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { Parsed } from '../../lib/parsed.ts';
 import type { Clock } from '../../replay/recording/point.ts';
 import { parseRange, type ReadRange } from '../../replay/recording/written-range.ts';
-import { zoneNamed } from '../../lib/time/zone.ts';
-import { envOption } from '../shared/environment.ts';
 import { durationFlag } from '../shared/flag-values.ts';
+import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+
+export { zoneOption, type ZoneFlag };
 
 /** The values of the flags that {@link rangeOptions} defines. */
 export interface RangeFlags extends ZoneFlag {
@@ -20,16 +21,13 @@ export interface RangeFlags extends ZoneFlag {
   readonly within?: number;
 }
 
-export interface ZoneFlag {
-  readonly tz?: string;
-}
-
 /** The paragraph of help that explains points, for every command that accepts them. */
 export const POINT_HELP = `
 A point is a moment in the history. Write it in one of these forms:
-  now, -2h                       now, or that long ago
+  now, 2h, -2h                   now, or that long ago
   2026-01-05T03:00:00Z, 03:00    a time; a time without a date is today, and without a zone is in
                                  UTC or in --tz
+  2026-01-05, yesterday, today   the start of that day; "yesterday 03:00" is a time on that day
   @1767582000, @1767582000123ms  seconds or milliseconds since 1970
   1200                           the index of a log entry
   config:3                       when the third configuration was applied
@@ -38,10 +36,13 @@ A point is a moment in the history. Write it in one of these forms:
 export function rangeOptions(): readonly Option[] {
   return [
     new Option(
-      '--from <point>',
-      'start of the range, such as -2h, a time, a log index or config:N',
+      '--since, --from <point>',
+      'start of the range, such as 2h, yesterday, a time, a log index or config:N',
     ),
-    new Option('--to <point>', 'end of the range, in the same forms as --from'),
+    new Option(
+      '--until, --to <point>',
+      'end of the range, in the same forms as --from; the same day in both flags selects that whole day',
+    ),
     new Option('--around <point>', 'middle of the range; use it instead of --from and --to'),
     new Option(
       '--within <duration>',
@@ -51,25 +52,14 @@ export function rangeOptions(): readonly Option[] {
   ];
 }
 
-export function zoneOption(): Option {
-  return envOption(
-    '--tz <zone>',
-    'time zone for reading and printing times, such as Europe/Berlin, or "local" for the zone of this machine',
-  ).argParser((text) => {
-    const zone = zoneNamed(text);
-    if (zone !== null) return zone;
-    throw new InvalidArgumentError('write a name such as Europe/Berlin, UTC, or local.');
-  });
-}
-
 export function clockOf({ tz }: ZoneFlag): Clock {
   return { now: Date.now(), zone: tz ?? null };
 }
 
 /** Parses the range flags. Exits with a usage error if they are not a valid range. */
-export function rangeOf(flags: RangeFlags, command: Command): ReadRange {
+export function rangeOf(flags: RangeFlags, command: Command, excludesEnd = false): ReadRange {
   const { around, from, to, within: withinMs } = flags;
-  return valueOr(parseRange({ around, from, to, withinMs }, clockOf(flags)), command);
+  return valueOr(parseRange({ around, from, to, withinMs, excludesEnd }, clockOf(flags)), command);
 }
 
 function valueOr<Value>(parsed: Parsed<Value>, command: Command): Value {

@@ -35,9 +35,9 @@ interface Flags extends RangeFlags {
 export function reviewCommand(io: CommandIo): Command {
   const command: Command = new Command('review')
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
-    .option('--from <point>', 'start of the period (default: 30 days before its end)')
+    .option('--since, --from <point>', 'start of the period (default: 30 days before its end)')
     .option(
-      '--to <point>',
+      '--until, --to <point>',
       'the period ends just before this point (default: the end of the history)',
     )
     .option('--team <name>', 'count only the incidents, pages and schedules of this team')
@@ -52,7 +52,7 @@ export function reviewCommand(io: CommandIo): Command {
   return command.action(async (directory: string, flags: Flags) => {
     if (flags.output === 'json' && flags.table !== undefined)
       command.error('error: the JSON has all tables (hint: remove --table, or write -o csv)');
-    const { range: written, remarks } = rangeOf(flags, command);
+    const { range: written, remarks } = rangeOf(flags, command, true);
     await new Output(io.stderr).lines(remarks);
     const run = (recording: Recording, range: Range): Promise<ExitCode> =>
       printReview(recording, range, flags, io);

@@ -10,7 +10,7 @@ import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { openOwnRecording } from '../../replay/recording/recording.ts';
-import { timeOrNull, timeText } from '../../lib/time/time-text.ts';
+import { timeOrNull, timeTextIn } from '../../lib/time/time-text.ts';
 import {
   differingRoots,
   verify,
@@ -28,8 +28,9 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
+import { printedZone, zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
 
-interface Flags {
+interface Flags extends ZoneFlag {
   readonly output: Format;
   readonly replay: boolean;
 }
@@ -41,6 +42,7 @@ export function verifyCommand(io: CommandIo): Command {
       'data directories of the members; they are only read, so the nodes may be running',
     )
     .option('--no-replay', 'check the journal only for damage, and do not compare it with a replay')
+    .addOption(zoneOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (directories: readonly string[], flags: Flags) => {
@@ -71,7 +73,7 @@ Examples:
 
 async function verifyDirectories(
   directories: readonly string[],
-  { output: format, replay }: Flags,
+  flags: Flags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const diagnostics = new Output(stderr);
@@ -83,9 +85,9 @@ async function verifyDirectories(
       stores.push({ directory, recording: opened.recording });
       await new Output(stderr).lines(opened.recording.notes);
     }
-    const verification = await verify(stores, replay);
+    const verification = await verify(stores, flags.replay);
     const exit = exitOf(verification);
-    await new Output(stdout).lines(linesOf(verification, exit, format));
+    await new Output(stdout).lines(linesOf(verification, exit, flags));
     return exit;
   } finally {
     for (const { recording } of stores) await recording.close();
@@ -109,15 +111,16 @@ function isDamaged({ damages, missing }: StoreReport): boolean {
   return damages.length > 0 || missing.length > 0;
 }
 
-function linesOf(verification: Verification, exit: ExitCode, format: Format): readonly string[] {
+function linesOf(verification: Verification, exit: ExitCode, flags: Flags): readonly string[] {
+  const [format, columns] = [flags.output, columnsIn(printedZone(flags))];
   switch (format) {
     case 'table':
-      return textLines(verification, terminalWidth());
+      return textLines(verification, columns, terminalWidth());
     case 'wide':
-      return textLines(verification, undefined);
+      return textLines(verification, columns, undefined);
     case 'csv':
     case 'md':
-      return cellLines(COLUMNS, verification.stores, format);
+      return cellLines(columns, verification.stores, format);
     case 'json':
     case 'jsonl':
       return [jsonText(verification, exit, format)];
@@ -140,11 +143,11 @@ function jsonText(verification: Verification, exit: ExitCode, format: Format): s
 
 const HASH_CHARACTERS = 16;
 
-const COLUMNS: readonly Column<StoreReport>[] = [
+const columnsIn = (zone: string | null): readonly Column<StoreReport>[] => [
   { title: 'DIRECTORY', text: ({ directory }) => directory },
   { title: 'FIRST', text: ({ firstIndex }) => String(firstIndex) },
   { title: 'LAST', text: ({ lastIndex }) => String(lastIndex) },
-  { title: 'LAST TIME', text: ({ lastAt }) => timeText(lastAt) },
+  { title: 'LAST TIME', text: ({ lastAt }) => timeTextIn(lastAt, zone) },
   { title: 'COMMON CHAIN', text: ({ chain }) => chain?.slice(0, HASH_CHARACTERS) ?? '' },
   { title: 'SNAPSHOTS', text: ({ snapshots }) => String(snapshots) },
   { title: 'STATE', text: stateText },
@@ -157,12 +160,16 @@ function stateText(store: StoreReport): string {
   return store.isUncommitted ? 'good, uncommitted end' : `differs from ${store.partsAt} on`;
 }
 
-function textLines(verification: Verification, width: number | undefined): readonly string[] {
+function textLines(
+  verification: Verification,
+  columns: readonly Column<StoreReport>[],
+  width: number | undefined,
+): readonly string[] {
   const { snapshots, stores } = verification;
   const shared = snapshots.filter(({ roots }) => roots.some((each) => each.directories.length > 1));
   const differing = differingRoots(verification);
   return [
-    ...terminalLines(COLUMNS, stores, width),
+    ...terminalLines(columns, stores, width),
     ...stores.flatMap(storeLines),
     ...differing.map(({ index, roots }) => {
       const each = roots.map(

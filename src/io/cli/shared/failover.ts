@@ -12,6 +12,8 @@ import type { WebClient } from './web-client.ts';
 
 /** The values of the flags that `nodeOptions` defines. */
 export interface NodeFlags {
+  /** The value of `--tz`, if the command has that flag. */
+  readonly tz?: string;
   readonly url: string | UrlList;
   readonly timeout: number;
   readonly webClientConfig?: WebClient | undefined;

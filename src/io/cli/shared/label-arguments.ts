@@ -61,10 +61,3 @@ function unquoted(value: string): string {
     return value;
   }
 }
-
-/** Parses an RFC 3339 time for a flag such as `--start`, and returns it in UTC. */
-export function parseInstant(text: string): string {
-  const isWhole = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)$/i.test(text);
-  if (isWhole && !Number.isNaN(Date.parse(text))) return new Date(text).toISOString();
-  throw new InvalidArgumentError('write for example 2026-03-29T01:30:00+01:00.');
-}

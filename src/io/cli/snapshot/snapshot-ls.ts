@@ -3,14 +3,20 @@
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Manifest } from '../../ports/snapshots.ts';
 import { bytesText, listLines, type Column, type Format } from '../shared/render-table.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
 import type { ListRow } from '../shared/documents.ts';
+import { printedZone, type ZoneFlag } from '../shared/time-flags.ts';
 
-export function listCommand(dataDir: string, format: Format, io: SnapshotIo): Promise<ExitCode> {
+export function listCommand(
+  dataDir: string,
+  flags: ZoneFlag & { readonly output: Format },
+  io: SnapshotIo,
+): Promise<ExitCode> {
   return inSession(dataDir, io, async (session) => {
-    await session.out.lines(listLines('snapshots', COLUMNS, await rowsOf(session), format));
+    const columns = columnsIn(printedZone(flags));
+    await session.out.lines(listLines('snapshots', columns, await rowsOf(session), flags.output));
     return EXIT.ok;
   });
 }
@@ -25,10 +31,10 @@ type Row = ListRow<'snapshots'>;
 /** The number of digits of a root hash shown in the table, enough to tell two apart. JSON output has the whole hash. */
 const ROOT_DIGITS = 16;
 
-const COLUMNS: readonly Column<Row>[] = [
+const columnsIn = (zone: string | null): readonly Column<Row>[] => [
   { title: 'INDEX', text: (row) => String(row.index) },
   { title: 'TERM', text: (row) => String(row.term ?? '') },
-  { title: 'AT', text: (row) => timeText(row.at ?? 0) },
+  { title: 'AT', text: (row) => timeTextIn(row.at ?? 0, zone) },
   { title: 'CHUNKS', text: (row) => String(row.chunks ?? '') },
   { title: 'BYTES', text: (row) => atLeast(row, row.bytes) },
   { title: 'NEW-BYTES', text: (row) => atLeast(row, row.newBytes) },

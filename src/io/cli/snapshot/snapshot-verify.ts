@@ -2,23 +2,29 @@
 
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
-import { timeText } from '../../lib/time/time-text.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
 import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';
 import type { ListRow } from '../shared/documents.ts';
+import { printedZone, type ZoneFlag } from '../shared/time-flags.ts';
 
-export function verifyCommand(dataDir: string, format: Format, io: SnapshotIo): Promise<ExitCode> {
+export function verifyCommand(
+  dataDir: string,
+  flags: ZoneFlag & { readonly output: Format },
+  io: SnapshotIo,
+): Promise<ExitCode> {
   return inSession(dataDir, io, async (session) => {
-    await session.out.lines(listLines('verified', COLUMNS, await rowsOf(session), format));
+    const columns = columnsIn(printedZone(flags));
+    await session.out.lines(listLines('verified', columns, await rowsOf(session), flags.output));
     return EXIT.ok;
   });
 }
 
 type Row = ListRow<'verified'>;
 
-const COLUMNS: readonly Column<Row>[] = [
+const columnsIn = (zone: string | null): readonly Column<Row>[] => [
   { title: 'INDEX', text: (row) => String(row.index) },
-  { title: 'AT', text: (row) => timeText(row.at ?? 0) },
+  { title: 'AT', text: (row) => timeTextIn(row.at ?? 0, zone) },
   { title: 'CHUNKS', text: (row) => String(row.chunks ?? '') },
   { title: 'STATE', text: stateText },
 ];

@@ -46,9 +46,8 @@ export function snapshotCommand({
   };
   const ls = sub('ls', 'list the snapshots, newest first')
     .argument('<data-dir>', DATA_DIR)
-    .action(async (dataDir: string, { output }: Flags) =>
-      finish(await listCommand(dataDir, output, io)),
-    );
+    .addOption(zoneOption())
+    .action(async (dataDir: string, flags: Flags) => finish(await listCommand(dataDir, flags, io)));
   const show: Command = sub(
     'show',
     'show a snapshot, or the state at any point of the log',
@@ -84,8 +83,9 @@ export function snapshotCommand({
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);
   const verify = sub('verify', 'read every snapshot completely, and report any damage')
     .argument('<data-dir>', DATA_DIR)
-    .action(async (dataDir: string, { output }: Flags) =>
-      finish(await verifyCommand(dataDir, output, io)),
+    .addOption(zoneOption())
+    .action(async (dataDir: string, flags: Flags) =>
+      finish(await verifyCommand(dataDir, flags, io)),
     );
   return [ls, show, diff, verify].reduce(
     (parent, each) => parent.addCommand(each),

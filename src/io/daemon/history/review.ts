@@ -23,7 +23,7 @@ export async function review(recording: Recording, { asked, query }: Work): Prom
 
   // The range of other queries is read in UTC and ends at the last entry. A period is read in its zone, and keeps its end.
   const { now, offsetMs } = asked.present;
-  const texts = { from: given('from'), to: given('to') };
+  const texts = { from: given('from'), to: given('to'), excludesEnd: true };
   const written = parseRange(texts, { now: now + offsetMs, zone });
   const range = written.ok ? await rangeIn(recording, written.value.range) : written;
   if (!range.ok) return refusedPeriod(range);

@@ -117,6 +117,14 @@ export function instantsOf(local: number, zone: string): readonly number[] {
   return [...new Set(instants)].sort((a, b) => a - b);
 }
 
+/**
+ * Returns the first instant of a date in a zone. `date` is in epoch milliseconds as if the zone were UTC. If the clocks
+ * skip midnight, the date begins when they change.
+ */
+export function startOfDay(date: number, zone: string): number {
+  return instantsOf(date, zone)[0] ?? date - offsetAt(date - DAY_MS, zone);
+}
+
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** Returns the cached format for a zone. Creating a format takes a thousand times as long as using it. */

@@ -6,10 +6,16 @@
  * or repeated, a time of today that is still in the future, and a day that does not exist.
  */
 
-import { parseDuration } from '../../lib/time/durations.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { offsetText, timeText } from '../../lib/time/time-text.ts';
-import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
+import {
+  assumptionAbout,
+  localTimeOf,
+  parseTime,
+  type CalendarTime,
+} from '../../lib/time/written-time.ts';
+import { instantsOf, offsetAt, startOfDay } from '../../lib/time/zone.ts';
 
 /** A log index or a time. Unlike a `WrittenPoint`, it needs no look-up in the log. */
 export type Point =
@@ -39,9 +45,11 @@ export interface Clock {
   readonly zone: string | null;
 }
 
+const POINT = 'a point in the log';
+
 export const POINT_HINT =
   'write an index such as 1200, a time such as 2026-01-05T03:00:00Z or 03:00, @1767582000 for seconds since ' +
-  '1970, -2h, now, config:3 or silence:ID';
+  '1970, 2h for two hours ago, yesterday, now, config:3 or silence:ID';
 
 /** Parses a point without reading the log. */
 export function parsePoint(text: string, clock: Clock): Parsed<WrittenPoint> {
@@ -51,10 +59,6 @@ export function parsePoint(text: string, clock: Clock): Parsed<WrittenPoint> {
       ? bad('there is no entry 0: the first entry is 1', POINT_HINT)
       : good({ kind: 'index', index: Number(index) });
   }
-  if (text.startsWith('@')) return epoch(text);
-  if (text === 'now') return good({ kind: 'time', at: clock.now });
-  const [, age] = /^(?:now)?-(.*)$/.exec(text) ?? [];
-  if (age !== undefined) return ago(age, clock);
   const [, kind, name = ''] = /^(config|silence):(.*)$/.exec(text) ?? [];
   if (kind === 'config') return configuration(name);
   if (kind === 'silence') {
@@ -65,14 +69,13 @@ export function parsePoint(text: string, clock: Clock): Parsed<WrittenPoint> {
           'write silence: and the id of the silence, or how it begins',
         );
   }
-  return time(text, clock);
-}
-
-function ago(age: string, { now }: Clock): Parsed<Point> {
-  const parsed = parseDuration(age);
-  return parsed.ok
-    ? good({ kind: 'time', at: now - parsed.value })
-    : bad(parsed.message, POINT_HINT);
+  const time = parseTime(text, clock.now, POINT);
+  if (!time.ok) return bad(time.message, time.hint || POINT_HINT);
+  const { value } = time;
+  if (value.kind === 'instant') return good({ kind: 'time', at: value.at });
+  if (value.kind === 'distance') return good({ kind: 'time', at: clock.now - value.ms });
+  const at = calendarInstant(value, text, clock);
+  return at.ok ? good({ kind: 'time', at: at.value }) : at;
 }
 
 function configuration(name: string): Parsed<WrittenPoint> {
@@ -84,56 +87,24 @@ function configuration(name: string): Parsed<WrittenPoint> {
       );
 }
 
-const EPOCH = /^@(\d{1,15}(?:\.\d{1,3})?)(ms)?$/;
-
-/** The end of the year 9999. A larger number was probably meant as milliseconds. */
-const EPOCH_SECONDS_MAX = 253_402_300_799;
-
-/** Reads `@1767582000` and `@1767582000123ms`. */
-function epoch(text: string): Parsed<Point> {
-  const [, number, unit] = EPOCH.exec(text) ?? [];
-  if (number === undefined) return bad(`"${text}" is not a Unix time`, POINT_HINT);
-  const at = Math.round(unit === 'ms' ? Number(number) : Number(number) * 1_000);
-  if (at <= EPOCH_SECONDS_MAX * 1_000) return good({ kind: 'time', at });
-  const hint = unit === 'ms' ? POINT_HINT : `write ${text}ms for milliseconds`;
-  return bad(`"${text}" is after the year 9999`, hint);
-}
-
-/** Matches a date, a time of day, or both. A time of day may be followed by a zone offset. */
-const TIME =
-  /^(?:(?<day>\d{4}-\d\d-\d\d)(?:[Tt ]|$))?(?:(?<clock>\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?<zone>[Zz]|[+-]\d\d:\d\d)?)?$/;
-
-function time(text: string, clock: Clock): Parsed<Point> {
-  const { day, clock: clockTime, zone } = TIME.exec(text)?.groups ?? {};
-  if (text === '' || (day === undefined && clockTime === undefined)) {
-    return bad(`"${text}" is not a point in the log`, POINT_HINT);
-  }
-  const today = day ?? dayIn(clock, zone);
-  const local = Date.parse(`${today}T${clockTime ?? '00:00'}Z`);
-  if (Number.isNaN(local) || !timeText(local).startsWith(today)) {
-    return bad(`"${text}" is not a point in the log: there is no such day or time`, POINT_HINT);
-  }
+function calendarInstant(time: CalendarTime, text: string, clock: Clock): Parsed<number> {
+  const zone = clock.zone ?? 'UTC';
+  const local = localTimeOf(time, clock.now, zone);
+  if (time.clockMs === undefined) return good(startOfDay(local, zone));
+  if (time.clockMs === DAY_MS)
+    return bad(`"${text}" is not ${POINT}: there is no such day or time`, POINT_HINT);
   const at =
-    zone === undefined ? instantIn(local, text, clock.zone ?? 'UTC') : good(local - offsetOf(zone));
-  if (!at.ok) return at;
-  if (day === undefined && at.value > clock.now) {
-    const yesterday = timeText(Date.parse(`${today}T00:00Z`) - 1).slice(0, 10);
-    const hint = `write now, or ${yesterday}T${text} for yesterday`;
-    return bad(`"${text}" is a time of today, and in the future`, hint);
-  }
-  return good({ kind: 'time', at: at.value });
+    time.offsetMs === undefined ? instantIn(local, text, zone) : good(local - time.offsetMs);
+  if (!at.ok || time.day !== undefined || at.value <= clock.now) return at;
+  const hint = `write now, or ${timeText(local - DAY_MS).slice(0, 10)}T${text} for yesterday`;
+  return bad(`"${text}" is a time of today, and in the future`, hint);
 }
 
-/** Returns today's date at the offset that the user wrote, or else in the clock's zone. */
-function dayIn({ now, zone }: Clock, written: string | undefined): string {
-  const offset = written === undefined ? offsetAt(now, zone ?? 'UTC') : offsetOf(written);
-  return timeText(now + offset).slice(0, 10);
-}
-
-/** Converts an offset such as `Z` or `+01:00` to milliseconds ahead of UTC. */
-function offsetOf(zone: string): number {
-  const [, sign, hours = '0', minutes = '0'] = /^([+-])(\d\d):(\d\d)$/.exec(zone) ?? [];
-  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+/** If the text is a day without a time of day, returns the first instant of the next day. Otherwise returns null. */
+export function endOfDay(text: string, { now, zone }: Clock): number | null {
+  const time = parseTime(text, now);
+  if (!time.ok || time.value.kind !== 'calendar' || time.value.clockMs !== undefined) return null;
+  return startOfDay(localTimeOf(time.value, now, zone ?? 'UTC') + DAY_MS, zone ?? 'UTC');
 }
 
 function instantIn(local: number, text: string, zone: string): Parsed<number> {
@@ -154,13 +125,7 @@ function instantIn(local: number, text: string, zone: string): Parsed<number> {
  * null if nothing had to be assumed.
  */
 export function assumptionOf(text: string, point: WrittenPoint, { zone }: Clock): string | null {
-  if (point.kind !== 'time') return null;
-  const { clock: clockTime, day, zone: written } = TIME.exec(text)?.groups ?? {};
-  const isDay = day !== undefined && clockTime === undefined;
-  const isZoneless = clockTime !== undefined && written === undefined && zone === null;
-  if (!isDay && !isZoneless) return null;
-  const hint = zone === null ? '; --tz reads local times' : '';
-  return `${text} is read as ${timeText(point.at)}${hint}`;
+  return point.kind === 'time' ? assumptionAbout(text, point.at, zone) : null;
 }
 
 /**

@@ -18,6 +18,7 @@ import { revisionsOf } from '../reader/revisions.ts';
 import { COMMANDS } from './fold.ts';
 import {
   assumptionOf,
+  endOfDay,
   isReversed,
   parsePoint,
   type Clock,
@@ -36,6 +37,8 @@ export interface RangeTexts {
   readonly around?: string | undefined;
   /** How far the range extends on each side of `around`, in milliseconds. The default is {@link WITHIN_MS}. */
   readonly withinMs?: number | undefined;
+  /** True if the range ends just before `to`, as the period of a review does. */
+  readonly excludesEnd?: boolean;
 }
 
 export const WITHIN_MS = 5 * 60_000;
@@ -70,8 +73,19 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
     if (text === undefined || (name === 'from' && /^0+$/.test(text))) continue;
     const parsed = parsePoint(text, clock);
     if (!parsed.ok) return bad(`--${name}: ${parsed.message}`, parsed.hint);
-    points.set(name, parsed.value);
-    const assumption = assumptionOf(text, parsed.value, clock);
+    const [from, point] = [points.get('from'), parsed.value];
+    const dayEnd = name === 'to' ? endOfDay(text, clock) : null;
+    // `--to DAY` is the start of that day. If the range begins on the same day, it would be empty, so it gets the whole day.
+    const isSameDay = dayEnd !== null && from?.kind === 'time' && from.at < dayEnd;
+    if (isSameDay && point.kind === 'time' && point.at <= from.at) {
+      // The rest of today has not happened yet, so the range ends with the history.
+      const isToday = from.at <= clock.now && clock.now < dayEnd;
+      if (!isToday) points.set(name, { kind: 'time', at: dayEnd - (texts.excludesEnd ? 0 : 1) });
+      remarks.push(`note: --to ${text} is read as the end of that day`);
+      continue;
+    }
+    points.set(name, point);
+    const assumption = assumptionOf(text, point, clock);
     if (assumption !== null) remarks.push(`note: --${name} ${assumption}`);
   }
   const middle = points.get('around');

@@ -1,7 +1,7 @@
 /** The calendar of a review: the period before a period, the days of a period, and lengths of overlapping times. */
 
 import { DAY_MS } from '../../lib/time/durations.ts';
-import { instantsOf, offsetAt } from '../../lib/time/zone.ts';
+import { offsetAt, startOfDay } from '../../lib/time/zone.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 
 /**
@@ -10,14 +10,14 @@ import type { Period } from '../shifts/served-shifts.ts';
  */
 export function periodBefore({ from, to }: Period, zone: string): Period {
   const [first, end] = [dateOf(from, zone), dateOf(to, zone)];
-  if (startOf(first, zone) !== from || startOf(end, zone) !== to)
+  if (startOfDay(first, zone) !== from || startOfDay(end, zone) !== to)
     return { from: 2 * from - to, to: from };
   const [firstDate, endDate] = [new Date(first), new Date(end)];
   const isMonths = firstDate.getUTCDate() === 1 && endDate.getUTCDate() === 1;
   const date = isMonths
     ? Date.UTC(1970, 2 * monthsSince1970(firstDate) - monthsSince1970(endDate))
     : 2 * first - end;
-  return { from: startOf(date, zone), to: from };
+  return { from: startOfDay(date, zone), to: from };
 }
 
 /** Returns the calendar days of a period. The first and the last day are cut to the period. */
@@ -26,8 +26,8 @@ export function daysOf(
   zone: string,
 ): readonly (Period & { readonly day: string })[] {
   const days = [];
-  for (let date = dateOf(period.from, zone); startOf(date, zone) < period.to; date += DAY_MS) {
-    const whole = { from: startOf(date, zone), to: startOf(date + DAY_MS, zone) };
+  for (let date = dateOf(period.from, zone); startOfDay(date, zone) < period.to; date += DAY_MS) {
+    const whole = { from: startOfDay(date, zone), to: startOfDay(date + DAY_MS, zone) };
     days.push({ day: new Date(date).toISOString().slice(0, 10), ...whole });
   }
   return within(days, period);
@@ -60,11 +60,6 @@ export function coveredMs(spans: readonly Period[]): number {
 /** Returns the date of an instant in a zone, as the epoch milliseconds at which that date begins in UTC. */
 function dateOf(at: number, zone: string): number {
   return Math.floor((at + offsetAt(at, zone)) / DAY_MS) * DAY_MS;
-}
-
-/** Returns the first instant of a date in a zone. If the clocks skip midnight, the date begins when they change. */
-function startOf(date: number, zone: string): number {
-  return instantsOf(date, zone)[0] ?? date - offsetAt(date - DAY_MS, zone);
 }
 
 function monthsSince1970(date: Date): number {

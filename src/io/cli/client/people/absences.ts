@@ -23,23 +23,31 @@ import { askNode, type NodeFlags, type NodeResponse } from '../../shared/ask-nod
 import type { Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';
 import { listLines, type Column, type Format } from '../../shared/render-table.ts';
-import type { WrittenTime } from '../oncall-times.ts';
+import { printedZone, type TimeFlag, type ZoneFlag } from '../../shared/time-flags.ts';
 
-export interface AwayFlags extends NodeFlags {
+export interface ScheduleZoneFlags extends ZoneFlag {
+  /**
+   * The zone of `--tz`, but not of TOCSIN_TZ. It replaces the schedule's zone for the times that the user writes. A
+   * variable that was set for reading the history must not move an override.
+   */
+  readonly inputZone?: string;
+}
+
+export interface AwayFlags extends NodeFlags, ScheduleZoneFlags {
   readonly cover: string;
-  readonly start?: WrittenTime;
-  readonly end?: WrittenTime;
-  readonly duration?: WrittenTime;
+  readonly start?: TimeFlag;
+  readonly end?: TimeFlag;
+  readonly duration?: TimeFlag;
   readonly author: string;
   readonly comment?: string;
   readonly dryRun?: true;
 }
 
-export interface AbsencesFlags extends NodeFlags {
+export interface AbsencesFlags extends NodeFlags, ScheduleZoneFlags {
   readonly output: Format;
 }
 
-export interface LeaveFlags extends NodeFlags {
+export interface LeaveFlags extends NodeFlags, ScheduleZoneFlags {
   readonly successor: string;
   readonly dryRun?: true;
 }
@@ -53,8 +61,8 @@ export async function away(person: string, flags: AwayFlags, io: Terminals): Pro
   if (!onCall.ok) return onCall;
   const [now, zone] = [Date.parse(onCall.value.now), zoneOfPerson(onCall.value, person)];
   const { author, comment, cover, dryRun = false } = flags;
-  const from = flags.start?.(zone, now) ?? now;
-  const to = (flags.end ?? flags.duration)?.(zone, from) ?? from;
+  const from = flags.start?.at(flags.inputZone ?? zone, now) ?? now;
+  const to = (flags.end ?? flags.duration)?.at(flags.inputZone ?? zone, from) ?? from;
   const times = { startsAt: timeText(from), endsAt: timeText(to) };
   const body: PostedAway = { ...times, cover, author, comment, dryRun };
   const path = pathOf(person, 'away');
@@ -66,13 +74,13 @@ export async function away(person: string, flags: AwayFlags, io: Terminals): Pro
   if (overrides.length === 0 && id === null && !dryRun)
     return { ok: true, value: [`${person} has no shift in that time, so no override is needed.`] };
   const lines = [
-    `${person} is away ${spanText(times, zone)}${id === null ? '' : ` (absence ${id})`}.`,
+    `${person} is away ${spanText(times, flags.tz ?? zone)}${id === null ? '' : ` (absence ${id})`}.`,
     ...partlyCovered.map(
       ({ schedule, ...kept }) =>
-        `A shift is only partly covered: ${person} is on call in ${schedule} ${spanText(kept, zoneOfSchedule(onCall.value, schedule))}.`,
+        `A shift is only partly covered: ${person} is on call in ${schedule} ${spanText(kept, flags.tz ?? zoneOfSchedule(onCall.value, schedule))}.`,
     ),
     '',
-    ...calendarLines(asked.value.schedules, onCall.value),
+    ...calendarLines(asked.value.schedules, onCall.value, flags),
     overrides.length === 0
       ? `${person} has no shift in that time.${id === null ? '' : ` If a later change gives them a shift, ${cover} takes it.`}`
       : `${cover} covers for ${person}, with ${counted(overrides.length, 'override')}.`,
@@ -89,7 +97,8 @@ export async function listAbsences(
   const { absences = [], people } = onCall.value;
   if (person !== undefined && !people.includes(person))
     return { ok: false, exit: EXIT.refused, message: unknownName('person', person, people) };
-  const zoneOf = (row: ListedAbsence): string => zoneOfPerson(onCall.value, row.person);
+  const zoneOf = (row: ListedAbsence): string =>
+    printedZone(flags) ?? zoneOfPerson(onCall.value, row.person);
   const columns: readonly Column<ListedAbsence>[] = [
     { title: 'ID', text: ({ id }) => id },
     { title: 'PERSON', text: (row) => row.person },
@@ -136,7 +145,7 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
   const definitions = changed.map(({ kind, name }) => `${kind}/${name}`).join(', ') || 'none';
   const lines = [
-    ...calendarLines(schedules, onCall.value),
+    ...calendarLines(schedules, onCall.value, flags),
     `Deleted: people/${person}`,
     `Changed: ${definitions}`,
     `Taken by ${successor}: ${counted(handedOver.overrides, 'override')}, ${counted(handedOver.pages, 'open page')}`,
@@ -176,13 +185,14 @@ function pathOf(person: string, action: string): string {
   return `${TOCSIN_API}/people/${encodeURIComponent(person)}/${action}`;
 }
 
-/** Returns a table of the shifts, each in the time zone of its schedule, followed by an empty line. */
+/** Returns a table of the shifts, each in the time zone of its schedule or of `--tz`, followed by an empty line. */
 function calendarLines(
   calendars: readonly ResultingCalendar[],
   onCall: OnCallAnswer,
+  { tz }: ZoneFlag,
 ): readonly string[] {
   const rows = calendars.flatMap(({ name, shifts }) => {
-    const zone = zoneOfSchedule(onCall, name);
+    const zone = tz ?? zoneOfSchedule(onCall, name);
     return shifts.map((shift) => ({ ...shift, name, zone }));
   });
   const columns: readonly Column<(typeof rows)[number]>[] = [

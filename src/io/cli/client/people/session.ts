@@ -15,6 +15,7 @@ import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../../shared/render-table.ts';
+import { withLocalTimes, zoneOption } from '../../shared/time-flags.ts';
 
 const PATH = `${TOCSIN_API}/sessions`;
 
@@ -27,6 +28,7 @@ export function sessionCommand(io: CommandIo): Command {
   const sub = nodeSubcommands(command);
   sub('list', 'show the users who are signed in')
     .alias('ls')
+    .addOption(zoneOption())
     .addOption(outputOption())
     .action(async (flags: ListFlags) => io.finish(await list(flags, io)));
   sub('end', 'end all sessions of a user, on every member')
@@ -55,7 +57,8 @@ const COLUMNS: readonly Column<SignedInUser>[] = [
 async function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
   const asked = await askNode({ method: 'GET', path: PATH }, z.array(signedInUserSchema), flags);
   if (!asked.ok) return printFailure(asked, io);
-  await new Output(io.stdout).lines(listLines('sessions', COLUMNS, asked.value, flags.output));
+  const rows = withLocalTimes(asked.value, flags);
+  await new Output(io.stdout).lines(listLines('sessions', COLUMNS, rows, flags.output));
   return EXIT.ok;
 }
 

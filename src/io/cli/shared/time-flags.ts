@@ -1,0 +1,142 @@
+/**
+ * Defines `--tz`, and parses the times of the commands that ask or change a running node, such as `--end` of a silence.
+ * They have the same syntax as the times of the history, but most of them look ahead.
+ */
+
+import { InvalidArgumentError, type Option } from 'commander';
+import { firstInstantAtLocalTime } from '../../../projections/on-call/schedules/schedules.ts';
+import { DAY_MS } from '../../lib/time/durations.ts';
+import { timeTextIn } from '../../lib/time/time-text.ts';
+import { assumptionAbout, localTimeOf, parseTime } from '../../lib/time/written-time.ts';
+import { instantsOf, localTimeIn, offsetAt, zoneNamed } from '../../lib/time/zone.ts';
+import { envOption } from './environment.ts';
+
+export interface ZoneFlag {
+  readonly tz?: string;
+}
+
+export function zoneOption(): Option {
+  return envOption(
+    '--tz <zone>',
+    'time zone for reading and printing times, such as Europe/Berlin, or "local" for the zone of this machine',
+  ).argParser((text) => {
+    const zone = zoneNamed(text);
+    if (zone !== null) return zone;
+    throw new InvalidArgumentError('write a name such as Europe/Berlin, UTC, or local.');
+  });
+}
+
+/** The parsed value of a flag that takes a time. */
+export interface TimeFlag {
+  readonly text: string;
+  /**
+   * Returns the time in epoch milliseconds. `zone` applies if the text has no offset. `after` is the present time for a
+   * start, and the start for an end.
+   */
+  readonly at: (zone: string, after: number) => number;
+}
+
+const TIME_HINT =
+  'write for example 18:00, "tomorrow 09:00", 2027-01-05, 2027-01-05T09:00:00+01:00, now, +2h or -1d';
+
+/**
+ * Says what a flag is for, which decides how an incomplete time is read:
+ *
+ * - `start`: `09:00` is the next such time, and `2h` is in two hours.
+ * - `from`: like `start`, but `2h` is two hours ago, as for every `--from`.
+ * - `past`: `09:00` is the last such time, and `2h` is two hours ago.
+ * - `end`: like `start`, but counted from the start. A day on which the period has already begun means the end of that day.
+ * - `last day`: like `end`, but every day means the end of that day.
+ */
+type Role = 'start' | 'from' | 'past' | 'end' | 'last day';
+
+/** Returns the parser for the value of a flag. */
+export function timeParser(role: Role): (text: string) => TimeFlag {
+  return (text) => {
+    const now = Date.now();
+    const parsed = parseTime(text, now);
+    if (!parsed.ok)
+      throw new InvalidArgumentError(`${parsed.message} (hint: ${parsed.hint || TIME_HINT}).`);
+    const time = parsed.value;
+    // A time with an offset may be earlier, because programs in Go write the year 1 for "not set".
+    const isLocal = time.kind === 'calendar' && time.offsetMs === undefined;
+    if (time.kind === 'instant' ? time.at < 0 : isLocal && localTimeOf(time, now, 'UTC') < 0)
+      throw new InvalidArgumentError('write a time after 1970.');
+    const at = (zone: string, after: number): number => {
+      if (time.kind === 'instant') return time.at;
+      if (time.kind === 'distance')
+        return role === 'past' || role === 'from' ? now - time.ms : after + time.ms;
+      // A time that the clocks skip means the moment at which they change. A time that they repeat has two instants.
+      const instantsAt = (local: number): readonly [number, ...number[]] =>
+        time.offsetMs === undefined
+          ? [firstInstantAtLocalTime(local, zone, localTimeIn), ...instantsOf(local, zone)]
+          : [local - time.offsetMs];
+      const local = localTimeOf(time, time.day === undefined ? after : now, zone);
+      const [[first], [nextDay]] = [instantsAt(local), instantsAt(local + DAY_MS)];
+      if (time.day === undefined && role === 'past')
+        return (
+          [local - DAY_MS, local].flatMap(instantsAt).findLast((each) => each < after) ?? first
+        );
+      if (time.day === undefined) return instantsAt(local).find((each) => each > after) ?? nextDay;
+      const isWholeDay = role === 'last day' || (role === 'end' && first <= after);
+      return time.clockMs === undefined && isWholeDay ? nextDay : first;
+    };
+    return { text, at };
+  };
+}
+
+/** Returns the time `days` whole days after `start`, at the same local time of day. */
+export function daysLater(start: number, days: number, zone: string): number {
+  return firstInstantAtLocalTime(start + offsetAt(start, zone) + days * DAY_MS, zone, localTimeIn);
+}
+
+export interface PeriodFlags extends ZoneFlag {
+  readonly start?: TimeFlag;
+  readonly end?: TimeFlag;
+}
+
+/**
+ * Returns `--start` and `--end` in RFC 3339, and notes that tell the user what had to be assumed. `formerStart` is the
+ * start that holds without `--start`. The end is counted from the start, or from now if the start is in the past.
+ */
+export function periodOf(
+  { end, start, tz }: PeriodFlags,
+  formerStart = 0,
+): { readonly startsAt?: string; readonly endsAt?: string; readonly notes: readonly string[] } {
+  const notes: string[] = [];
+  const read = (name: string, flag: TimeFlag, after: number): string => {
+    const at = flag.at(tz ?? 'UTC', after);
+    const assumption = assumptionAbout(flag.text, at, tz ?? null);
+    if (assumption !== null) notes.push(`note: ${name} ${assumption}`);
+    return new Date(at).toISOString();
+  };
+  const startsAt = start && read('--start', start, Date.now());
+  const from = Math.max(Date.now(), startsAt === undefined ? formerStart : Date.parse(startsAt));
+  const endsAt = end && read('--end', end, from);
+  return { ...(startsAt && { startsAt }), ...(endsAt && { endsAt }), notes };
+}
+
+type PrintFlags = ZoneFlag & { readonly output?: string };
+
+/** Returns the zone in which to print times. Returns null without `--tz`, and for the formats that programs read. */
+export function printedZone({ output = 'table', tz }: PrintFlags): string | null {
+  return ['table', 'wide', 'md'].includes(output) ? (tz ?? null) : null;
+}
+
+const TIME_FIELD = /(?:At|[sS]ince|^at|^from|^to|^until)$/;
+const UTC_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
+
+/** Returns a node's answer with its times in {@link printedZone}. Labels and annotations stay as their authors wrote them. */
+export function withLocalTimes<Answer>(answer: Answer, flags: PrintFlags): Answer {
+  const zone = printedZone(flags);
+  const convert = (key: string, value: unknown): unknown => {
+    if (typeof value === 'string' && TIME_FIELD.test(key) && UTC_TIME.test(value))
+      return timeTextIn(Date.parse(value), zone);
+    if (typeof value !== 'object' || value === null || /^(?:labels|annotations)$/.test(key))
+      return value;
+    if (Array.isArray(value)) return value.map((each) => convert(key, each));
+    const fields = Object.entries(value);
+    return Object.fromEntries(fields.map(([name, each]) => [name, convert(name, each)]));
+  };
+  return zone === null ? answer : (convert('', answer) as Answer);
+}
