@@ -234,7 +234,7 @@ export const HISTORY_OPERATIONS = {
       required(
         inQuery(
           'arg',
-          'One parameter for each argument. The first is `replay`, `explain`, `noise`, `review` or `config`.',
+          'One parameter for each argument. The first is `replay`, `explain`, `noise` or another history tool. `log` needs the scope `admin`.',
           z.array(z.string()),
         ),
       ),

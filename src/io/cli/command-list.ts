@@ -138,6 +138,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'sum up a month on call: incidents, interruptions and hours of each person',
     load: async (io) => (await import('./history/review.ts')).reviewCommand(io),
   },
+  log: {
+    group: 'history',
+    description: 'print the commands of the log, or the readings of a series',
+    load: async (io) => (await import('./history/log.ts')).logCommand(io),
+  },
   message: {
     group: 'history',
     description: 'show the text of a past notification',

@@ -63,7 +63,7 @@ function say(message: FromThread): void {
 }
 
 async function responseTo(
-  { isBackground, preview, url }: Ask['query'],
+  { isAdmin, isBackground, preview, url }: Ask['query'],
   asked: QueryContext,
 ): Promise<Response> {
   if (preview !== undefined) return queries.preview(preview, asked);
@@ -86,6 +86,7 @@ async function responseTo(
       checkpoint: asked.checkpoint,
       behind: behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) }),
       whyBehind,
+      isAdmin,
       closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
     });
   }

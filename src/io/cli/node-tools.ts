@@ -28,6 +28,8 @@ export interface ToolNode {
   readonly checkpoint?: Checkpoint;
   readonly behind?: Terminals['behind'];
   readonly closedTables?: Terminals['closedTables'];
+  /** Whether the client has the scope `admin`, which `log` needs. */
+  readonly isAdmin?: boolean | undefined;
   /** Why the node has failed to catch up with the leader. Undefined if it has caught up, or was not asked to. */
   readonly whyBehind?: string | undefined;
 }
@@ -44,6 +46,8 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
       status: 400,
     });
   }
+  if (name === 'log' && node.isAdmin !== true)
+    return Response.json('not authorized: tocsin log needs the scope admin', { status: 403 });
   const flags = NODE_FLAGS[name] ?? [];
   const refused = args.find((arg) => isFlag(arg) && !isAllowed(arg, flags));
   if (refused !== undefined) {

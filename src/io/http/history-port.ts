@@ -15,6 +15,8 @@ export interface HistoryQuery {
    * metrics do not count it.
    */
   readonly isBackground?: boolean;
+  /** Set if the client has the scope `admin`. It is no part of `url`, because the client writes the query of `url`. */
+  readonly isAdmin?: true;
   /** The last applied entry when the query arrived. The answer ends there. By default, it ends where its work begins. */
   readonly until?: { readonly appliedIndex: number; readonly appliedAt: number };
 }

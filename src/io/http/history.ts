@@ -93,7 +93,8 @@ async function fromHistory(
   const pathname = encodeURI(c.req.path).replaceAll('%25', '%');
   for (const [name, value] of Object.entries(parameters)) searchParams.set(name, value);
   const url = `${pathname.slice(prefix.length)}?${searchParams.toString()}`;
-  return askHistory(c, history, { url });
+  const isAdmin = hasScope(c.get('scopes'), 'admin');
+  return askHistory(c, history, { url, ...(isAdmin && { isAdmin }) });
 }
 
 /** Responds with the history thread's answer. The query is cancelled if the client disconnects. */

@@ -14,6 +14,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   replay: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color'],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full'],
   incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--limit'],
+  log: [...RANGE, ...OUTPUT, '--kind', '--series'],
   message: OUTPUT,
   noise: [...RANGE, ...OUTPUT, '--by'],
   review: [...PERIOD, ...OUTPUT, '--team', '--table'],

@@ -1,4 +1,4 @@
-/** The schemas of the JSON documents that `tocsin replay` prints, with and without `--against`. */
+/** The schemas of the JSON documents that `tocsin replay` and `tocsin log` print. */
 
 import { z } from 'zod';
 import { labels, optionalTime, time } from '../../api/common-schemas.ts';
@@ -32,6 +32,38 @@ export const replaySchema = z.object({
   schema: z.literal('tocsin.replay/1'),
   moments: z.array(eventSchema),
   summary: replaySummarySchema,
+});
+
+const logSummarySchema = replaySummarySchema
+  .pick({ entries: true, unknown: true, damages: true, unreadable: true, tail: true })
+  .extend({ unnamedReadings: z.number().describe('Readings whose series cannot be named.') });
+
+export const commandsSchema = z.object({
+  schema: z.literal('tocsin.commands/1'),
+  commands: z.array(
+    z.object({
+      index: z.number(),
+      at: optionalTime.describe('Null for the kinds `newLeader` and `membership`.'),
+      kind: z.string(),
+      content: z.record(z.string(), z.unknown()).describe('The fields that hold no secret.'),
+    }),
+  ),
+  summary: logSummarySchema,
+});
+
+export const readingsSchema = z.object({
+  schema: z.literal('tocsin.readings/1'),
+  readings: z.array(
+    z.object({
+      index: z.number(),
+      at: time.describe('When the reading entered the log.'),
+      series: z.string(),
+      value: z.number(),
+      ownTime: optionalTime.describe('The time that the sender gave; null if it gave none.'),
+      source: z.string().describe('`carbon`, `push`, or the name of a monitor.'),
+    }),
+  ),
+  summary: logSummarySchema,
 });
 
 const decidedSchema = z

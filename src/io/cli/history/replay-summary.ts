@@ -26,11 +26,7 @@ export function summaryOf(run: Replay, tookMs: number, unknown = run.unknown): S
     lastIndex,
     lastAt: timeOrNull(tally.lastAt),
     snapshotsTaken: resumedAt,
-    unknown: unknown.map(({ fromAt, toAt, ...rest }) => ({
-      ...rest,
-      fromAt: timeOrNull(fromAt),
-      toAt: timeOrNull(toAt),
-    })),
+    unknown: unknown.map(unknownJson),
     tookMs: Math.round(tookMs),
     roots: { compared: proof.compared, matched: proof.matched },
     differences: proof.differences.map((each) => ({ ...each, at: timeText(each.at) })),
@@ -38,6 +34,10 @@ export function summaryOf(run: Replay, tookMs: number, unknown = run.unknown): S
     unreadable,
     tail,
   };
+}
+
+export function unknownJson({ fromAt, toAt, ...rest }: Unknown): object {
+  return { ...rest, fromAt: timeOrNull(fromAt), toAt: timeOrNull(toAt) };
 }
 
 /**
@@ -66,14 +66,9 @@ export function closingLines(
   tookMs: number,
   unknown = run.unknown,
 ): readonly string[] {
-  const { damages, unreadable, proof, tail, resumedAt } = run;
+  const { proof, resumedAt } = run;
   return [
-    ...Array.from(run.healed, (each) => `healed: ${each}`),
-    ...damages.map((damage) => `damaged: ${damage}`),
-    ...unreadable.map((problem) => `unreadable: ${problem}`),
-    ...(tail === null
-      ? []
-      : [`note: ${tail}: a write is in progress, or was interrupted by a crash`]),
+    ...problemLines(run),
     ...proof.differences.flatMap(differenceLines),
     ...resumedAt.map((index) => `the state was taken from the snapshot at ${index}`),
     ...knowledgeLines(run, unknown),
@@ -83,6 +78,37 @@ export function closingLines(
     ...alertFilterLines(run),
     verdict(run, tookMs),
   ];
+}
+
+/** Returns a line for each fault in the stored data. */
+export function problemLines(
+  found: Pick<Findings, 'damages' | 'healed' | 'tail' | 'unreadable'>,
+): readonly string[] {
+  const { damages, healed, tail, unreadable } = found;
+  return [
+    ...Array.from(healed, (each) => `healed: ${each}`),
+    ...damages.map((damage) => `damaged: ${damage}`),
+    ...unreadable.map((problem) => `unreadable: ${problem}`),
+    ...(tail === null
+      ? []
+      : [`note: ${tail}: a write is in progress, or was interrupted by a crash`]),
+  ];
+}
+
+/** Returns the lines about unknown parts for a tool that needs no state. Such a tool lacks only the missing entries. */
+export function missingLines(unknown: readonly Unknown[]): readonly string[] {
+  const lines = unknown.flatMap((each) => {
+    const { cause, missingFrom, missingTo, toAt } = each;
+    // `problemLines` names each unreadable entry.
+    if (cause === 'entry unreadable') return [];
+    if (cause !== 'entries missing' && (cause !== 'before the log' || missingFrom === 0))
+      return unknownLine(each, 0);
+    const until = toAt === 0 ? '' : `; the gap ends at ${timeText(toAt)}`;
+    return `unknown: ${entriesText(missingFrom, missingTo)} not in this log${until}`;
+  });
+  return unknown.some(({ missingFrom }) => missingFrom > 0)
+    ? [...lines, ASK_ANOTHER_MEMBER]
+    : lines;
 }
 
 const LACKS_END =

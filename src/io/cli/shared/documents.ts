@@ -23,7 +23,12 @@ import { signedInUserSchema } from '../../api/people/sessions.ts';
 import { absenceSchema, onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
 import { memberSchema } from '../../api/status.ts';
 import { storiesSchema } from '../../api/stories.ts';
-import { againstSchema, replaySchema } from '../history/replay-documents.ts';
+import {
+  againstSchema,
+  commandsSchema,
+  readingsSchema,
+  replaySchema,
+} from '../history/replay-documents.ts';
 import { whatIfSchema } from '../../api/what-if.ts';
 import { optionalTime, time } from '../../api/common-schemas.ts';
 
@@ -164,6 +169,8 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   explain: storiesSchema,
   replay: replaySchema,
   against: againstSchema,
+  commands: commandsSchema,
+  readings: readingsSchema,
   report: reportSchema,
   review: reviewSchema,
   whatif: whatIfSchema,

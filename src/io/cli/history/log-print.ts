@@ -1,0 +1,103 @@
+/** Formats the rows of `tocsin log`. Every format is streamed, so memory does not grow with the range. */
+
+import { csvHead, csvLine } from '../../lib/text/csv.ts';
+import { timeOrNull, timeTextIn } from '../../lib/time/time-text.ts';
+import type { CommandRow, ReadingRow } from '../../replay/entries/entry-rows.ts';
+import { fitLine, markdownHead, markdownLine, wrapLine } from '../shared/render-cells.ts';
+import { cellText, type Format } from '../shared/render-table.ts';
+import { padToWidth, widthOf } from '../shared/render-width.ts';
+
+type Row = CommandRow | ReadingRow;
+
+export interface LogLayout {
+  /** What the rows are. It is also the name of the JSON document, and of its list. */
+  readonly name: 'commands' | 'readings';
+  readonly format: Format;
+  readonly zone: string | null;
+  /** The width of the terminal. If undefined, lines are not shortened. */
+  readonly width: number | undefined;
+}
+
+const TITLES = {
+  commands: ['INDEX', 'TIME', 'KIND', 'CONTENT'],
+  readings: ['INDEX', 'TIME', 'SERIES', 'VALUE', 'OWN TIME', 'SOURCE'],
+} as const;
+
+/** On a terminal, a row is cut after about this many lines. `-o wide` shows the whole row. */
+const ROW_LINES_MAX = 3;
+
+/** Yields the output lines of each batch of rows. `summary` is called after the last row. */
+export async function* logLines(
+  batches: AsyncIterable<readonly Row[]>,
+  summary: () => object,
+  { format, name, width, zone }: LogLayout,
+): AsyncGenerator<readonly string[]> {
+  const titles = TITLES[name];
+  const widths = titles.map(() => 0);
+  let isFirst = true;
+  if (format === 'json') yield [`{"schema":"tocsin.${name}/1","${name}":[`];
+  if (format === 'csv') yield [csvHead(titles)];
+  if (format === 'md') yield markdownHead(titles);
+  for await (const rows of batches) {
+    if (format === 'jsonl') yield rows.map(jsonText);
+    else if (format === 'json')
+      yield rows.map((row, i) => (isFirst && i === 0 ? '' : ',') + jsonText(row));
+    else if (format === 'csv') yield rows.map((row) => csvLine(cellsOf(row, zone)));
+    else if (format === 'md')
+      yield rows.map((row) => markdownLine(cellsOf(row, zone).map(cellText)));
+    else {
+      const table = [
+        ...(isFirst ? [titles] : []),
+        ...rows.map((row) => cellsOf(row, zone).map(cellText)),
+      ];
+      yield alignedLines(table, widths).flatMap((line) =>
+        format === 'table' ? fitted(line, width) : line,
+      );
+    }
+    isFirst = false;
+  }
+  if (format === 'json') yield [`],"summary":${JSON.stringify(summary())}}`];
+}
+
+function jsonText(row: Row): string {
+  const own = 'series' in row && { ownTime: timeOrNull(row.ownTime) };
+  return JSON.stringify({ ...row, at: timeOrNull(row.at), ...own });
+}
+
+function cellsOf(row: Row, zone: string | null): readonly string[] {
+  const timeCell = (at: number): string => (at === 0 ? '' : timeTextIn(at, zone));
+  const position = [String(row.index), timeCell(row.at)];
+  return 'series' in row
+    ? [...position, row.series, String(row.value), timeCell(row.ownTime), row.source]
+    : [...position, row.kind, fieldsText(row.content)];
+}
+
+/** Formats an object as `name=value name=value`, without its empty fields. */
+function fieldsText(fields: object): string {
+  return Object.entries(fields)
+    .map(([name, value]) => [name, valueText(value)])
+    .flatMap(([name, text]) => (text === '' ? [] : `${name}=${text}`))
+    .join(' ');
+}
+
+function valueText(value: unknown): string {
+  if (value === null || value === undefined) return '';
+  if (Array.isArray(value)) return value.length === 0 ? '' : `[${value.map(valueText).join(', ')}]`;
+  if (typeof value === 'object') return fieldsText(value).replace(/^.+$/s, '{$&}');
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  // A key of a group and a matcher have their own quotes, and are easier to read without escapes.
+  return /\s/.test(text) && !text.includes('="') ? JSON.stringify(text) : text;
+}
+
+/** Pads the cells of a batch. `widths` holds the widest cell of each column so far, and is updated. */
+function alignedLines(table: readonly (readonly string[])[], widths: number[]): readonly string[] {
+  const last = widths.length - 1;
+  for (const cells of table)
+    for (let i = 0; i < last; i++) widths[i] = Math.max(widths[i] ?? 0, widthOf(cells[i] ?? ''));
+  return table.map((cells) => cells.map((cell, i) => padToWidth(cell, widths[i] ?? 0)).join('  '));
+}
+
+function fitted(line: string, width: number | undefined): readonly string[] {
+  const lines = wrapLine(fitLine(line, width && ROW_LINES_MAX * width), width);
+  return Array.from(lines, (each) => fitLine(each, width));
+}

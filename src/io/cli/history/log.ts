@@ -1,0 +1,151 @@
+/**
+ * `tocsin log DATA-DIR` prints the commands of the log, or the readings of some series. It does not replay the log, and
+ * shows only the fields that `shown-fields.ts` lists.
+ */
+
+import { Command } from 'commander';
+import { globMatches, parseGlob } from '../../../projections/match/glob.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { bad, good, type Parsed } from '../../lib/parsed.ts';
+import { countedWithCommas } from '../../lib/text/counted.ts';
+import { commandRows, ReadingRows, ROW_KINDS } from '../../replay/entries/entry-rows.ts';
+import { EntryScan } from '../../replay/entries/entry-scan.ts';
+import type { Range } from '../../replay/recording/point.ts';
+import type { Recording } from '../../replay/recording/recording.ts';
+import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { valueOf } from '../shared/flag-values.ts';
+import { Output } from '../shared/render-output.ts';
+import { outputOption, type Format } from '../shared/render-table.ts';
+import { logLines } from './log-print.ts';
+import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { inRange } from './recorded-range.ts';
+import { exitOfUnknown, missingLines, problemLines, unknownJson } from './replay-summary.ts';
+
+interface Flags extends RangeFlags {
+  readonly kind?: ReadonlySet<string>;
+  /** Returns whether a series matches the pattern. */
+  readonly series?: (name: string) => boolean;
+  readonly output: Format;
+}
+
+export function logCommand(io: CommandIo): Command {
+  const command: Command = new Command('log')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .option(
+      '--kind <kinds>',
+      'show only commands of these kinds, such as silence,ack',
+      (text, earlier?: ReadonlySet<string>) =>
+        new Set([...(earlier ?? []), ...valueOf(parseKinds(text))]),
+    )
+    .option(
+      '--series <pattern>',
+      'show the readings of the series that match a pattern as in a check, such as servers.*.cpu',
+      (text) => valueOf(parsePattern(text)),
+    )
+    .addOption(outputOption())
+    .addHelpText('after', HELP);
+  for (const option of rangeOptions()) command.addOption(option);
+  return command.action(async (directory: string, flags: Flags) => {
+    if (flags.series && [...(flags.kind ?? [])].some((kind) => kind !== 'observe'))
+      command.error('error: --series shows only readings (hint: leave out --kind or --series)');
+    const { range: written, remarks } = rangeOf(flags, command);
+    await new Output(io.stderr).lines(remarks);
+    io.finish(
+      await inRange({ directory, written }, io, (recording, range) =>
+        printLog(recording, range, flags, io),
+      ),
+    );
+  });
+}
+
+function parseKinds(text: string): Parsed<readonly string[]> {
+  const kinds = text.split(',').map((word) => word.trim());
+  const wrong = kinds.find((kind) => !ROW_KINDS.includes(kind));
+  if (wrong === undefined) return good(kinds);
+  return bad(`"${wrong}" is not a kind of command`, `the kinds are ${ROW_KINDS.join(', ')}`);
+}
+
+function parsePattern(text: string): Parsed<(name: string) => boolean> {
+  const parsed = parseGlob(text);
+  if (!parsed.ok) return bad(`${parsed.message}, at character ${parsed.position + 1}`);
+  // A name that was copied from a page may have characters that are special in a pattern.
+  return good((name) => name === text || globMatches(parsed.glob, name));
+}
+
+const HELP = `${POINT_HELP}
+
+The log holds every observation and every decision as a command. The main kinds are:
+  observe, alerts, intake, ping    readings, pushed alerts, events of intakes, pings of heartbeats
+  flush, attempt, outcome          the decision about a group, and the deliveries that follow it
+  silence, ack, note, override     what people did
+  config, define                   changes of the configuration
+  newLeader, lead, membership      elections, and changes of the voters
+That an alert fired or resolved is no command, but follows from the commands: see tocsin replay.
+
+With --series, TIME is when a reading entered the log, and OWN TIME is the time that its sender
+gave it. Secrets and the texts of errors are never shown. A running node requires the scope admin.
+
+Exit codes: 5 if stored data is damaged, 1 if an entry cannot be read, 3 if a part of the range is
+not in the log.
+
+Examples:
+  tocsin log --series servers.web1.cpu --from -1h
+  tocsin log --kind silence,ack --from -1d
+  tocsin log /var/lib/tocsin --around 03:00 --within 10s -o jsonl`;
+
+async function printLog(
+  recording: Recording,
+  range: Range,
+  { kind, output: format, series, tz }: Flags,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const { clock, healed } = recording;
+  const scan = new EntryScan(recording, range);
+  const readings = series && new ReadingRows(recording, series);
+  let count = 0;
+  async function* batches() {
+    for await (const rows of readings ? scan.rows(readings.decode) : scan.rows(commandRows(kind))) {
+      count += rows.length;
+      yield rows.map((row) => ({ ...row, at: row.at && clock.wallTimeOf(row.at) }));
+    }
+  }
+  const findings = () => ({
+    entries: scan.entriesInRange,
+    unnamedReadings: readings?.unnamed ?? 0,
+    unknown: clock.inWallTime(scan.unknown),
+    damages: [...scan.damages, ...(readings?.names.damages ?? [])],
+    unreadable: scan.unreadable,
+    tail: scan.tail,
+  });
+  const summary = (): object => ({ ...findings(), unknown: findings().unknown.map(unknownJson) });
+  const name = readings ? 'readings' : 'commands';
+  const out = new Output(stdout);
+  for await (const lines of logLines(batches(), summary, {
+    name,
+    format,
+    zone: tz ?? null,
+    width: stdout.columns,
+  })) {
+    await out.lines(lines);
+    // The reader has closed the output early, as `head` does.
+    if (out.isClosed) return EXIT.ok;
+  }
+  const found = findings();
+  const { damages, entries, unknown, unnamedReadings, unreadable } = found;
+  const unnamed = `unknown: the series of ${countedWithCommas(unnamedReadings, 'reading')} cannot be named, because earlier entries or snapshots are missing`;
+  await new Output(stderr).lines([
+    ...problemLines({ ...found, healed }),
+    ...missingLines(unknown),
+    ...(unnamedReadings > 0 ? [unnamed] : []),
+    ...(count > 0 ? [] : [entries === 0 ? 'note: the range contains no log entries' : NONE[name]]),
+  ]);
+  if (damages.length > 0) return EXIT.corrupt;
+  if (unreadable.length > 0) return EXIT.refused;
+  return unnamedReadings > 0 ? EXIT.unknown : exitOfUnknown(unknown);
+}
+
+const NONE = {
+  commands: 'note: the range has no command of these kinds',
+  readings:
+    'note: the range has no reading of a series that matches (hint: a * matches within one part of a name, as in servers.*.cpu)',
+} as const;

@@ -1,0 +1,142 @@
+/**
+ * Reads the entries of a range without folding them, and finds out which parts of the range the log lacks. Unlike a
+ * replay it needs no state, so an unknown part ends with the last missing entry.
+ */
+
+import type { LogEntry } from '../../../log/entry.ts';
+import { isAfter, isBefore, type Range } from '../recording/point.ts';
+import type { Recording } from '../recording/recording.ts';
+import { isInRange } from '../recording/run.ts';
+import { touches, unknownOf, type Unknown, type UnknownCause } from '../recording/unknown.ts';
+
+/** What a reader has made of an entry. `at` is its log time, or null for an entry of Raft, which has no time. */
+export interface Decoded<Row> {
+  readonly at: number | null;
+  /** Is called only if the entry lies in the range. Absent if the entry has nothing to show. */
+  readonly rows?: () => readonly Row[] | Promise<readonly Row[]>;
+}
+
+/** Rows are handed on when this many wait, or after this time, so that a rare row does not wait for further rows. */
+const BATCH = { rows: 200, ms: 200 } as const;
+const NOTHING_MISSING = { missingFrom: 0, missingTo: 0 } as const;
+
+export class EntryScan {
+  readonly damages: Set<string>;
+  /** Descriptions of intact entries that this build cannot decode. */
+  readonly unreadable: string[] = [];
+  /** Describes an incomplete write at the end of the log; null if there is none. */
+  tail: string | null = null;
+  entriesInRange = 0;
+  readonly #recording: Recording;
+  readonly #range: Range;
+  readonly #unknown: Unknown[] = [];
+  /** The number of unknown parts whose end has a time. The next entry with a time ends the other parts. */
+  #timedParts = 0;
+  /** The last entry that was read, or the position from which reading starts. */
+  #last: { readonly index: number; readonly at: number };
+
+  constructor(recording: Recording, { from, to }: Range) {
+    const { exportedFrom, manifests, problems } = recording;
+    // An export has left out the earlier entries on purpose, so they are missing only if the user asks for them.
+    const start = from ?? { kind: 'index', index: exportedFrom ?? 1 };
+    const before = manifests.findLast(({ at, index }) => isAfter(start, index, at));
+    const index = start.kind === 'index' ? Math.max(start.index - 1, 0) : (before?.index ?? 0);
+    this.#recording = recording;
+    this.#range = { from: from ?? (exportedFrom === null ? null : start), to };
+    this.#last = { index, at: before?.at ?? 0 };
+    this.damages = new Set(problems);
+  }
+
+  /** The unknown parts that overlap the range. */
+  get unknown(): readonly Unknown[] {
+    const all = [...this.#unknown, ...this.#recording.unrecorded];
+    return all.filter((each) => touches(this.#range, each));
+  }
+
+  /** Yields the rows of the range in order, in batches. `decode` throws if it cannot read an entry. Call this once. */
+  async *rows<Row>(decode: (entry: LogEntry) => Decoded<Row>): AsyncGenerator<readonly Row[]> {
+    const { to } = this.#range;
+    let [waiting, dueMs] = [[] as Row[], performance.now() + BATCH.ms];
+    let [isOver, damagedAt] = [false, 0];
+    for await (const item of this.#recording.read({ from: this.#last.index + 1 })) {
+      if (item.kind === 'tail') {
+        this.tail = `${item.file} ends in an incomplete write of ${item.bytes} bytes at ${item.offset}`;
+      } else if (item.kind === 'damage') {
+        const { file, index, offset, what } = item.damage;
+        this.damages.add(`${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`);
+        damagedAt = index;
+      } else {
+        const { rows } = this.#take(item.entry, decode);
+        const { at, index } = this.#last;
+        if (isInRange(this.#range, index, at)) {
+          this.entriesInRange++;
+          if (rows !== undefined) for (const row of await rows()) waiting.push(row);
+        }
+        if ((isOver = to !== null && isBefore(to, index + 1, at))) break;
+      }
+      if (waiting.length < BATCH.rows && (waiting.length === 0 || performance.now() < dueMs))
+        continue;
+      yield waiting;
+      [waiting, dueMs] = [[], performance.now() + BATCH.ms];
+    }
+    if (!isOver) this.#markEnd(damagedAt > this.#last.index);
+    yield waiting;
+  }
+
+  #take<Row>(entry: LogEntry, decode: (entry: LogEntry) => Decoded<Row>): Decoded<Row> {
+    const { index } = entry;
+    if (index > this.#last.index + 1) {
+      const isStart = index <= (this.#recording.segments[0] ?? 1);
+      this.#mark(isStart ? 'before the log' : 'entries missing', index - 1);
+      this.#last = { ...this.#last, index: index - 1 };
+    }
+    let decoded: Decoded<Row> = { at: null };
+    try {
+      decoded = decode(entry);
+    } catch (error) {
+      if (this.unreadable.length < UNREADABLE_MAX) {
+        this.unreadable.push(`entry ${index} cannot be read: ${(error as Error).message}`);
+        this.#mark('entry unreadable', index, NOTHING_MISSING);
+      }
+    }
+    const { at } = decoded;
+    if (at !== null && this.#last.at === 0) this.#markStart(at);
+    for (; at !== null && this.#timedParts < this.#unknown.length; this.#timedParts++) {
+      const part = this.#unknown[this.#timedParts] as Unknown;
+      this.#unknown[this.#timedParts] = { ...part, toAt: part.toAt || at };
+    }
+    this.#last = { index, at: at ?? this.#last.at };
+    return decoded;
+  }
+
+  /** Marks the entries from the next entry up to `to` as unknown. `to` is Infinity if their end is not known. */
+  #mark(cause: UnknownCause, to: number, fields: Partial<Unknown> = {}): void {
+    const { at, index } = this.#last;
+    const toAt = this.#recording.manifests.find((each) => each.index === to)?.at ?? 0;
+    this.#unknown.push({
+      ...unknownOf({ from: index + 1, fromAt: at, to, toAt }, cause),
+      ...fields,
+    });
+  }
+
+  /** Marks the range as unknown if it ends before `firstAt`, the time of the cluster's first command. */
+  #markStart(firstAt: number): void {
+    const { to } = this.#range;
+    if (to?.kind === 'time' && to.at < firstAt && this.#unknown.length === 0)
+      this.#mark('before the log', 0, { ...NOTHING_MISSING, from: 0, toAt: firstAt - 1 });
+  }
+
+  /** Is called if the log ends before the range does. Marks the rest as unknown if later entries should exist. */
+  #markEnd(endsInDamage: boolean): void {
+    const { from, to } = this.#range;
+    const { at, index } = this.#last;
+    const required = to?.kind === 'index' ? to.index : this.#recording.manifests.at(-1)?.index;
+    if (endsInDamage) this.#mark('entries missing', Infinity);
+    else if (required !== undefined && required > index) this.#mark('entries missing', required);
+    else if (from !== null && isAfter(from, index, at))
+      this.#mark('after the log', Infinity, NOTHING_MISSING);
+  }
+}
+
+/** The most unreadable entries that are named. In the log of a newer release, every entry may be unreadable. */
+const UNREADABLE_MAX = 100;
