@@ -61,6 +61,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     'web.yml': stringify({
       tokens: Object.keys(TOKENS).map((name) => ({ name, scopes: [name], token_file: name })),
     }),
+    'admin.yml': `authorization: {credentials: ${TOKENS.admin}}`,
     'client.yml': `authorization: {credentials: ${TOKENS.read}}`,
   };
   for (const [name, text] of Object.entries(files)) await writeFile(path.join(folder, name), text);
@@ -165,11 +166,14 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   expect.soft(paths.filter((each) => !answered.has(each) && !unused.test(each))).toEqual([]);
 
   const remote = ['--url', daemon.url(''), '--web-client-config', path.join(folder, 'client.yml')];
+  const asAdmin = remote.with(-1, path.join(folder, 'admin.yml'));
+  expect((await inProcess('log', ...remote)).stderr).toContain('needs the scope admin');
   const versions = Array.from(itemsOf('global'), (_, i) => `config:${i + 2}`);
   const onData = [
     ['replay', '--full'],
     ['explain', 'Load', '--full'],
     ['message', ids[0] ?? ''],
+    ['log'],
     ['noise'],
     ['incidents'],
     ['review'],
@@ -190,7 +194,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
       [
         ...tool.split(' '),
         ...rest,
-        ...remote,
+        ...(tool === 'log' ? asAdmin : remote),
         ...(/^config [sd]/.test(tool) ? [] : ['-o', 'json']),
       ],
     ]),

@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { explainCommand } from '../../src/io/cli/history/explain.ts';
 import { incidentsCommand } from '../../src/io/cli/history/incidents.ts';
+import { logCommand } from '../../src/io/cli/history/log.ts';
 import { noiseCommand } from '../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../src/io/cli/history/report.ts';
@@ -52,6 +53,9 @@ test('the history tools escape the id and the summary of an alert', async () => 
   for (const [command, ...args] of [
     [replayCommand, folder],
     [replayCommand, folder, '-o', 'json'],
+    [logCommand, folder],
+    [logCommand, folder, '-o', 'json'],
+    [logCommand, folder, '-o', 'md'],
     [explainCommand, folder, 'nms'],
     [incidentsCommand, folder, '-o', 'json'],
     [noiseCommand, folder, '--by', 'intake_id'],

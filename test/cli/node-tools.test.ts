@@ -10,7 +10,7 @@ import { openDesk } from '../http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured, temporaryFolder } from './recording.ts';
 
-test('a client with the scope read gets no row of a table whose route needs admin', async () => {
+test('a client with the scope read gets no log, and no row of a table whose route needs admin', async () => {
   const recording = incident();
   recording.append({
     kind: 'admin',
@@ -25,10 +25,10 @@ test('a client with the scope read gets no row of a table whose route needs admi
   const desk = await openDesk({
     web: { ...OPEN, tokens: new Map([token('admin'), token('read')]) },
   });
-  desk.askHistory = ({ url }) => {
+  desk.askHistory = ({ isAdmin, url }) => {
     const query = new URL(url, 'http://past').searchParams;
     const closedTables = query.get('closed')?.split(',').filter(Boolean);
-    const { body, status } = runTool(query.getAll('arg'), { ...node, closedTables });
+    const { body, status } = runTool(query.getAll('arg'), { ...node, closedTables, isAdmin });
     return Promise.resolve({ ok: true, status, headers: {}, body: body ?? new ReadableStream() });
   };
   const ask = (scope: string, line: string) => {
@@ -46,6 +46,12 @@ test('a client with the scope read gets no row of a table whose route needs admi
     expect(text).toMatch(/are left out[^]*"exit":0/);
     expect(text).not.toContain('endSessions');
   }
+  const askLog = (scope: string) =>
+    desk.request('/tocsin/v1/history/output?arg=log&isAdmin=true', {
+      headers: { authorization: `Bearer ${scope}` },
+    });
+  expect((await askLog('admin')).text).toContain('endSessions');
+  expect(await askLog('read')).toMatchObject({ status: 403, text: expect.stringContaining('scope admin') });
 });
 
 test('entries that the node has not applied are not shown: they may never be committed', async () => {
@@ -75,7 +81,7 @@ test('entries that the node has not applied are not shown: they may never be com
   expect(beyond.talk).toContain(`is beyond the log, which ends at entry ${lastIndex}`);
 });
 
-test.for([['replay'], ['explain', 'HighCpu'], ['noise'], ['review'], ['config', 'log']])(
+test.for([['replay'], ['log'], ['explain', 'HighCpu'], ['noise'], ['review'], ['config', 'log']])(
   '%s stops at the checkpoint at which its query is cancelled',
   async (args) => {
     const desk = incident();
@@ -83,7 +89,7 @@ test.for([['replay'], ['explain', 'HighCpu'], ['noise'], ['review'], ['config', 
     const checkpoint = (): undefined => {
       if (++calls >= 3) throw new Error('query cancelled');
     };
-    const node = { directory: await recorded(desk), lastIndex: desk.log.length, checkpoint };
+    const node = { directory: await recorded(desk), lastIndex: desk.log.length, checkpoint, isAdmin: true };
     expect(await runTool(args, node).text()).toContain('error: query cancelled');
     expect(calls).toBe(3);
   },

@@ -93,6 +93,8 @@ describe('after an incident', { timeout: 120_000 }, () => {
     for (const args of [
       ['explain', dataDir, 'HighCpu'],
       ['message', dataDir, notification],
+      ['log', dataDir],
+      ['log', dataDir, '--series', 'servers.*.cpu'],
       ['noise', dataDir],
       ['replay', dataDir],
       ['replay', dataDir, '--against', dataDir],
