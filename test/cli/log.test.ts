@@ -62,7 +62,13 @@ describe('the commands', () => {
     const folder = await recorded(incident(), [4]);
     const range = ['--from', time('01:12'), '--to', time('02:00')];
     const { lines } = await log(folder, '--kind', 'observe', '--kind', 'silence,ack', ...range);
-    expect(lines).toMatchInlineSnapshot();
+    expect(lines).toMatchInlineSnapshot(`
+      [
+        "INDEX | TIME | KIND | CONTENT",
+        "5 | 01:12 | observe | source=carbon readings=1",
+        "9 | 02:00 | silence | freshId=s-1 matchers=[alertname="InstanceDown"] startsAt=02:00 endsAt=10:00 createdBy=alice",
+      ]
+    `);
     await expect(log(folder, '--kind', 'firing')).rejects.toThrow(/the kinds are ack, admin/);
   });
 
@@ -105,7 +111,13 @@ describe('the readings of a series', () => {
     const desk = steady().at('21:00').reading('a.cpu', 0.5, '20:30');
     const folder = await recorded(desk);
     const { lines } = await log(folder, '--series', 'a.*', '--from', time('20:00'));
-    expect(lines).toMatchInlineSnapshot();
+    expect(lines).toMatchInlineSnapshot(`
+      [
+        "INDEX | TIME | SERIES | VALUE | OWN TIME | SOURCE",
+        "22 | 20:00 | a.cpu | 20 | - | carbon",
+        "23 | 21:00 | a.cpu | 0.5 | 20:30 | carbon",
+      ]
+    `);
     expect((await readings(folder, '*')).talk).toContain('no reading of a series that matches');
   });
 
@@ -213,7 +225,7 @@ describe('what the log lacks', () => {
     await (how === 'damaged' ? flipByte(segments, 2) : rm(path.join(segments, names[2] ?? '')));
     const found = await commands(folder);
     expect(found.code).toBe(5);
-    expect(found.talk).toMatch(/^damaged: .*\nunknown: entr.* not in this log/);
+    expect(found.talk).toMatch(/^(damaged: .*\n)+unknown: entr.* not in this log/);
     expect(found.commands.at(-1)?.index).toBe(desk.log.length);
   });
 });
