@@ -3,7 +3,7 @@
  *
  * A command is stored as `[tag, version, fields]`. Every later build can read that form, because a tag is never reused
  * and every older version has an upcaster. For each kind that is added here, the compiler requires a reducer, a fold
- * rule, a timeline event and a redaction.
+ * rule, a timeline event, a redaction, and a list of the fields that `tocsin log` may show.
  */
 
 import {

@@ -1,6 +1,6 @@
 /** `tocsin log` prints the commands of a log and the readings of series, says what the log lacks, and shows no secret. */
 
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
@@ -9,6 +9,7 @@ import { exportCommand } from '../../src/io/cli/history/export.ts';
 import { logCommand } from '../../src/io/cli/history/log.ts';
 import { commandsSchema, readingsSchema } from '../../src/io/cli/history/replay-documents.ts';
 import { FORMATS } from '../../src/io/cli/shared/render-table.ts';
+import { ROW_KINDS } from '../../src/io/replay/entries/entry-rows.ts';
 import { Fold } from '../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 import { INITIAL_STATE } from '../../src/projections/initial.ts';
@@ -87,6 +88,11 @@ describe('the commands', () => {
     expect(code).toBe(1);
   });
 
+  test('are all named in the manual', async () => {
+    const page = await readFile('docs/reference/log.md', 'utf8');
+    expect(ROW_KINDS.filter((kind) => !page.includes(`\`${kind}\``))).toEqual([]);
+  });
+
   test('fit a terminal', async () => {
     const stdout = Object.assign(new Captured({ isTTY: true }), { columns: 60 });
     const io = { stdout, stderr: new Captured(), finish: () => undefined };
@@ -98,7 +104,11 @@ describe('the commands', () => {
   test('end quietly, and without reading on, when the reader leaves', async () => {
     const batch = encodeBatch({ at: Date.parse(time('00:00')), commands: [{ kind: 'clock' }] });
     const { folder } = await written(Array.from({ length: 5_000 }, () => batch));
-    const [stderr, finish, checkpoint] = [new Captured(), vi.fn<() => void>(), vi.fn<() => undefined>()];
+    const [stderr, finish, checkpoint] = [
+      new Captured(),
+      vi.fn<() => void>(),
+      vi.fn<() => undefined>(),
+    ];
     const io = { stdout: new Leaving(), stderr, finish, checkpoint };
     await logCommand(io).parseAsync([folder], { from: 'user' });
     expect([stderr.text, finish.mock.calls]).toEqual(['', [[0]]]);
@@ -183,14 +193,22 @@ describe('the readings of a series', () => {
 
   test('are counted as unknown if neither a snapshot nor the log names their series', async () => {
     const desk = steady();
-    const found = await readings(await recorded(desk, [], desk.log.length - 4), 'a.cpu', '--from', time('20:00'));
+    const found = await readings(
+      await recorded(desk, [], desk.log.length - 4),
+      'a.cpu',
+      '--from',
+      time('20:00'),
+    );
     expect(found).toMatchObject({ code: 3, values: [], summary: { unnamedReadings: 2 } });
     expect(found.talk).toContain('the series of 2 readings cannot be named');
   });
 
   test('are the same in an export, and in directories that complete each other', async () => {
     const desk = steady();
-    const [whole, cut] = [await recorded(desk, [8]), await recorded(desk, [8], desk.log.length - 4)];
+    const [whole, cut] = [
+      await recorded(desk, [8]),
+      await recorded(desk, [8], desk.log.length - 4),
+    ];
     const [out, from] = [path.join(await temporaryFolder(), 'export'), ['--from', time('10:00')]];
     await ask(exportCommand, whole, '--out', out, ...from);
     const { values } = await readings(whole, 'a.cpu', ...from);
@@ -217,17 +235,20 @@ describe('what the log lacks', () => {
     }
   });
 
-  test.for(['damaged', 'deleted'])('is named if a segment is %s, and later entries follow', async (how) => {
-    const desk = incident();
-    const folder = await recorded(desk);
-    const segments = path.join(folder, 'log');
-    const names = (await readdir(segments)).filter((name) => name.endsWith('.log')).sort();
-    await (how === 'damaged' ? flipByte(segments, 2) : rm(path.join(segments, names[2] ?? '')));
-    const found = await commands(folder);
-    expect(found.code).toBe(5);
-    expect(found.talk).toMatch(/^(damaged: .*\n)+unknown: entr.* not in this log/);
-    expect(found.commands.at(-1)?.index).toBe(desk.log.length);
-  });
+  test.for(['damaged', 'deleted'])(
+    'is named if a segment is %s, and later entries follow',
+    async (how) => {
+      const desk = incident();
+      const folder = await recorded(desk);
+      const segments = path.join(folder, 'log');
+      const names = (await readdir(segments)).filter((name) => name.endsWith('.log')).sort();
+      await (how === 'damaged' ? flipByte(segments, 2) : rm(path.join(segments, names[2] ?? '')));
+      const found = await commands(folder);
+      expect(found.code).toBe(5);
+      expect(found.talk).toMatch(/^(damaged: .*\n)+unknown: entr.* not in this log/);
+      expect(found.commands.at(-1)?.index).toBe(desk.log.length);
+    },
+  );
 });
 
 /** Each of these fields, and every field below it, can hold a secret. */
@@ -263,7 +284,9 @@ function withPlantedPaths(original: Command): Command {
 
 test('no format shows a secret of any kind of command', async () => {
   const planted = KINDS.flatMap((kind) =>
-    fc.sample(commandsOf(kind), { seed: 1, numRuns: kind === 'config' ? 4 : 8 }).map(withPlantedPaths),
+    fc
+      .sample(commandsOf(kind), { seed: 1, numRuns: kind === 'config' ? 4 : 8 })
+      .map(withPlantedPaths),
   );
   const secretsIn = (text: string) =>
     SECRET_FIELDS.filter((field) => new RegExp(`<${field}(\\\\?>|\\.)`).test(text));

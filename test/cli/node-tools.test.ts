@@ -51,7 +51,10 @@ test('a client with the scope read gets no log, and no row of a table whose rout
       headers: { authorization: `Bearer ${scope}` },
     });
   expect((await askLog('admin')).text).toContain('endSessions');
-  expect(await askLog('read')).toMatchObject({ status: 403, text: expect.stringContaining('scope admin') });
+  expect(await askLog('read')).toMatchObject({
+    status: 403,
+    text: expect.stringContaining('scope admin'),
+  });
 });
 
 test('entries that the node has not applied are not shown: they may never be committed', async () => {
@@ -89,7 +92,12 @@ test.for([['replay'], ['log'], ['explain', 'HighCpu'], ['noise'], ['review'], ['
     const checkpoint = (): undefined => {
       if (++calls >= 3) throw new Error('query cancelled');
     };
-    const node = { directory: await recorded(desk), lastIndex: desk.log.length, checkpoint, isAdmin: true };
+    const node = {
+      directory: await recorded(desk),
+      lastIndex: desk.log.length,
+      checkpoint,
+      isAdmin: true,
+    };
     expect(await runTool(args, node).text()).toContain('error: query cancelled');
     expect(calls).toBe(3);
   },

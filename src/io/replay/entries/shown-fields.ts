@@ -84,7 +84,16 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   page: ['to', 'summary', ...BY, 'labels'],
   closePage: ['fingerprint', 'closedBy', 'actor'],
   answer: ['follows', 'call', { copy: ['notification'], refusal: ['sentAt', 'isWrongCode'] }],
-  override: ['schedule', 'person', 'people', ...TIMES, { absence: ['person'] }, ...BY, 'comment', 'id'],
+  override: [
+    'schedule',
+    'person',
+    'people',
+    ...TIMES,
+    { absence: ['person'] },
+    ...BY,
+    'comment',
+    'id',
+  ],
   cancelOverride: ['schedule', 'id', 'actor'],
   scheduleReview: [
     'schedule',
