@@ -19,11 +19,9 @@ import { omissionsOf } from './omissions.ts';
 import type { SectionContext } from './section-context.ts';
 import type { Report } from './report.ts';
 import { ReportTimes, ticksOf } from './times.ts';
+import { nothingBlock, ROWS_MAX, table } from './tables.ts';
 import { onCallRowText } from './on-call.ts';
 import { unreachedRows } from './unreached.ts';
-
-/** The most rows in one table. Further rows are counted, and appear only in the JSON. */
-const ROWS_MAX = 250;
 
 export function sheetOf(report: Report): Sheet {
   const { facts } = report;
@@ -171,33 +169,6 @@ function notifiedSection({ names, report, times }: SectionContext): Section {
         : table(['Time', 'Receiver', 'Alerts', 'Because', 'Attempts'], rows, more, unlisted),
     ],
   };
-}
-
-/** Returns the text of an empty list. `claim` is true only if all of the range is known. */
-function nothingBlock({ facts }: Report, claim: string): Block {
-  return facts.problems.length === 0
-    ? { kind: 'text', text: claim }
-    : {
-        kind: 'text',
-        text: 'Nothing is recorded, but not all of the range is known.',
-        tone: 'warn',
-      };
-}
-
-/**
- * Returns a table. `more` counts the rows that only the JSON has, and `unlisted` counts the rows that the JSON lacks
- * too.
- */
-function table(
-  columns: readonly string[],
-  rows: readonly (readonly Cell[])[],
-  more: number,
-  unlisted = 0,
-): Block {
-  const inJson = unlisted === 0 ? 'all' : `${withCommas(more)} of them`;
-  const count = countedWithCommas(more + unlisted, 'more row');
-  const text = more + unlisted > 0 ? `${count}: tocsin report -o json has ${inJson}.` : '';
-  return { kind: 'table', columns, rows, more: text };
 }
 
 function aboutText(notification: ReportedNotification, names: AlertNames): string {

@@ -1,0 +1,35 @@
+/** Builds the tables of a report, and the sentence that stands for a table without rows. */
+
+import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
+import type { Block, Cell } from './blocks.ts';
+import type { Report } from './report.ts';
+
+/** The most rows in one table. Further rows are counted, and appear only in the JSON. */
+export const ROWS_MAX = 250;
+
+/** Returns the text of an empty list. `claim` is true only if all of the range is known. */
+export function nothingBlock({ facts }: Report, claim: string): Block {
+  return facts.problems.length === 0
+    ? { kind: 'text', text: claim }
+    : {
+        kind: 'text',
+        text: 'Nothing is recorded, but not all of the range is known.',
+        tone: 'warn',
+      };
+}
+
+/**
+ * Returns a table. `more` counts the rows that only the JSON has, and `unlisted` counts the rows that the JSON lacks
+ * too.
+ */
+export function table(
+  columns: readonly string[],
+  rows: readonly (readonly Cell[])[],
+  more: number,
+  unlisted = 0,
+): Block {
+  const inJson = unlisted === 0 ? 'all' : `${withCommas(more)} of them`;
+  const count = countedWithCommas(more + unlisted, 'more row');
+  const text = more + unlisted > 0 ? `${count}: tocsin report -o json has ${inJson}.` : '';
+  return { kind: 'table', columns, rows, more: text };
+}
