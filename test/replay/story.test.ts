@@ -274,7 +274,9 @@ describe('the story of an alert', () => {
     const { lines } = await explained(desk, 'HighCpu');
     expect(lines.slice(-3)).toEqual([
       expect.stringMatching(/ 99 is above 90$/),
-      expect.stringMatching(/ Tocsin was not running, or had no leader, for 30s$/),
+      expect.stringMatching(
+        / Tocsin saw nothing from .* \(30s\): it was not running, or had no leader$/,
+      ),
       expect.stringMatching(/ recovered before it fired$/),
     ]);
   });

@@ -176,3 +176,17 @@ async function threeMembers(
   }
   return cluster;
 }
+
+test('nodes that ask to join at the same time are each recorded once', async () => {
+  const cluster = await threeMembers(THIS);
+  const [leader] = inRoles(cluster);
+  const hosts = ['n4', 'n5', 'n6'].map((name) => cluster.addHost(name));
+  // Only one change can be in progress, so the other nodes must ask again.
+  for (const _ of hosts) {
+    await cluster.time.until(Promise.all(hosts.map((host) => cluster.admit(host, leader))));
+    await cluster.time.run(1_000);
+  }
+
+  const joins = eventsOf(leader).filter(([action]) => action === 'addMember');
+  expect(joins.map(([, , name]) => name ?? '').sort()).toEqual(['n2', 'n3', 'n4', 'n5', 'n6']);
+});

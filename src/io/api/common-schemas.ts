@@ -42,3 +42,26 @@ export const owningTeam = z
   .string()
   .optional()
   .describe('The team that owns the definition. Absent if it has no team.');
+
+export const outageSchema = z
+  .object({
+    from: time,
+    to: time,
+    kind: z
+      .enum(['no leader', 'recovery', 'lost history'])
+      .describe(
+        'A `recovery` ended with a restore or with `--standalone`. If the recovered data was five minutes old or older, the kind is `lost history`: the cluster may have acted in that time.',
+      ),
+    text: z.string().describe('A sentence with the start and the end.'),
+  })
+  .describe('A second or more in which Tocsin was not running, or had no leader.');
+
+export type Outage = z.infer<typeof outageSchema>;
+
+export const outageList = z
+  .array(outageSchema)
+  .readonly()
+  .optional()
+  .describe(
+    'The outages that overlap the range, oldest first. They may hide alerts. Absent if there are none.',
+  );

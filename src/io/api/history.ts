@@ -24,7 +24,8 @@ export const timelineLineSchema = z
       'the range that are not known, and `more`: whether events were left out because of `limit`. Its `reach` has ' +
       '`journalFrom` and `logFrom`: the times at which the journal and the log of this node begin, or null. If ' +
       'breaches were requested and the journal has left some out, the last line also has `breachesLeftOut`: about how ' +
-      'many breaches, of any alert, are missing in the part of the range that was read.',
+      'many breaches, of any alert, are missing in the part of the range that was read. If Tocsin had outages in ' +
+      'that part, the last line has them in `outages`, as the history of an alert does.',
   );
 
 const recordedPageSchema = z.object({

@@ -3,7 +3,15 @@
 import { z } from 'zod';
 import { evaluationSchema } from './evaluations.ts';
 import { explanationSchema } from './notifications.ts';
-import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
+import {
+  labels,
+  optionalTime,
+  outageList,
+  outageSchema,
+  stringList,
+  time,
+  trueOrAbsent,
+} from './common-schemas.ts';
 
 /** How an alert has ended without a recovery. It has `ended` after a change of the configuration, or with its forgotten series. */
 export const unrecoveredSchema = z.enum(['closed', 'expired', 'ended']);
@@ -98,6 +106,11 @@ const storyLineSchema = z.object({
     .optional()
     .describe(
       'The part of `latency.groupMs` that was spent waiting for `group_interval`. Absent if it is 0.',
+    ),
+  outage: outageSchema
+    .optional()
+    .describe(
+      'In a `no leader` line, the outage itself. In the first line of a problem, an outage that ended at most two minutes earlier.',
     ),
 });
 
@@ -213,6 +226,7 @@ export const storiesSchema = z.object({
   hint: z.string().optional().describe('If no alert was found: what is known about the name.'),
   more: z.number().describe('The number of further matching alerts that are left out.'),
   unknown: stringList.describe('Parts of the range that are not known.'),
+  outages: outageList,
   breachesLeftOut: z
     .number()
     .optional()

@@ -100,7 +100,7 @@ interface RowTotals {
 export const NOISE_NEEDS: Pick<Question, 'sections' | 'tables'> = {
   tables: ['config', 'alerts', 'acks', 'notifications'],
   sections: sectionsOf(
-    ['firing', 'resolved', 'ack', 'outcome', 'replaced', 'withhold'],
+    ['firing', 'resolved', 'ack', 'outcome', 'replaced', 'withhold', 'leader'],
     ['repeats', 'routine.sample', 'routine.withhold'],
   ),
 };

@@ -1,7 +1,7 @@
 /** The schema of a past incident, which `GET /history/incidents` and `tocsin incidents` share, and the search's operation. */
 
 import { z } from 'zod';
-import { labels, stringList, time } from '../common-schemas.ts';
+import { labels, outageList, stringList, time } from '../common-schemas.ts';
 import { AT_ANY_TIME, inQuery, json, limitParameter, type Operation } from '../operation.ts';
 
 export const INCIDENT_ANSWERS = ['acknowledged', 'held', 'unanswered'] as const;
@@ -58,6 +58,7 @@ const foundIncidentsSchema = z.object({
     .nullable()
     .describe('The median duration of all matching incidents that have ended.'),
   unknown: stringList.describe('Parts of the range that are not known. They may hide incidents.'),
+  outages: outageList,
 });
 
 export type FoundIncidents = z.infer<typeof foundIncidentsSchema>;

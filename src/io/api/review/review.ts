@@ -1,7 +1,7 @@
 /** The schema of the review, which `GET /history/review` and `tocsin review -o json` share, and its operation. */
 
 import { z } from 'zod';
-import { stringList, time } from '../common-schemas.ts';
+import { outageList, stringList, time } from '../common-schemas.ts';
 import { AT_ANY_TIME, inQuery, json, type Operation } from '../operation.ts';
 
 /** The tables of a review. Each is also available as CSV. */
@@ -72,6 +72,7 @@ const periodSchema = z.object({
   unknown: z
     .array(z.object({ from: time, to: time, reason: z.string() }))
     .describe('The times that the history lacks. The figures may then be too low.'),
+  outages: outageList,
   days: z.array(
     z.object({
       day: z.string().describe('The date in `zone`.'),

@@ -14,6 +14,7 @@ import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { SummarySearch } from '../../replay/story/summary-search.ts';
 import { integrationName } from '../../queries/wording/names.ts';
+import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import { explain } from '../../replay/story/explain.ts';
 import {
@@ -126,6 +127,9 @@ async function explainRecording(
     args.receiver === undefined ? {} : { receiver: integrationName(args.receiver, reader.state) };
   await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }));
   const findings = findingsOf(reader);
+  // A history names the outages that concern it. Any other outage may hide an alert that the user expected.
+  if (stories.stories.length === 0 || args.whyNot !== undefined || args.full === true)
+    await diagnostics.lines(outageNotes(reader.outages, args.tz ?? null));
   await diagnostics.lines(closingLines(findings, performance.now() - began));
   if (stories.more > 0) {
     return diagnostics.fail(

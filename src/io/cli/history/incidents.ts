@@ -9,6 +9,7 @@ import type { ExitCode } from '../../daemon/process/exit.ts';
 import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
+import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -96,6 +97,7 @@ async function printIncidents(
   const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
   await new Output(stderr).lines([
     ...(count > incidents.length ? [cut] : []),
+    ...outageNotes(reader.outages, terms.zone ?? null),
     ...closingLines(findings, performance.now() - began),
   ]);
   return exitOf(findings);

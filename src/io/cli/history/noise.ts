@@ -13,6 +13,7 @@ import type { ExitCode } from '../../daemon/process/exit.ts';
 import { Noise, NOISE_NEEDS, type NoiseRow } from '../../replay/noise.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
+import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import { HistoryReader } from '../../replay/reader/reader.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -115,6 +116,7 @@ async function printNoise(
   const shown = columnsFor(by, hasPeople);
   const columns = output === 'csv' ? [...shown, ...shown.flatMap(secondsColumnOf)] : shown;
   await new Output(stdout).lines(listLines('noise', columns, noise.rows, output));
+  await new Output(stderr).lines(outageNotes(reader.outages, tz ?? null));
   await new Output(stderr).lines(closingLines(findings, performance.now() - began));
   return exitOf(findings);
 }

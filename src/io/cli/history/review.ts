@@ -13,6 +13,7 @@ import {
 } from '../../api/review/review.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
+import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
@@ -168,8 +169,12 @@ function byFigure(cells: Cells, table: 'summary' | 'teams'): Cells {
   return [['figure', ...teams.map((team) => team || '(no team)')], ...figures];
 }
 
-function unknownLines({ unknown }: ReviewPeriod, zone: string): readonly string[] {
-  return unknown.map((part) => `unknown: ${periodText(part, zone)}: ${part.reason}`);
+/** Returns the lines about the times that may hide incidents: unknown parts and outages. */
+function unknownLines({ outages = [], unknown }: ReviewPeriod, zone: string): readonly string[] {
+  return [
+    ...unknown.map((part) => `unknown: ${periodText(part, zone)}: ${part.reason}`),
+    ...outageNotes(outages, zone === 'UTC' ? null : zone),
+  ];
 }
 
 function dominantDayLines(

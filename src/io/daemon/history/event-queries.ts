@@ -87,7 +87,9 @@ export async function timeline(
     journal: await journalOf(recording),
     tables: alertFilter === null ? ['failures'] : ['failures', 'alerts'],
     // The filter learns of its alerts from breaches and firings.
-    sections: sectionsOf(alertFilter === null ? [...wanted] : [...wanted, 'breach', 'firing']),
+    sections: sectionsOf(
+      alertFilter === null ? [...wanted, 'leader'] : [...wanted, 'leader', 'breach', 'firing'],
+    ),
     isQuick: query.get('quick') === 'true',
     onProgress: asked.onProgress,
   };
@@ -153,12 +155,13 @@ async function* lines(
     breachesLeftOut,
     lastIndex: index,
     more,
+    outages,
     ...rest
   } = yield* read(recording, question, listing);
   const unknown = [...rest.unknown, ...routineNotes(recording, question)];
   const reach = await reachOf(recording, question.journal);
   const leftOut = listing.wantsBreaches && breachesLeftOut > 0 && { breachesLeftOut };
-  yield `${JSON.stringify({ what: 'end', index, unknown, more, reach, ...leftOut })}\n`;
+  yield `${JSON.stringify({ what: 'end', index, unknown, more, reach, ...leftOut, ...(outages.length > 0 && { outages }) })}\n`;
 }
 
 async function* newestFirst(
@@ -179,8 +182,14 @@ async function* oldestFirst(
   const reader = new HistoryReader(recording, question);
   const unknown: string[] = [];
   const ending = (more: boolean): Ending => {
-    const { cursor, lastRead } = reader;
-    return { lastIndex: lastRead.index, unknown, breachesLeftOut: cursor.breachesLeftOut, more };
+    const { cursor, lastRead, outages } = reader;
+    return {
+      lastIndex: lastRead.index,
+      unknown,
+      outages,
+      breachesLeftOut: cursor.breachesLeftOut,
+      more,
+    };
   };
   let count = 0;
   for await (const events of reader.runs()) {

@@ -20,7 +20,7 @@ import type { Proposed } from '../../ports/ingest.ts';
 import type { Candidate, MembershipAnswer } from '../../ports/membership.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
-import { recordOf, type AdminRequest } from '../proposals/admin-records.ts';
+import { isRecorded, recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
 import { removalRefusal } from './isolation.ts';
 import { findReplaced, SILENT_TICKS } from './replaced.ts';
@@ -252,7 +252,11 @@ export class Membership {
       const detail = `${name} at ${peerAddress}`;
       // The joining node is the actor. The peer port has authenticated it.
       const actor = actorOf('node', name);
-      const failed = await this.#record({ action: 'addMember', subject: nodeId, detail, actor });
+      const request = { action: 'addMember', subject: nodeId, detail, actor } as const;
+      // A node asks again if another change came first. One record of its request is enough.
+      const failed = isRecorded(this.#modules.state(), request)
+        ? null
+        : await this.#record(request);
       if (failed !== null) return failed;
       const changed = await this.#change([{ op: 'join', node: nodeId }], config.index);
       if (changed.code !== 'ok') return changed;

@@ -6,6 +6,7 @@
 import { actorText } from '../../../commands/actor.ts';
 import { auditText, type Admin } from '../../../commands/cluster/admin.ts';
 import type { Command } from '../../../commands/command.ts';
+import { auditEvents } from '../../../projections/cluster/audit.ts';
 import { hasRule } from '../../../projections/rules.ts';
 import type { State } from '../../../projections/state.ts';
 import type { Proposed } from '../../ports/ingest.ts';
@@ -24,6 +25,15 @@ export function recordOf(state: Pick<State, 'reducers'>, request: AdminRequest):
   if (!hasRule(state, 'actors')) return null;
   const subject = auditText(request.subject);
   return { kind: 'admin', ...request, subject, detail: auditText(request.detail) };
+}
+
+/** The number of audit events that are searched for an earlier record of a request. */
+const RECENT_EVENTS = 16;
+
+/** Whether one of the newest audit events has the action and the subject of `request`. */
+export function isRecorded(state: State, { action, subject }: AdminRequest): boolean {
+  const recent = auditEvents(state, { before: Infinity, limit: RECENT_EVENTS });
+  return recent.some((each) => each.action === action && each.subject === subject);
 }
 
 /** Proposes the audit record for `request`. If the proposal fails, logs a warning on this node instead. */

@@ -19,6 +19,7 @@ const SECTIONS = sectionsOf(
     'paused',
     'stopped',
     'outcome',
+    'leader',
   ],
   ['events.outcome'],
 );

@@ -48,6 +48,7 @@ export async function searchIncidents(
     count,
     medianMs: Float64Array.from(durationsMs).sort()[Math.floor(durationsMs.length / 2)] ?? null,
     unknown: reader.unknown.map(unknownText),
+    ...(reader.outages.length > 0 && { outages: reader.outages }),
   };
   return { found, reader };
 }

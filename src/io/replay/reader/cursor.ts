@@ -9,6 +9,7 @@ import type { Replay } from '../recording/run.ts';
 import { gapEventOf } from '../timeline/unknown-events.ts';
 import { touches, unknownOf, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { Outages } from './outages.ts';
 import type { HistoryEntry, Moment, Question } from './question.ts';
 
 /** Answers what a tool asks about the entry whose events it is reading. */
@@ -39,6 +40,7 @@ export class Cursor {
   /** The leader before the range, if it has become known on the way. */
   firstLeader: string | null = null;
   readonly unknown: Unknown[] = [];
+  readonly outages = new Outages();
   /** True from an unknown part until the state is known again. */
   isLost = false;
   #hasStarted = false;

@@ -140,7 +140,7 @@ export class FromJournal implements EntryLookup {
         return tables.includes(table) && !(section.startsWith('base.') && carried.includes(table));
       if (section === 'counts') return hasExtent || wantsBreaches;
       if (isIdle && ALERT_SECTIONS.has(section)) return false;
-      if (isSkipped && section !== 'events.gap') return false;
+      if (isSkipped && section !== 'events.gap' && section !== 'events.leader') return false;
       return sections.has(section === 'routine.withhold' && isAtStart ? 'routine.sample' : section);
     });
     const sideOf: SideOf = ({ at, index }) => {
@@ -179,6 +179,7 @@ export class FromJournal implements EntryLookup {
     let next = records.next();
     for (; next.done !== true && sideOf(next.value) < 0; next = records.next()) {
       this.#apply(next.value);
+      cursor.outages.take(next.value.events);
       for (const event of next.value.events)
         if (event.what === 'leader' && cursor.first === null) cursor.firstLeader = event.node;
     }
@@ -196,6 +197,8 @@ export class FromJournal implements EntryLookup {
     ) {
       const record = next.value;
       if (count++ % PROGRESS_RECORDS === 0) onProgress(record.index);
+      // The first entry after the range may end an outage that began in the range.
+      cursor.outages.take(record.events);
       const isBeyond = sideOf(record) > 0;
       if (!isBeyond) this.#enter(record, isKnown);
       for (const event of record.events) {

@@ -111,6 +111,7 @@ export class FromLog implements EntryLookup {
     const { at, commands } = folded.batch;
     const [before, after, { index }] = [momentOf(folded.before), momentOf(folded.after), folded];
     this.#folded = folded;
+    cursor.outages.take(events);
     if (to !== null && isBefore(to, index, at)) {
       if (!this.#isBeyond) cursor.moment = before;
       this.#isBeyond = true;

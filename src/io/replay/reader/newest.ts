@@ -1,5 +1,6 @@
 /** Reads a range backwards, one stretch at a time, so that the newest events cost the same in a history of any age. */
 
+import type { Outage } from '../../api/common-schemas.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
@@ -15,6 +16,8 @@ export interface Newest<Row> {
   readonly more: boolean;
   /** Sentences about the unknown parts of the stretches that were read, oldest first. */
   readonly unknown: readonly string[];
+  /** The outages in the stretches that were read, oldest first. */
+  readonly outages: readonly Outage[];
   /** About how many breaches the journal has left out in the stretches that were read. */
   readonly breachesLeftOut: number;
   /** The index of the last entry of the range; 0 if the range has no entry. */
@@ -31,6 +34,7 @@ export async function newestIn<Row>(
   const journal = question.journal ?? (await journalOf(recording, question.range.to));
   let [rows, lastIndex, breachesLeftOut] = [[] as readonly Row[], 0, 0];
   const unknown: string[][] = [];
+  const outages: Outage[] = [];
   for (const stretch of stretchesIn(journal, question.range).toReversed()) {
     const range = narrowed(question.range, stretch);
     const alertFilter = question.alertFilter?.fresh() ?? null;
@@ -49,9 +53,17 @@ export async function newestIn<Row>(
     });
     rows = rows.concat(own.slice(-wanted).reverse());
     breachesLeftOut += reader.cursor.breachesLeftOut;
+    outages.unshift(...reader.outages);
     lastIndex ||= reader.lastRead.index;
     if (rows.length > limit) break;
   }
   const more = rows.length > limit;
-  return { rows: rows.slice(0, limit), more, unknown: unknown.flat(), breachesLeftOut, lastIndex };
+  return {
+    rows: rows.slice(0, limit),
+    more,
+    unknown: unknown.flat(),
+    outages,
+    breachesLeftOut,
+    lastIndex,
+  };
 }

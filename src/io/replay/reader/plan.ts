@@ -15,7 +15,7 @@ const FLUSH_WAIT_MS = 2_000;
 const FLUSH_POLL_MS = 100;
 
 /** A restore this soon after its backup counts as a planned move, whose gap is a time in which nobody listened. */
-const PLANNED_MOVE_MS = 5 * MINUTE_MS;
+export const PLANNED_MOVE_MS = 5 * MINUTE_MS;
 
 /** A journal, with the last index of its log. That index is Infinity if the log's end was not looked up. */
 export interface ListedJournal extends Journal {
@@ -76,16 +76,22 @@ export function replacing(stretch: Stretch, files: readonly JournalFile[]): read
     }));
 }
 
+/** Whether a stretch begins a new epoch of the cluster, after a restore or another forced recovery. */
+export function beginsEpoch({ file, from }: Stretch, files: readonly JournalFile[]): boolean {
+  const earlier = files.find(({ reach }) => reach.index === from - 1);
+  return file?.base.index === from - 1 && (earlier ?? file).clusterId !== file.clusterId;
+}
+
 /**
  * If a stretch begins a new epoch of the cluster, returns the time before its first entry. No entry is missing there, but
  * the earlier epoch may have gone on paging. Returns null for any other stretch.
  */
 export async function lostByRestore(
-  { file, from, fromAt }: Stretch,
+  stretch: Stretch,
   files: readonly JournalFile[],
 ): Promise<Stretch | null> {
-  const earlier = files.find(({ reach }) => reach.index === from - 1);
-  if (file?.base.index !== from - 1 || (earlier ?? file).clusterId === file.clusterId) return null;
+  const { file, from, fromAt } = stretch;
+  if (file === null || !beginsEpoch(stretch, files)) return null;
   // Damage is reported when the stretch is read.
   const [first] = marksIn(await loadChunks(file, (name) => name === 'counts').catch(() => []));
   if (first === undefined || first.at - fromAt < PLANNED_MOVE_MS) return null;

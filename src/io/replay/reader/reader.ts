@@ -8,6 +8,7 @@
 import type { Labels } from '../../../commands/labels.ts';
 import type { StateView } from '../../../projections/sources/source.ts';
 import type { AlertingState } from '../../../projections/state.ts';
+import type { Outage } from '../../api/common-schemas.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { damageOf, type DamagedFile, type JournalFile } from '../journal/files.ts';
@@ -24,7 +25,7 @@ import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Cursor } from './cursor.ts';
 import { FromJournal } from './from-journal.ts';
 import { FromLog, momentOf } from './from-log.ts';
-import { journalOf, lostByRestore, replacing, stretchesIn } from './plan.ts';
+import { beginsEpoch, journalOf, lostByRestore, replacing, stretchesIn } from './plan.ts';
 import { isTooThin, type Moment, type Question } from './question.ts';
 import { WallView } from './wall-view.ts';
 
@@ -68,6 +69,11 @@ export class HistoryReader {
   /** The unknown parts that overlap the range. */
   get unknown(): readonly Unknown[] {
     return this.cursor.unknown.map((part) => this.recording.clock.inWallTime(part));
+  }
+
+  /** The outages that overlap the range. The question must ask for `leader` events. */
+  get outages(): readonly Outage[] {
+    return this.cursor.outages.within(this.cursor.range, this.recording.clock);
   }
 
   /** Whether no unknown part reaches the end of the range. */
@@ -141,6 +147,7 @@ export class HistoryReader {
     const stretches = await this.#newestDays(stretchesIn(journal, question.range));
     const last = stretches.at(-1);
     for (const stretch of stretches) {
+      if (beginsEpoch(stretch, journal.files)) this.cursor.outages.recoveries.push(stretch);
       const lost = await lostByRestore(stretch, journal.files);
       if (lost !== null) yield this.cursor.lose(lost, 'restored', question.wholeRange);
       yield* this.#read(stretch, stretch === last);

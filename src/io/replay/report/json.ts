@@ -23,6 +23,8 @@ export function jsonOf(report: Report): string {
     leaders: facts.leaders,
     leaderless: facts.leaderless,
     gaps: facts.gaps,
+    ...(report.outages.length > 0 && { outages: report.outages }),
+    ...(facts.memberChanges.size > 0 && { memberChanges: [...facts.memberChanges.values()] }),
     lost: facts.lost,
     configurationInForce:
       inForce === null

@@ -29,6 +29,7 @@ export function omissionsOf({
     [facts.moreConfigurations, 'configuration', 'applied in the range'],
     [facts.moreDefinitions, 'change', 'of definitions'],
     [facts.moreLeaders, 'change', 'of the leader'],
+    [facts.moreMemberChanges, 'change', 'of the members'],
     [facts.moreLost, 'lost reading', 'that only the total counts'],
     [moreWithout, 'change', 'without a what-if'],
   ];

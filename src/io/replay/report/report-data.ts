@@ -18,6 +18,7 @@ import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts'
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';
 import { Deferrals } from './deferred.ts';
+import { memberChangeOf, type MemberChange } from './member-changes.ts';
 import { Notifications } from './notifications.ts';
 import { OnCallRows } from './on-call.ts';
 import { UnreachedAlerts } from './unreached.ts';
@@ -59,6 +60,7 @@ const DEFINITIONS_MAX = 1_000;
 const SILENCES_MAX = 1_000;
 const LEADERS_MAX = 1_000;
 const LOST_MAX = 1_000;
+const MEMBER_CHANGES_MAX = 1_000;
 
 export class ReportData {
   readonly alerts = new ReportedAlerts();
@@ -88,6 +90,10 @@ export class ReportData {
   #lastElected: string | null = null;
   /** The gaps: periods in which no node listened. */
   readonly gaps: Span[] = [];
+  /** The changes of the members, by action and node id. A request that was repeated has only its last record. */
+  readonly memberChanges = new Map<string, MemberChange>();
+  /** The number of changes of the members beyond the limit. */
+  moreMemberChanges = 0;
   readonly lost: LostReadings[] = [];
   /** The number of lost readings that did not fit into `lost`. */
   moreLost = 0;
@@ -190,6 +196,13 @@ export class ReportData {
       case 'leader':
         this.#onLeader(event);
         return;
+      case 'admin': {
+        const change = memberChangeOf(event);
+        if (change === null) return;
+        if (this.memberChanges.size >= MEMBER_CHANGES_MAX) this.moreMemberChanges++;
+        else this.memberChanges.set(`${event.action} ${event.subject}`, change);
+        return;
+      }
       case 'silence':
         this.#onSilence(event);
         return;

@@ -7,6 +7,7 @@
 
 import { createTwoFilesPatch } from 'diff';
 import type { LocalTimeIn } from '../../../projections/suppressors/muting.ts';
+import type { Outage } from '../../api/common-schemas.ts';
 import type { Stories } from '../../api/stories.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import { AlertFilter } from '../timeline/alert-filter.ts';
@@ -17,6 +18,7 @@ import type { Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
 import { STORY_SECTIONS, STORY_TABLES } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
+import { withOutages } from '../story/outage-lines.ts';
 import { StoryCollector } from '../story/stories.ts';
 import { ReportData, type AppliedConfiguration } from './report-data.ts';
 import { changesBeyondLimit, runWithoutEachChange, type Without } from './without.ts';
@@ -57,6 +59,7 @@ export interface Report extends Pick<
 > {
   readonly clusterId: string;
   readonly facts: ReportData;
+  readonly outages: readonly Outage[];
   readonly stories: Stories['stories'];
   /** The number of alerts that have no history because `STORIES_MAX` was reached. */
   readonly moreStories: number;
@@ -123,6 +126,7 @@ export async function reportOf(
   if (facts.lacksFirstLeader)
     facts.addFirstLeader(firstLeader ?? (await leaderAt(recording, facts.firstIndex)));
   const { more: moreStories, stories } = collector.finish(null, last && moment, facts.endedAt);
+  const { outages } = reader;
   const report = {
     title,
     notes,
@@ -131,7 +135,8 @@ export async function reportOf(
     localTimeIn,
     clusterId: recording.clusterId ?? '',
     facts,
-    stories,
+    outages,
+    stories: stories.map((story) => withOutages(story, outages)),
     moreStories,
     moreWithout: integrationTypes === null ? 0 : changesBeyondLimit(facts),
     noise: noise.rows,

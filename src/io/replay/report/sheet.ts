@@ -6,10 +6,12 @@ import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { evaluationLines } from '../../lib/text/evaluation-text.ts';
 import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
 import { reasonWithoutRecovery } from '../../queries/wording/endings.ts';
+import { withOutageInWords } from '../story/outage-lines.ts';
 import { needsCount } from '../story/story-text.ts';
 import { detailText, whoText } from '../timeline/timeline-event.ts';
 import { AlertNames } from './alert-names.ts';
 import type { Block, Cell, Figure, Section, Sheet } from './blocks.ts';
+import { clusterSection } from './cluster.ts';
 import type { Deferral } from './deferred.ts';
 import { lanesOf } from './lanes.ts';
 import { latencySection, longestMs } from './latency.ts';
@@ -48,6 +50,7 @@ export function sheetOf(report: Report): Sheet {
       ...notesSection(report),
       notifiedSection(context),
       notNotifiedSection(context),
+      clusterSection(context),
       ...onCallSection(context),
       ...latencySection(context),
       ...noiseSection(context),
@@ -303,7 +306,8 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
   if (stories.length === 0) return [];
   const blocks = stories.map((story): Block => {
     const { fingerprint, lines, replacedBy, resolvedAt, unrecovered, whenFired } = story;
-    const rows = lines
+    const worded = lines.flatMap((line) => withOutageInWords(line, report.zone));
+    const rows = worded
       .slice(0, STORY_LINES_SHOWN)
       .map((line): readonly Cell[] => [
         times.span(Date.parse(line.at), Date.parse(line.until)),
@@ -325,7 +329,7 @@ function storySection({ names, report, times }: SectionContext): readonly Sectio
     return {
       kind: 'details',
       title,
-      blocks: [table(['When', 'What'], rows, lines.length - rows.length), ...values],
+      blocks: [table(['When', 'What'], rows, worded.length - rows.length), ...values],
     };
   });
   const more = fired.length - stories.length + report.moreStories;

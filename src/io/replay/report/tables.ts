@@ -7,15 +7,14 @@ import type { Report } from './report.ts';
 /** The most rows in one table. Further rows are counted, and appear only in the JSON. */
 export const ROWS_MAX = 250;
 
-/** Returns the text of an empty list. `claim` is true only if all of the range is known. */
-export function nothingBlock({ facts }: Report, claim: string): Block {
-  return facts.problems.length === 0
-    ? { kind: 'text', text: claim }
-    : {
-        kind: 'text',
-        text: 'Nothing is recorded, but not all of the range is known.',
-        tone: 'warn',
-      };
+/** Returns the text of an empty list. `claim` is true only if all of the range is known, and had no outage. */
+export function nothingBlock({ facts, outages }: Report, claim: string): Block {
+  if (facts.problems.length + outages.length === 0) return { kind: 'text', text: claim };
+  const doubt =
+    facts.problems.length > 0
+      ? 'not all of the range is known'
+      : `Tocsin had ${countedWithCommas(outages.length, 'outage')}: see "The cluster"`;
+  return { kind: 'text', text: `Nothing is recorded, but ${doubt}.`, tone: 'warn' };
 }
 
 /**

@@ -21,7 +21,10 @@ export async function readFacts(
   { current, hoursZone, previous }: Scope,
   { names, schedules }: Served,
   latest: AlertingState | null,
-): Promise<{ readonly facts: Omit<Facts, 'teams' | 'unknown'>; readonly reader: HistoryReader }> {
+): Promise<{
+  readonly facts: Omit<Facts, 'outages' | 'teams' | 'unknown'>;
+  readonly reader: HistoryReader;
+}> {
   const owners = new PastOwners(latest, names);
   const noise = new Noise(['check'], null);
   const incidents: CountedIncident[] = [];

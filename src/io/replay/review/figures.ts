@@ -16,6 +16,7 @@ import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { interruptionsOf, type CountedPage, type Interruption } from './interruptions.ts';
 import { coveredMs, daysOf, within } from './periods.ts';
+import type { Outage } from '../../api/common-schemas.ts';
 
 export interface CountedIncident {
   readonly alertname: string;
@@ -58,6 +59,7 @@ export interface Facts {
   readonly pages: readonly CountedPage[];
   readonly shifts: readonly CountedShift[];
   readonly unknown: readonly UnknownPeriod[];
+  readonly outages?: readonly Outage[];
   /** The names of all teams. */
   readonly teams: readonly string[];
   /** The rows of `noise` by check, for the current period. */
@@ -90,8 +92,8 @@ export function reviewOf(all: Facts, scope: Scope): Review {
     hoursZone,
     ...(team !== undefined && { team }),
     periods: {
-      current: periodOf(scope.current, tallies.current, facts.unknown, zone),
-      previous: periodOf(scope.previous, tallies.previous, facts.unknown, zone),
+      current: periodOf(scope.current, tallies.current, facts, zone),
+      previous: periodOf(scope.previous, tallies.previous, facts, zone),
     },
     summary: forBoth(tallies, totalsOf),
     ...(all.teams.length > 0 && { teams: teamRows(all, scope) }),
@@ -168,13 +170,11 @@ function forBoth<From, To>(
   return { current: current && convert(current), previous: previous && convert(previous) };
 }
 
-function periodOf(
-  period: Period,
-  tally: Tally | null,
-  allUnknown: readonly UnknownPeriod[],
-  zone: string,
-): ReviewPeriod {
-  const unknown = within(allUnknown, period);
+function periodOf(period: Period, tally: Tally | null, facts: Facts, zone: string): ReviewPeriod {
+  const unknown = within(facts.unknown, period);
+  const outages = (facts.outages ?? []).filter(
+    ({ from, to }) => Date.parse(from) < period.to && Date.parse(to) > period.from,
+  );
   const firings = (tally?.incidents ?? []).map(({ firedAt }) => firedAt).sort((a, b) => b - a);
   const days = daysOf(period, zone).map((day) => {
     let count = 0;
@@ -191,6 +191,7 @@ function periodOf(
   return {
     ...withTimeTexts(period),
     unknown: unknown.map(withTimeTexts),
+    ...(outages.length > 0 && { outages }),
     days,
     ...(dominant !== undefined && { dominantDay: dominant.day }),
     hours,

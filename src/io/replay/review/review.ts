@@ -62,7 +62,10 @@ export async function readReview(
 
   const { facts, reader } = await readFacts(recording, reading, scope, served.value, latest);
   const unknown = unknownPeriods(served.value.unknown, reader.unknown, { from: beginsAt, to: now });
-  return good({ review: reviewOf({ ...facts, unknown, teams }, scope), reader });
+  return good({
+    review: reviewOf({ ...facts, unknown, outages: reader.outages, teams }, scope),
+    reader,
+  });
 }
 
 /** Returns a reader that has the state and the time at the end of the history. */

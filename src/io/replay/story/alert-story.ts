@@ -9,6 +9,7 @@ import { labelPairs, type Labels } from '../../../commands/labels.ts';
 import { routesOfLabels, routingOf } from '../../../projections/match/routing.ts';
 import type { AlertingState } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
+import { GAP_MS } from '../../../projections/time/gaps.ts';
 import { valueOf } from '../../../projections/series/values.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
@@ -63,9 +64,6 @@ import { whyNot, type RangeEnd } from './why-not.ts';
 type Decision = EventOf<'notify' | 'withhold'>;
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
-
-/** A shorter time without a leader gets no line in the history. */
-const LEADERLESS_SHOWN_MS = 1_000;
 
 export class AlertStory {
   readonly fingerprint: string;
@@ -127,9 +125,10 @@ export class AlertStory {
     this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
   }
 
-  /** Whether the alert has resolved and no new breach has begun. */
+  /** Whether the alert has resolved, or its breach has ended before it fired, and no new breach has begun. */
   get #isIdle(): boolean {
-    return this.#state === 'resolved' && this.#clock === null;
+    const hasBreached = this.#state === 'pending' && this.#breach !== null;
+    return (this.#state === 'resolved' || hasBreached) && this.#clock === null;
   }
 
   get labels(): Labels {
@@ -384,7 +383,7 @@ export class AlertStory {
     if (leaderlessMs === 0 || this.#isIdle) return;
     this.#clock?.pause(leaderlessMs, at);
     for (const { clock } of this.#progress.values()) clock?.pause(leaderlessMs, at);
-    if (leaderlessMs < LEADERLESS_SHOWN_MS) return;
+    if (leaderlessMs < GAP_MS) return;
     const text = `Tocsin was not running, or had no leader, for ${roundedSpan(leaderlessMs)}`;
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
   }

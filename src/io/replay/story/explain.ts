@@ -15,6 +15,7 @@ import { STORY_SECTIONS, STORY_TABLES, type Moment, type Question } from '../rea
 import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
+import { withOutages } from './outage-lines.ts';
 import { StoryCollector } from './stories.ts';
 
 export interface ExplainOptions extends Pick<
@@ -69,7 +70,10 @@ export async function explain(
     collector.begin(moment, lastRead.index, 'left out of the journal');
     collector.addWaiting(moment.state);
   }
-  const { more, stories: found } = collector.finish(whyNot, moment, endsAt);
+  const { more, stories: told } = collector.finish(whyNot, moment, endsAt);
+  // An outage that ended just before the range may have delayed an alert in the range.
+  const outages = reader.cursor.outages.within({ from: null, to: null }, recording.clock);
+  const found = told.map((story) => withOutages(story, outages));
   const end = reader.isEndKnown ? folded : null;
   const hasNoStory = found.length === 0 && isKnown && end !== null && query.kind === 'matchers';
   const stories: Stories = {
@@ -84,6 +88,7 @@ export async function explain(
       )),
     more,
     unknown: collector.unknown,
+    ...(reader.outages.length > 0 && { outages: reader.outages }),
     ...(breachesLeftOut > 0 && { breachesLeftOut }),
     ...(reader.hasEarlier && { hasEarlier: true }),
   };

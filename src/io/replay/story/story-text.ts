@@ -15,6 +15,7 @@ import { spanText, timeTextIn } from '../../lib/time/time-text.ts';
 import { alertName } from '../../queries/wording/names.ts';
 import { replacedText } from './alert-lines.ts';
 import { latencyParts, roundedParts, totalMsOf } from './latency-parts.ts';
+import { withOutageInWords } from './outage-lines.ts';
 import { shorten } from './shorten.ts';
 import { END_NOT_KNOWN } from './story-lines.ts';
 import { breachText } from '../../queries/wording/waiting.ts';
@@ -34,9 +35,12 @@ export function storyText(story: Story, options: TextOptions): readonly string[]
   const { lines, whyNot } = story;
   const shown = options.isFull ? lines : shorten(lines, LINES_SHOWN);
   const isOneDay = new Set(lines.map(({ at }) => dayOf(at, options))).size < 2;
-  const rows = shown.map((line) =>
-    typeof line === 'string' ? line : lineText(line, isOneDay, options),
-  );
+  const rows = shown.flatMap((line) => {
+    if (typeof line === 'string') return [line];
+    const isUnchanged = options.isFull && line.what === 'no leader';
+    const worded = isUnchanged ? [line] : withOutageInWords(line, options.zone);
+    return worded.map((each) => lineText(each, isOneDay, options));
+  });
   const answer = whyNot === null ? [] : [`why not ${whyNot.receiver}: ${whyNot.text}`];
   return [
     headingOf(story, options),

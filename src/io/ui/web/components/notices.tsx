@@ -1,6 +1,9 @@
 /** Placeholders for a view that has no rows to show: an error, an empty list, or a loading notice. */
 
 import type { ComponentChildren } from 'preact';
+import type { Outage } from '../../../api/common-schemas.ts';
+import { counted } from '../core/counted.ts';
+import { inPageZone } from '../core/time.ts';
 import { Button } from './button.tsx';
 import { Icon } from './icon.tsx';
 
@@ -32,6 +35,22 @@ export function Empty({ title, children }: EmptyProps) {
       <h2>{title}</h2>
       {children}
     </div>
+  );
+}
+
+/** With more outages than this, the list is collapsed at first. */
+const OUTAGES_OPEN_MAX = 3;
+
+/** Names Tocsin's own outages in a range, because they may hide alerts. */
+export function Outages({ outages = [] }: { readonly outages: readonly Outage[] | undefined }) {
+  if (outages.length === 0) return null;
+  return (
+    <details class="caveat tone-warn" open={outages.length <= OUTAGES_OPEN_MAX}>
+      <summary>{counted(outages.length, 'outage')} of Tocsin may hide alerts</summary>
+      {outages.map(({ text }) => (
+        <p key={text}>{inPageZone(text)}.</p>
+      ))}
+    </details>
   );
 }
 

@@ -2,6 +2,7 @@
 
 import { read } from './request.ts';
 import { withQuery } from './address.ts';
+import type { Outage } from '../../../api/common-schemas.ts';
 
 /** One event of the timeline, as `tocsin replay` reports it. */
 export interface TimelineEvent {
@@ -17,6 +18,7 @@ export interface TimelineAnswer {
   readonly more: boolean;
   /** Descriptions of the parts of the range that the server does not know. */
   readonly unknown: readonly string[];
+  readonly outages: readonly Outage[];
   /** About how many breaches the journal has left out; 0 if no breaches were requested. */
   readonly breachesLeftOut: number;
   /** The times at which the journal and the log begin. Each is null if the server has none, or does not say. */
@@ -51,6 +53,7 @@ export async function readTimeline(
     events: lines.slice(0, -1),
     more: end?.['more'] === true,
     unknown: (end?.['unknown'] ?? []) as readonly string[],
+    outages: (end?.['outages'] ?? []) as readonly Outage[],
     breachesLeftOut: Number(end?.['breachesLeftOut'] ?? 0),
   };
 }

@@ -4,7 +4,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { lazy } from '../../components/lazy.tsx';
-import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
 import { TimeField } from '../../components/time/time-field.tsx';
@@ -297,6 +297,7 @@ function Entries({ answer, query }: Query & { readonly answer: TimelineAnswer })
           {dateTimeText(oldest)}. {older}
         </p>
       )}
+      {groups.length === 0 && <Outages outages={answer.outages} />}
       {groups.length === 0 ? (
         <Empty title="No events">None is recorded for this range and filter.</Empty>
       ) : (

@@ -6,7 +6,7 @@ import { Button } from '../../components/button.tsx';
 import { downloadWithToken } from '../../components/download.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
-import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
 import { incidentLink } from '../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../components/submit.ts';
@@ -184,7 +184,7 @@ function LinkedTerms({ query }: Pick<Route, 'query'>) {
   );
 }
 
-function Found({ count, incidents, medianMs, unknown }: FoundIncidents) {
+function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents) {
   const isComplete = unknown.length === 0;
   return (
     <>
@@ -193,6 +193,7 @@ function Found({ count, incidents, medianMs, unknown }: FoundIncidents) {
           Not known: {inPageZone(text)}
         </p>
       ))}
+      <Outages outages={outages} />
       {count === 0 ? (
         <Empty title={isComplete ? 'No incidents' : 'Not known'}>
           {isComplete

@@ -4,7 +4,7 @@ import { useRef } from 'preact/hooks';
 import type { Review as Answer, ReviewPeriod } from '../../../../api/review/review.ts';
 import { Button } from '../../components/button.tsx';
 import { Help } from '../../components/help.tsx';
-import { Empty, Loading, Problem } from '../../components/notices.tsx';
+import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
@@ -134,6 +134,7 @@ function Sections({ review }: ReviewProps) {
       </p>
       {summary.previous !== null && <UnknownTimes {...periods.previous} />}
       <UnknownTimes {...periods.current} />
+      <Outages outages={periods.current.outages} />
       <DominantDay review={review} which="current" />
       <DominantDay review={review} which="previous" />
       <Summary review={review} />

@@ -9,7 +9,7 @@ import type { Stories, StoryLine } from '../../../../../api/stories.ts';
 import { Button } from '../../../components/button.tsx';
 import type { IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
-import { Problem } from '../../../components/notices.tsx';
+import { Outages, Problem } from '../../../components/notices.tsx';
 import { withQuery } from '../../../core/address.ts';
 import { useData, type Data } from '../../../core/data.ts';
 import { inPageZone } from '../../../core/time.ts';
@@ -115,6 +115,7 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
         </Button>
       )}
       {!isOld && all.length === 0 && <p class="soft">Nothing is recorded about it.</p>}
+      {!isOld && all.length === 0 && <Outages outages={value?.outages} />}
       {!isOld && value?.breachesLeftOut !== undefined && (
         <p class="soft">
           To save space, the journal has left out some breaches. A pending breach may be left out
@@ -166,8 +167,9 @@ function PastStep({
   readonly hasDetails: boolean;
   readonly beginsFiring: boolean;
 }) {
-  const { at, isDetail, note, text, shortText = text, times, until, what } = line;
+  const { at, isDetail, note, outage, text, shortText = text, times, until, what } = line;
   const [icon, tone] = LOOKS[what] ?? ['dot', 'calm'];
+  const isOutage = outage !== undefined && what === 'no leader' && times === 1;
   // The whole text is the sentence, then a colon and the note, and then the details.
   const details = text.slice(shortText.length + (note === undefined ? 0 : `: ${note}`.length));
   return (
@@ -179,9 +181,12 @@ function PastStep({
       note={note}
       beginsFiring={beginsFiring}
     >
-      {inPageZone(shortText)}
+      {inPageZone(isOutage ? outage.text : shortText)}
       <span class="soft">
         {hasDetails && inPageZone(details)}
+        {outage &&
+          what !== 'no leader' &&
+          ` · It may have begun earlier. ${inPageZone(outage.text)}`}
         {times > 1 && (
           <>
             {' · '}
