@@ -2,7 +2,7 @@
 
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { replay } from '../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../src/io/cli/snapshot/snapshot.ts';
 import { verifyCommand } from '../../src/io/cli/history/verify.ts';
@@ -47,6 +47,16 @@ describe('tocsin verify', () => {
     expect(exit).toBe(0);
     expect(stdout).toContain(`3 directories, one record: entries 1 to ${log.length - 3}, chain `);
     expect(stdout).toContain('root hashes are equal at 1 of 2 snapshots');
+  });
+
+  it('says that one directory compares no members, and ignores the variables of a client', async () => {
+    vi.stubEnv('TOCSIN_URL', 'ftp://x');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const [a = ''] = await folders(1);
+    await record(a, { batches: busyDesk().log });
+    const { exit, stdout } = await run(a);
+    expect(exit).toBe(0);
+    expect(stdout).toContain('\nno members were compared');
   });
 
   it('names the first entry that differs', async () => {

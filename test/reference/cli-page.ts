@@ -133,7 +133,7 @@ export async function cliPage(): Promise<string> {
     String(exit),
     EXITS[name as keyof typeof EXIT],
   ]);
-  const remote = `${codes([...NODE_TOOLS.keys()])} ask the running node at \`--url\` if no data directory is given. The node then answers from its own log. If the node needs credentials or TLS settings, add \`--web-client-config\`. \`what-if\`, \`export\`, \`tune\`, \`bisect\`, \`verify\`, and \`replay\` with a what-if or with \`--against\`, always need a data directory.`;
+  const remote = `${codes([...NODE_TOOLS.keys()])} ask the running node at \`--url\` if no data directory is given. The node then answers from its own log. If the node needs credentials or TLS settings, add \`--web-client-config\`. \`what-if\`, \`export\`, \`tune\`, \`bisect\`, and \`replay\` with a what-if or with \`--against\`, always need a data directory.`;
   const sets = [
     ...Object.entries(FLAG_SETS).map(([name, flags]) => `- *${name}*: ${codes(flags)}`),
     `- ${LIST_OUTPUT.name}: ${LIST_OUTPUT.text}`,

@@ -195,7 +195,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   },
   verify: {
     group: 'operate',
-    description: 'verify that the data directories of several members contain the same history',
+    description: 'verify that running members, or their data directories, have the same history',
     load: async (io) => (await import('./history/verify.ts')).verifyCommand(io),
   },
   snapshot: {

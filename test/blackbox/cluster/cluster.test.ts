@@ -3,6 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { expectProvenHistory } from '../history/proof.ts';
+import { inProcess } from '../in-process.ts';
 import { leaderOf, refused, tocsin, until } from '../program.ts';
 import { alertNames, notificationsFor, PATIENCE_MS, push, Site, statusOf } from './site.ts';
 
@@ -35,6 +36,11 @@ describe('a cluster of three', () => {
       const terms = (await statusOf(await leaderOf(daemons))).term - term + 1;
       expect(sent).toBeLessThanOrEqual(terms * names.length);
       expect(receiver.repeatedUnmarked()).toEqual([]);
+
+      expect(await inProcess('verify', '--url', daemons[1].url(''))).toMatchObject({
+        code: 0,
+        stdout: expect.stringMatching(/n2, n\d, n\d have the same log and state\n$/),
+      });
 
       for (const daemon of daemons) await daemon.kill('SIGTERM');
       const directories = ['n1', 'n2', 'n3'].map((name) => site.dataDir(name));

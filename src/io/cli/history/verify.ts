@@ -6,7 +6,7 @@
  * was read and the logs agree.
  */
 
-import { Command } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { counted } from '../../lib/text/counted.ts';
 import { openOwnRecording } from '../../replay/recording/recording.ts';
@@ -19,6 +19,8 @@ import {
   type Verification,
 } from '../../replay/verify/verify.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { readNodeFlags } from '../shared/client.ts';
+import { historyNodeOptions } from '../shared/node-address.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   cellLines,
@@ -29,6 +31,7 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import { printedZone, zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
+import { verifyMembers } from './verify-members.ts';
 
 interface Flags extends ZoneFlag {
   readonly output: Format;
@@ -36,38 +39,53 @@ interface Flags extends ZoneFlag {
 }
 
 export function verifyCommand(io: CommandIo): Command {
-  return new Command('verify')
+  const command = new Command('verify')
     .argument(
-      '<data-dir...>',
-      'data directories of the members; they are only read, so the nodes may be running',
+      '[data-dir...]',
+      'data directories of the members; they are only read, so the nodes may be running (default: compare the running members at --url)',
     )
     .option('--no-replay', 'check the journal only for damage, and do not compare it with a replay')
     .addOption(zoneOption())
     .addOption(outputOption())
-    .addHelpText('after', HELP)
-    .action(async (directories: readonly string[], flags: Flags) => {
-      io.finish(await verifyDirectories(directories, flags, io));
-    });
+    .addHelpText('after', HELP);
+  for (const option of historyNodeOptions()) command.addOption(option);
+  return command.action(async (directories: readonly string[], flags: Flags) => {
+    if (directories.length > 0 && command.getOptionValueSource('url') === 'cli')
+      command.error('error: give either data directories or --url, but not both');
+    if (directories.length > 0) return io.finish(await verifyDirectories(directories, flags, io));
+    try {
+      return io.finish(await verifyMembers(readNodeFlags(command), flags.output, io));
+    } catch (error) {
+      if (!(error instanceof InvalidArgumentError)) throw error;
+      return command.error(`error: ${error.message}`);
+    }
+  });
 }
 
 const HELP = `
-The command reads every log entry, and compares the hash chains of the logs at the last index that
-all of them have. If they differ, it finds the first entry that differs. It also compares the root
-hashes of the snapshots, and the journal of each directory with a replay of its log. That replay
-folds every reading, which can take hours for a busy cluster.
+Without a directory, the command compares running members: all members of the cluster if --url has
+one address, or else the listed members. It compares the hash chains of their logs and the root
+hashes of their states, at the newest entries that they have in common.
+
+With directories, it reads every log entry, and compares the hash chains of the logs at the last
+index that all of them have. If they differ, it finds the first entry that differs. It also compares
+the root hashes of the snapshots, and the journal of each directory with a replay of its log. That
+replay folds every reading, which can take hours for a busy cluster.
 
 The log of a member that was cut off may end with entries that were never committed. Such entries
 are reported, but do not count as a difference. With a single directory, the command checks only
-that directory.
+that directory, and compares no members.
 
 Exit codes (the first that applies):
   2  invalid command line
   5  stored data is damaged or missing
   1  the histories differ, a journal differs from its log, or a directory cannot be read
-  3  the logs have no entry in common, or belong to different clusters
-  0  the directories contain the same history
+  4  a running member did not answer
+  3  the logs have no entry in common or belong to different clusters, or the cluster has one member
+  0  the members have the same history
 
 Examples:
+  tocsin verify --url http://10.0.0.7:9093
   tocsin verify /backup/n1 /backup/n2 /backup/n3
   tocsin verify n1 n2 -o json | jq .common`;
 
@@ -218,6 +236,8 @@ function verdict(verification: Verification): string {
   if (stores.some(hasFalseJournal))
     return `${what}, not one record: a journal differs from its log`;
   if (common === null) return `${what} without an entry in common: nothing can be compared`;
+  if (stores.length === 1)
+    return `${what}, not damaged: entries ${common.from} to ${common.to}, chain ${common.chain}\nno members were compared (hint: give the directories of several members, or run tocsin verify --url URL)`;
   const clusters = clusterIds.length > 1 ? `, of clusters ${clusterIds.join(' and ')}` : '';
   return `${what}, one record${clusters}: entries ${common.from} to ${common.to}, chain ${common.chain}`;
 }

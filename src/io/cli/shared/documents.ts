@@ -53,6 +53,19 @@ const ROWS = {
   sessions: signedInUserSchema,
   definitions: listedDefinitionSchema,
   members: memberSchema.omit({ fitness: true }),
+  replicas: z.object({
+    name: z.string().nullable(),
+    nodeId: z.string().optional(),
+    clusterId: z.string().optional(),
+    firstIndex: z.number().optional(),
+    appliedIndex: z.number().optional(),
+    url: z.string(),
+    state: z.enum(['good', 'differs', 'damaged', 'no answer', 'not compared']),
+    problem: z.string().nullable().describe('Why the state is not `good`.'),
+    hashes: z.array(
+      z.object({ index: z.number(), root: z.string(), chain: z.string().nullable() }),
+    ),
+  }),
   channels: ownOverviewSchema.shape.integrations.unwrap().element.extend({ number: z.number() }),
   deliveries: receiverTestedSchema.shape.sent.unwrap().element,
   configurations: z.object({

@@ -60,7 +60,7 @@ async function showFolded(
 ): Promise<ExitCode> {
   const { at, index, replay, root } = folded;
   const state = redactedState(folded.state, redact);
-  const head = { index, at, root, folded: true };
+  const head = { index, at, root, folded: true, chain: replay.chain };
   if (path !== null) {
     const pages = [...pagesOf(state)].filter((each) => each.path === path);
     await session.out.lines(pages.map(pageText));

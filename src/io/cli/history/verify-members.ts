@@ -1,0 +1,194 @@
+/**
+ * `tocsin verify --url` checks that running members have the same history.
+ *
+ * Each member computes the chain hash of its log and the root hash of its state at the entries that the members had
+ * applied when the command began. Equal chain hashes at an entry mean that the logs are equal up to that entry, even if
+ * a member no longer has the older entries.
+ */
+
+import { z } from 'zod';
+import { HISTORY_PATHS, toolLineSchema } from '../../api/history.ts';
+import { nodeStatusSchema } from '../../api/status.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
+import { askNode, fetchDocument, flagsForMember } from '../shared/ask-node.ts';
+import type { Terminals } from '../shared/command-io.ts';
+import type { ListRow } from '../shared/documents.ts';
+import { PROBE_MS_MAX, urlOf, type NodeFlags } from '../shared/failover.ts';
+import { Output } from '../shared/render-output.ts';
+import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
+
+type Row = ListRow<'replicas'>;
+type Hashes = Row['hashes'][number];
+
+const STATUS_PATH = '/tocsin/v1/status';
+const statusSchema = nodeStatusSchema
+  .pick({ name: true, nodeId: true, clusterId: true, firstIndex: true, appliedIndex: true })
+  .extend({
+    members: z.array(z.object({ name: z.string(), nodeId: z.string(), httpAddress: z.string() })),
+  });
+
+/** The first line of `tocsin snapshot show -o jsonl`. Release 0.5.0 has `chain` only at the index of a snapshot. */
+const headSchema = z.object({
+  snapshot: z.object({ index: z.number(), root: z.string(), chain: z.string().nullish() }),
+});
+
+/** The exit code for each state of a member. The first state that any member has decides. */
+const EXITS: readonly (readonly [Row['state'], ExitCode])[] = [
+  ['damaged', EXIT.corrupt],
+  ['differs', EXIT.refused],
+  ['no answer', EXIT.unavailable],
+  ['not compared', EXIT.unknown],
+];
+
+const COLUMNS: readonly Column<Row>[] = [
+  { title: 'MEMBER', text: ({ name }) => name ?? '' },
+  { title: 'URL', text: ({ url }) => url },
+  { title: 'FIRST', text: ({ firstIndex }) => String(firstIndex ?? '') },
+  { title: 'APPLIED', text: ({ appliedIndex }) => String(appliedIndex ?? '') },
+  { title: 'STATE', text: ({ state }) => state },
+];
+
+export async function verifyMembers(
+  flags: NodeFlags,
+  format: Format,
+  { stderr, stdout }: Terminals,
+): Promise<ExitCode> {
+  const found = await findMembers(flags);
+  // Any two members are compared at the last entry that both have applied, so a member that lags hides no difference.
+  const applied = found.flatMap(({ appliedIndex }) => appliedIndex || []).sort((a, b) => a - b);
+  const indexes = [...new Set(applied.slice(0, -1))];
+  const asked = await Promise.all(found.map((row) => withHashes(row, indexes, flags)));
+  const rows = asked.map((row) => judged(row, asked));
+  const exit = EXITS.find(([state]) => rows.some((row) => row.state === state))?.[1] ?? EXIT.ok;
+  const out = new Output(stdout);
+  await out.lines(listLines('replicas', COLUMNS, rows, format));
+  const problems = rows.flatMap(({ name, problem, url }) =>
+    problem === null ? [] : cellText(`${name ?? url}: ${problem}`),
+  );
+  const isText = format === 'table' || format === 'wide';
+  await (isText ? out : new Output(stderr)).lines([...problems, verdict(rows)]);
+  return exit;
+}
+
+/** Returns a row for each URL of a list, or for each member of the cluster if there is only one URL. */
+async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
+  const timeout = Math.min(flags.timeout, PROBE_MS_MAX);
+  const ask = async (url: string, expected?: { name: string; nodeId: string }) => {
+    const answer = await fetchDocument(STATUS_PATH, statusSchema, { ...flags, timeout, url });
+    if (!answer.ok || (expected && expected.nodeId !== answer.value.nodeId)) {
+      const problem = answer.ok ? `${url} leads to another node` : answer.message;
+      const row: Row = {
+        name: expected?.name ?? null,
+        url,
+        state: 'no answer',
+        problem,
+        hashes: [],
+      };
+      return { row, others: [] };
+    }
+    const { members, ...status } = answer.value;
+    const row: Row = { ...status, url, state: 'not compared', problem: null, hashes: [] };
+    return { row, others: members.filter(({ nodeId }) => nodeId !== status.nodeId) };
+  };
+  if (typeof flags.url !== 'string') {
+    const rows = await Promise.all(flags.url.all.map(async (url) => (await ask(url)).row));
+    // A node with two addresses must not be compared with itself.
+    return rows.filter(
+      ({ nodeId }, i) => !nodeId || rows.findIndex((each) => each.nodeId === nodeId) === i,
+    );
+  }
+  const { others, row } = await ask(flags.url);
+  const asked = await Promise.all(
+    others.map((each) => ask(urlOf(flagsForMember(flags, each)), each)),
+  );
+  return [row, ...asked.map((each) => each.row)];
+}
+
+/** Asks a member for its hashes at each of `indexes` that it has applied. It may no longer have the older entries. */
+async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags): Promise<Row> {
+  const hashes: Hashes[] = [];
+  for (const index of indexes.filter((each) => each <= (row.appliedIndex ?? 0))) {
+    // The command needs no rows of the state, so it selects a table that has only one row.
+    const args = ['snapshot', 'show', String(index), '--table=facts', '--output=jsonl'];
+    const query = new URLSearchParams(args.map((arg): [string, string] => ['arg', arg]));
+    const request = { method: 'GET', path: HISTORY_PATHS.output, query, textType: /json/ } as const;
+    const answer = await askNode(request, outputSchema, { ...flags, url: row.url });
+    if (!answer.ok) return { ...row, hashes, state: 'no answer', problem: answer.message };
+    const { exit, head, problem } = answer.value;
+    if (head?.index === index) hashes.push({ ...head, chain: head.chain ?? null });
+    if (exit === EXIT.corrupt) return { ...row, hashes, state: 'damaged', problem };
+    // The member's log does not lead to the member's own next snapshot.
+    if (exit === EXIT.refused && head) return { ...row, hashes, state: 'differs', problem };
+    if (exit === undefined || exit === EXIT.fault)
+      return {
+        ...row,
+        hashes,
+        state: 'no answer',
+        problem: `its answer is incomplete. ${problem}`,
+      };
+  }
+  return { ...row, hashes };
+}
+
+/** Reads the answer of `snapshot show` on a node: its exit code, its first line, and its last message. */
+const outputSchema = z.string().transform((text) => {
+  const lines = text
+    .split('\n')
+    .flatMap((line) => toolLineSchema.safeParse(jsonOrNull(line)).data ?? []);
+  const [first = ''] = lines
+    .map((line) => ('out' in line ? line.out : ''))
+    .join('')
+    .split('\n');
+  return {
+    exit: lines.find((line) => 'exit' in line)?.exit,
+    head: headSchema.safeParse(jsonOrNull(first)).data?.snapshot,
+    problem: lines.findLast((line) => 'err' in line)?.err.trim() ?? '',
+  };
+});
+
+function jsonOrNull(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+/** Returns the row with its final state. A member differs unless most of the compared members agree with it. */
+function judged(row: Row, rows: readonly Row[]): Row {
+  if (row.problem !== null) return row;
+  const foreign = rows.find(({ clusterId = row.clusterId }) => clusterId !== row.clusterId);
+  if (foreign) return { ...row, problem: `it belongs to another cluster than ${foreign.url}` };
+  for (const own of row.hashes) {
+    const all = hashesAt(own.index, rows);
+    const logs = all.filter(({ chain }) => (chain ?? own.chain) === (own.chain ?? chain));
+    const states = all.filter(({ root }) => root === own.root);
+    if (Math.min(logs.length, states.length) > all.length / 2) continue;
+    const what = logs.length > all.length / 2 ? 'state' : 'log';
+    const problem = `its ${what} at entry ${own.index} differs from another member's: chain ${own.chain ?? 'unknown'}, root ${own.root}`;
+    return { ...row, state: 'differs', problem };
+  }
+  if (row.hashes.some(({ index }) => hashesAt(index, rows).length > 1))
+    return { ...row, state: 'good' };
+  return { ...row, problem: 'no other member that answered has an entry in common with it' };
+}
+
+function hashesAt(index: number, rows: readonly Row[]): readonly Hashes[] {
+  return rows.flatMap(({ hashes }) => hashes.filter((each) => each.index === index));
+}
+
+function verdict(rows: readonly Row[]): string {
+  if (rows.some(({ state }) => state === 'differs'))
+    return 'the members differ (hint: tocsin verify with copies of their data directories finds the first entry that differs)';
+  const good = rows.filter(({ state }) => state === 'good');
+  if (good.length < 2)
+    return 'nothing was compared: that needs two members of one cluster that answer';
+  const upTo = Math.min(...good.map(({ hashes }) => hashes.at(-1)?.index ?? 0));
+  const hasChains = good.every(({ hashes }) => hashes.at(-1)?.chain !== null);
+  const what = hasChains
+    ? 'log and state'
+    : 'state (a member of an earlier release cannot compare its log)';
+  const rest = good.length < rows.length ? '; the other members are not verified' : '';
+  const names = cellText(good.map(({ name }) => name).join(', '));
+  return `up to entry ${upTo}, ${names} have the same ${what}${rest}`;
+}
