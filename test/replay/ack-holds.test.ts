@@ -86,7 +86,7 @@ test('quiet messages count as no pages, in noise and in a what-if without the ho
   const folder = await recorded();
   const { lines } = await ask(noiseCommand, folder, '--by', 'person');
   expect(lines.slice(0, 2).map((line) => line.split(' | ').slice(0, 4).join(' '))).toEqual([
-    'PERSON PAGES NIGHT-PAGES ACKS',
+    'PERSON PAGES NIGHT-PAGES ACKNOWLEDGED',
     'anabel 1 1 1',
   ]);
   const other = await fileWith(FILE.replace('ack_hold: 1h', 'ack_hold: 0s'));

@@ -52,7 +52,7 @@ test('shows firings, flaps, and the `for` that would have prevented them', async
   const { exit, lines } = await noise(await week());
   expect(lines).toMatchInlineSnapshot(`
     [
-      "CHECK    FIRINGS  MEDIAN  FLAPS  QUIET-FOR  NOTIFIED  FAILED  UNCERTAIN  STALE  AT-NIGHT",
+      "ALERT    FIRINGS  LASTED  FLAPS  QUIET-FOR  NOTIFIED  FAILED  UNCERTAIN  STALE  AT-NIGHT",
       "Latency  7        5s      5      11s        2         0       0          0      2",
       "Disk     1        32m     0      -          2         1       1          0      2",
     ]

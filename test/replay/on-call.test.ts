@@ -241,7 +241,7 @@ escalations:
         line.split(' | ').slice(0, 5).join(' '),
       );
     expect(await rows()).toEqual([
-      'PERSON PAGES NIGHT-PAGES ACKS TO-ACK',
+      'PERSON PAGES NIGHT-PAGES ACKNOWLEDGED TO-ACK',
       'anabel 4 0 1 4m',
       'benedict 1 0 1 12m',
     ]);

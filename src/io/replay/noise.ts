@@ -20,6 +20,7 @@ import { isNight, zoneOfPerson } from './messages/nights.ts';
 import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
+import type { IsOfTeam } from './review/past-owners.ts';
 import { receiverOf } from '../queries/wording/names.ts';
 import type { EventOf, TimelineEvent } from './timeline/timeline-event.ts';
 import { offsetAt } from '../lib/time/zone.ts';
@@ -87,6 +88,8 @@ interface Episode {
   /** Whether this episode began before the range. */
   readonly isCarried: boolean;
   isAcknowledged?: boolean;
+  /** Whether only one team is counted, and the alert has not belonged to that team so far. */
+  isForeign: boolean;
 }
 
 interface RowTotals {
@@ -100,7 +103,17 @@ interface RowTotals {
 export const NOISE_NEEDS: Pick<Question, 'sections' | 'tables'> = {
   tables: ['config', 'alerts', 'acks', 'notifications'],
   sections: sectionsOf(
-    ['firing', 'resolved', 'ack', 'outcome', 'replaced', 'withhold', 'leader'],
+    [
+      'firing',
+      'resolved',
+      'ack',
+      'outcome',
+      'replaced',
+      'withhold',
+      'leader',
+      'reassigned',
+      'rerouted',
+    ],
     ['repeats', 'routine.sample', 'routine.withhold'],
   ),
 };
@@ -108,6 +121,7 @@ export const NOISE_NEEDS: Pick<Question, 'sections' | 'tables'> = {
 export class Noise {
   readonly #dimensions: readonly Dimension[];
   readonly #zone: string | null;
+  readonly #isOfTeam: IsOfTeam | undefined;
   readonly #rows = new Map<string, RowTotals>();
   /** The latest episode of each alert that may still flap, by fingerprint. */
   readonly #episodes = new Map<string, Episode>();
@@ -124,11 +138,12 @@ export class Noise {
 
   /**
    * `zone` is the time zone for hours and nights. If it is null, a person's nights follow the zone of their schedule,
-   * and everything else uses UTC.
+   * and everything else uses UTC. With `isOfTeam`, only the alerts and pages of that team are counted.
    */
-  constructor(dimensions: readonly Dimension[], zone: string | null) {
+  constructor(dimensions: readonly Dimension[], zone: string | null, isOfTeam?: IsOfTeam) {
     this.#dimensions = dimensions;
     this.#zone = zone;
+    this.#isOfTeam = isOfTeam;
   }
 
   /** The rows of the answer, with the most firings first. */
@@ -150,9 +165,10 @@ export class Noise {
    * is a flap.
    */
   begin(state: AlertingState): void {
-    for (const [key, { endsAt, replacedBy, resolved, startsAt }] of entries(state.alerts)) {
+    for (const [key, { endsAt, labels, replacedBy, resolved, startsAt }] of entries(state.alerts)) {
       if (replacedBy !== undefined) continue;
-      const episode = { firedAt: startsAt, endedAt: resolved ? endsAt : 0 };
+      const isForeign = this.#isForeign(labels, state, startsAt);
+      const episode = { firedAt: startsAt, endedAt: resolved ? endsAt : 0, isForeign };
       const isAcknowledged = get(state.acks, key) !== undefined;
       this.#episodes.set(key, { ...episode, isFlap: false, isCarried: true, isAcknowledged });
     }
@@ -170,6 +186,14 @@ export class Noise {
       case 'ack':
         this.#onAck(event, state);
         return;
+      case 'reassigned':
+      case 'rerouted': {
+        const episode = this.#episodes.get(event.fingerprint);
+        if (!episode?.isForeign || !this.#isOfTeam?.([event.policy], episode.firedAt)) return;
+        episode.isForeign = false;
+        if (!episode.isCarried) this.#countFiring(episode, event.labels, state);
+        return;
+      }
       case 'outcome':
         if (event.integration !== '') this.#onOutcome(event, reader);
         return;
@@ -204,11 +228,23 @@ export class Noise {
           FLAP_DURATION_FACTOR * (before.endedAt - before.firedAt),
           intervalOf(labels, state),
         );
-    this.#episodes.set(fingerprint, { firedAt: at, endedAt: 0, isFlap, isCarried: false });
-    for (const { row } of this.#rowsOf([labels], this.#receiversOf(labels, state), at)) {
+    const isForeign = this.#isForeign(labels, state, at);
+    const episode = { firedAt: at, endedAt: 0, isFlap, isCarried: false, isForeign };
+    this.#episodes.set(fingerprint, episode);
+    if (!isForeign) this.#countFiring(episode, labels, state);
+  }
+
+  #countFiring({ firedAt, isFlap }: Episode, labels: Labels, state: AlertingState | null): void {
+    for (const { row } of this.#rowsOf([labels], this.#receiversOf(labels, state), firedAt)) {
       row.firings++;
       if (isFlap) row.flaps++;
     }
+  }
+
+  #isForeign(labels: Labels, state: AlertingState | null, at: number): boolean {
+    if (this.#isOfTeam === undefined) return false;
+    const policies = routesTaken(labels, state).flatMap(({ escalation }) => escalation ?? []);
+    return !this.#isOfTeam(policies, at);
   }
 
   #onResolved(
@@ -219,7 +255,7 @@ export class Noise {
     const episode = this.#episodes.get(fingerprint);
     if (episode === undefined) return;
     episode.endedAt = at;
-    if (episode.isCarried) return;
+    if (episode.isCarried || episode.isForeign) return;
     const lastedMs = at - episode.firedAt;
     const forMs = forOf(labels, state);
     for (const { durations, row } of this.#rowsOf(
@@ -241,7 +277,7 @@ export class Noise {
     const episode = this.#episodes.get(fingerprint);
     if (state === null || episode === undefined || episode.isAcknowledged === true) return;
     // A hold is no acknowledgement, but a person may still acknowledge the held alert.
-    if (isHeld === true) return;
+    if (isHeld === true || episode.isForeign) return;
     episode.isAcknowledged = true;
     if (isRestored === true) return;
     this.#hasPeople = true;
@@ -296,6 +332,8 @@ export class Noise {
       firing.length > 0 && firing.every((each) => (this.#episodes.get(each)?.endedAt ?? 0) !== 0);
     const { state } = reader;
     const page = reader.annexOf(event)?.page;
+    if (page !== undefined && this.#isOfTeam?.([page.policy ?? []].flat(), at) === false) return;
+    const own = labels.filter((each) => page !== undefined || !this.#isForeign(each, state, at));
     const { person, schedule } = page ?? sent?.onCall ?? {};
     const config = state?.config?.command.config;
     const zone =
@@ -309,7 +347,7 @@ export class Noise {
     if (event.bundle !== this.#bundle.id)
       this.#bundle = { id: event.bundle ?? '', counted: new Set(), paged: new Set() };
     const { counted, paged } = this.#bundle;
-    for (const totals of this.#rowsOf(labels, [receiverOf(integration)], at, person)) {
+    for (const totals of this.#rowsOf(own, [receiverOf(integration)], at, person)) {
       const { people, row } = totals;
       // A bundle is one message and one page, however many notifications it carries.
       if (isPage && !paged.has(totals)) {

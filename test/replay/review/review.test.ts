@@ -74,7 +74,7 @@ it('prints each figure beside the period before, and nothing about teams if ther
       'Review of 2026-01-07 00:00 to 2026-01-09 00:00 (UTC)',
       'In brackets: 2026-01-05 00:00 to 2026-01-07 00:00',
       'incidents | 2 (2)',
-      'to acknowledge median | 2m (2m)',
+      'to-ack median | 2m (2m)',
       'to resolve p90 | 30m (30m)',
       'ana | 2 (2) | 0 (0) | 2 (2) | 0 (0) | 0 (0) | 48h (48h)',
       'ana | first | 48h (48h)',
@@ -213,6 +213,15 @@ it('shows the flaps and the longer `for` that noise finds', async () => {
   ]);
 });
 
+/** Returns what `incidents` and `noise` count for a team. */
+async function countsOf(directory: string, team: string) {
+  const flags = [directory, '--team', team, '-o', 'json'];
+  const { incidents } = JSON.parse((await ask(incidentsCommand, ...flags)).text);
+  const { noise } = JSON.parse((await ask(noiseCommand, ...flags, '--group-by', 'check')).text);
+  const [{ acks, firings, pages }] = noise;
+  return { incidents: incidents.length, firings, pages, acks };
+}
+
 it('leaves the past with the team that owned a policy then, and follows a renamed team', async () => {
   const desk = night(deskWith(file('red', 'red, blue')), 5);
   night(night(reload(desk, file('blue', 'red, blue')), 6), 7);
@@ -226,6 +235,17 @@ it('leaves the past with the team that owned a policy then, and follows a rename
     { team: 'red', current: { incidents: 1, interruptions: 1, onCallMs: 4.5 * 3_600_000 } },
   ]);
   expect(lines).toContain('incidents | 1');
+  expect(await countsOf(directory, 'red')).toEqual({ incidents: 1, firings: 1, pages: 1, acks: 1 });
+  expect(await countsOf(directory, 'navy')).toEqual({
+    incidents: 2,
+    firings: 2,
+    pages: 2,
+    acks: 2,
+  });
+  for (const command of [noiseCommand, incidentsCommand]) {
+    const { code, talk } = await ask(command, directory, '--team', 'blue');
+    expect({ code, talk }).toEqual({ code: 2, talk: expect.stringContaining('no team "blue"') });
+  }
 });
 
 it.for(['ops', 'first', 'ana'])('counts a page by hand to %s under the paged team', async (to) => {
@@ -233,8 +253,11 @@ it.for(['ops', 'first', 'ana'])('counts a page by hand to %s under the paged tea
   const desk = deskWith(file('red', 'red'));
   desk.append({ kind: 'page', labels, to, summary: 'Customers cannot pay', author: 'support' });
 
-  const { teams } = await jsonOf(await recorded(desk.wait('5m')));
+  const directory = await recorded(desk.wait('5m'));
 
+  const { teams } = await jsonOf(directory);
+
+  expect(await countsOf(directory, 'red')).toMatchObject({ incidents: 1, firings: 1, pages: 1 });
   expect(teams).toMatchObject([{ team: 'red', current: { incidents: 1, interruptions: 1 } }]);
 });
 
@@ -265,6 +288,8 @@ it.for([
       ({ current }) => current?.toAcknowledge?.medianMs,
     ),
   ).toEqual([company, platform, payments, payments].map((seconds) => seconds && seconds * 1_000));
+  for (const team of ['platform', 'payments'])
+    expect(await countsOf(directory, team)).toMatchObject({ incidents: 1, firings: 1, pages: 1 });
 });
 
 it.for([

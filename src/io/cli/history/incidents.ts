@@ -5,7 +5,7 @@
  */
 
 import { Command } from 'commander';
-import type { ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { incidentColumns } from '../../replay/incidents/columns.ts';
 import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../replay/incidents/search.ts';
@@ -13,6 +13,7 @@ import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
+import { readTeam } from '../../replay/review/team-filter.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Format } from '../shared/render-table.ts';
@@ -34,7 +35,7 @@ const TERMS = [
   ['limit', 'number', 'the most incidents to list, up to 1000 (default: 100)'],
 ] as const;
 
-type Flags = RangeFlags & { readonly output: Format } & {
+type Flags = RangeFlags & { readonly output: Format; readonly team?: string } & {
   readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
 };
 
@@ -45,6 +46,7 @@ export function incidentsCommand(io: CommandIo): Command {
   );
   const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text];
   for (const [name, value, help] of TERMS) command.option(`--${name} <${value}>`, help, collect);
+  command.option('--team <name>', 'list only the incidents of this team, as in tocsin review');
   for (const option of [outputOption(), ...rangeOptions()]) command.addOption(option);
   return command.addHelpText('after', HELP).action(async (directory: string, flags: Flags) => {
     const { range: written, remarks } = rangeOf(flags, command);
@@ -55,7 +57,7 @@ export function incidentsCommand(io: CommandIo): Command {
     if (!terms.ok) command.error(`error: ${sentenceOf(terms)}`);
     await new Output(io.stderr).lines(remarks);
     const run = (recording: Recording, range: Range): Promise<ExitCode> =>
-      printIncidents(recording, range, { terms: terms.value, output: flags.output }, io);
+      printIncidents(recording, range, { ...flags, terms: terms.value }, io);
     io.finish(await inRange({ directory, written }, io, run));
   });
 }
@@ -82,13 +84,23 @@ Examples:
 async function printIncidents(
   recording: Recording,
   range: Range,
-  { output, terms }: { readonly terms: SearchTerms; readonly output: Format },
+  { output, team, terms }: Flags & { readonly terms: SearchTerms },
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();
   const progress = new Progress(stderr, recording, range.to);
   const onProgress = (index: number): void => progress.at(index);
-  const { found, reader } = await searchIncidents(recording, terms, { range, onProgress });
+  const isOfTeam = await readTeam(recording, team, { range, onProgress });
+  if (!isOfTeam.ok) {
+    progress.clear();
+    return new Output(stderr).fail(EXIT.usage, sentenceOf(isOfTeam));
+  }
+  const { found, reader } = await searchIncidents(
+    recording,
+    terms,
+    { range, onProgress },
+    isOfTeam.value,
+  );
   const { count, incidents } = found;
   const findings = findingsOf(reader);
   progress.clear();

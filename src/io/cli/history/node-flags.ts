@@ -6,17 +6,17 @@
 const PERIOD = ['--from', '--since', '--to', '--until', '--tz'];
 const RANGE = [...PERIOD, '--around', '--within'];
 const OUTPUT = ['-o', '--output'];
-const FILTERS = ['--receiver', '--what', '--by', '--text', '--failed', '--uncertain'];
+const FILTERS = ['--receiver', '--what', '--cause', '--by', '--text', '--failed', '--uncertain'];
 const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', '--answer'];
 const PAGE_TIMES = ['--hour', '--weekday'];
 
 export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   replay: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color'],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full'],
-  incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--limit'],
+  incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--team', '--limit'],
   log: [...RANGE, ...OUTPUT, '--kind', '--series'],
   message: OUTPUT,
-  noise: [...RANGE, ...OUTPUT, '--by'],
+  noise: [...RANGE, ...OUTPUT, '--group-by', '--by', '--team'],
   review: [...PERIOD, ...OUTPUT, '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if'],

@@ -9,15 +9,16 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { secondsCell } from '../../lib/text/csv.ts';
 import { durationText } from '../../lib/time/durations.ts';
 import { preciseSpanText, spanText } from '../../lib/time/time-text.ts';
-import type { ExitCode } from '../../daemon/process/exit.ts';
+import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { Noise, NOISE_NEEDS, type NoiseRow } from '../../replay/noise.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
 import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
 import { HistoryReader } from '../../replay/reader/reader.ts';
+import { readTeam } from '../../replay/review/team-filter.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
+import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
@@ -26,6 +27,7 @@ import { closingLines, exitOf } from './replay-summary.ts';
 
 interface Flags extends RangeFlags {
   readonly by: readonly string[];
+  readonly team?: string;
   readonly output: Format;
 }
 
@@ -34,12 +36,13 @@ export function noiseCommand(io: CommandIo): Command {
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .addOption(
       new Option(
-        '--by <what>',
+        '--group-by, --by <what>',
         'group by check, receiver, person, hour, host, team or any other label; separate several with commas',
       )
         .default(['check'], 'check')
         .argParser(parseDimensions),
     )
+    .option('--team <name>', 'count only the alerts and pages of this team, as in tocsin review')
     .addOption(outputOption())
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
@@ -55,6 +58,7 @@ export function noiseCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 Some of the columns:
+  LASTED     the median time for which the alerts fired
   FLAPS      firings that began soon after the same alert resolved
   QUIET-FOR  the value of \`for\` that would have prevented those flaps
   STALE      notifications that were delivered after all of their firing alerts had resolved
@@ -62,6 +66,8 @@ Some of the columns:
   PAGES      notifications to a person about a firing alert
   TO-ACK     the median time from the firing of an alert to its acknowledgement
 
+The INTERRUPTIONS of tocsin review are fewer than PAGES, because they count the pages of a person
+within five minutes once. Its SLEEP ends at 08:00, an hour later than the night of NIGHT-PAGES.
 Without --tz, a person's night is measured in the time zone of their schedule.
 An event that concerns several receivers, hosts or teams is counted once for each of them.
 
@@ -74,8 +80,8 @@ Exit codes:
 
 Examples:
   tocsin noise /var/lib/tocsin --from -7d
-  tocsin noise /var/lib/tocsin --from -30d --by person
-  tocsin noise /var/lib/tocsin --by receiver,hour --tz Europe/Berlin -o csv`;
+  tocsin noise /var/lib/tocsin --from -30d --group-by person
+  tocsin noise /var/lib/tocsin --group-by receiver,hour --tz Europe/Berlin -o csv`;
 
 const DIMENSIONS_MAX = 5;
 
@@ -91,13 +97,18 @@ function parseDimensions(text: string): readonly string[] {
 async function printNoise(
   recording: Recording,
   range: Range,
-  { by, output, tz }: Flags,
+  { by, output, team, tz }: Flags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();
   const progress = new Progress(stderr, recording, range.to);
   const onProgress = (index: number): void => progress.at(index);
-  const noise = new Noise(by, tz ?? null);
+  const isOfTeam = await readTeam(recording, team, { range, onProgress });
+  if (!isOfTeam.ok) {
+    progress.clear();
+    return new Output(stderr).fail(EXIT.usage, sentenceOf(isOfTeam));
+  }
+  const noise = new Noise(by, tz ?? null, isOfTeam.value);
   const reader = new HistoryReader(recording, {
     ...NOISE_NEEDS,
     range,
@@ -123,7 +134,8 @@ async function printNoise(
 
 function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<NoiseRow>[] {
   const names = by.map((name): Column<NoiseRow> => ({
-    title: name.toUpperCase(),
+    title: name === 'check' ? 'ALERT' : name.toUpperCase(),
+    csvTitle: name.toUpperCase(),
     text: (row) => row.by[name] ?? '',
   }));
   if (!hasPeople) return [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS];
@@ -133,7 +145,7 @@ function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<
     : [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS, ...PERSON_COLUMNS];
 }
 
-/** The duration of a row in milliseconds, by the title of the column that shows it. */
+/** The duration of a row in milliseconds, by the CSV title of the column that shows it. */
 const DURATIONS = new Map<string, (row: NoiseRow) => number | null>([
   ['MEDIAN', ({ medianMs }) => medianMs],
   ['QUIET-FOR', ({ quietForMs }) => quietForMs],
@@ -141,7 +153,8 @@ const DURATIONS = new Map<string, (row: NoiseRow) => number | null>([
 ]);
 
 /** Returns the further column of CSV that gives a duration as a number. Returns no column if `column` is no duration. */
-function secondsColumnOf({ title }: Column<NoiseRow>): readonly Column<NoiseRow>[] {
+function secondsColumnOf(column: Column<NoiseRow>): readonly Column<NoiseRow>[] {
+  const title = column.csvTitle ?? column.title;
   const msOf = DURATIONS.get(title);
   return msOf ? [{ title: `${title}-SECONDS`, text: (row) => secondsCell(msOf(row)) }] : [];
 }
@@ -149,7 +162,7 @@ function secondsColumnOf({ title }: Column<NoiseRow>): readonly Column<NoiseRow>
 const PERSON_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'PAGES', text: ({ pages = 0 }) => String(pages) },
   { title: 'NIGHT-PAGES', text: ({ nightPages = 0 }) => String(nightPages) },
-  { title: 'ACKS', text: ({ acks = 0 }) => String(acks) },
+  { title: 'ACKNOWLEDGED', csvTitle: 'acks', text: ({ acks = 0 }) => String(acks) },
   {
     title: 'TO-ACK',
     text: ({ ackMedianMs = null }) => (ackMedianMs === null ? '' : spanText(ackMedianMs)),
@@ -160,7 +173,8 @@ const PERSON_COLUMNS: readonly Column<NoiseRow>[] = [
 const ALERT_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'FIRINGS', text: ({ firings }) => String(firings) },
   {
-    title: 'MEDIAN',
+    title: 'LASTED',
+    csvTitle: 'MEDIAN',
     text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)),
     csvText: ({ medianMs }) => (medianMs === null ? '' : preciseSpanText(medianMs)),
   },

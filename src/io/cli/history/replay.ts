@@ -96,7 +96,7 @@ export function replayCommand(io: CommandIo): Command {
       valueOf(parseEventKinds(text)),
     )
     .option(
-      '--by <cause>',
+      '--cause, --by <cause>',
       'show only events with this cause, such as silence, silence:ID, inhibited, interval:NAME or reload',
       (text) => valueOf(parseCause(text)),
     )

@@ -11,6 +11,7 @@ import { localTimeIn } from '../../lib/time/zone.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
+import type { IsOfTeam } from '../review/past-owners.ts';
 import { AlertFilter } from '../timeline/alert-filter.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
 import { answerOf, durationMsOf, textsOf, type Incident } from './incident.ts';
@@ -26,6 +27,7 @@ export async function searchIncidents(
   recording: Recording,
   terms: SearchTerms,
   question: Pick<Question, 'isQuick' | 'onProgress' | 'range'>,
+  isOfTeam?: IsOfTeam,
 ): Promise<{ readonly found: FoundIncidents; readonly reader: HistoryReader }> {
   const { to } = question.range;
   const endsAt = to?.kind === 'time' ? recording.clock.wallTimeOf(to.at) : Infinity;
@@ -36,6 +38,7 @@ export async function searchIncidents(
     alertFilter: alertFilterOf(terms),
     wantsCarried: !terms.isUrgent,
     onIncident(incident) {
+      if (isOfTeam?.(incident.policies, incident.startedAt) === false) return;
       if (!meetsTerms(incident, terms, endsAt)) return;
       count++;
       const durationMs = durationMsOf(incident);

@@ -14,6 +14,9 @@ import type { EntryPosition } from '../journal/chunks.ts';
 import type { NameChanges } from '../shifts/name-changes.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 
+/** Returns whether a certain team owned one of the policies that had these names at the time `at`. */
+export type IsOfTeam = (policies: readonly string[], at: number) => boolean;
+
 type Definitions = Pick<AlertingState, 'config' | 'definitions'>;
 
 /** The definitions from the entry `index` and the time `at` until the next version. */

@@ -3,6 +3,7 @@
  * the incidents and pages, and passes these facts to `figures.ts`.
  */
 
+import type { AlertingState } from '../../../projections/state.ts';
 import type { Review } from '../../api/review/review.ts';
 import { bad, good, type Parsed } from '../../lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../lib/time/durations.ts';
@@ -40,12 +41,8 @@ export async function readReview(
   const { hoursZone, isQuick, onProgress, range, team, zone } = question;
   const reading = { journal: await journalOf(recording), isQuick, onProgress };
   const { endsAt, state: latest } = await readEnd(recording, reading);
-  const teams = latest?.config?.command.config.teams?.map(({ name }) => name) ?? [];
-  if (team !== undefined && !teams.includes(team)) {
-    const hint =
-      teams.length === 0 ? 'no team is defined' : 'tocsin definition ls teams lists them';
-    return bad(`there is no team ${JSON.stringify(team)}`, hint);
-  }
+  const teams = teamsOf(latest, team);
+  if (!teams.ok) return teams;
   const now = Math.max(question.now ?? 0, endsAt + 1);
   const asked = await periodIn(recording, range, now);
   if (!asked.ok) return asked;
@@ -63,13 +60,21 @@ export async function readReview(
   const { facts, reader } = await readFacts(recording, reading, scope, served.value, latest);
   const unknown = unknownPeriods(served.value.unknown, reader.unknown, { from: beginsAt, to: now });
   return good({
-    review: reviewOf({ ...facts, unknown, outages: reader.outages, teams }, scope),
+    review: reviewOf({ ...facts, unknown, outages: reader.outages, teams: teams.value }, scope),
     reader,
   });
 }
 
+/** Returns the names of the latest teams, or an error if `wanted` is not among them. */
+export function teamsOf(latest: AlertingState | null, wanted?: string): Parsed<readonly string[]> {
+  const teams = latest?.config?.command.config.teams?.map(({ name }) => name) ?? [];
+  if (wanted === undefined || teams.includes(wanted)) return good(teams);
+  const hint = teams.length === 0 ? 'no team is defined' : 'tocsin definition ls teams lists them';
+  return bad(`there is no team ${JSON.stringify(wanted)}`, hint);
+}
+
 /** Returns a reader that has the state and the time at the end of the history. */
-async function readEnd(
+export async function readEnd(
   recording: Recording,
   reading: Pick<Question, 'isQuick' | 'journal' | 'onProgress'>,
 ): Promise<HistoryReader> {

@@ -96,7 +96,8 @@ export function csvLines(review: Review, table: ReviewTable): readonly string[] 
 export function terminalCells(review: Review, table: ReviewTable): Cells {
   const { current, previous } = review.periods;
   return cellsOf(review, table, {
-    titles: ({ title }) => [title],
+    // `noise` and `incidents` call this time TO-ACK. CSV keeps the longer title.
+    titles: ({ title }) => [title.replace('to acknowledge', 'to-ack')],
     cells(figure, row) {
       const cell = terminalCell(figure, row.current, current.unknown.length === 0);
       // If nothing is known about the period before, one line above all tables says so.
