@@ -2,10 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { root } from '../prepare.mjs';
 import { below, file, gzip, readTree, tar } from './archive.mjs';
-import { describeCommands } from './commands.mjs';
-import { completions } from './completions.mjs';
 import { notices } from './components.mjs';
 import { manualPage } from './manual-page.mjs';
 import { collectProgram } from './program.mjs';
@@ -52,10 +51,16 @@ export function manual() {
  * @returns {Promise<import('./archive.mjs').Tree>}
  */
 export async function shellSupport(release) {
-  const commands = await describeCommands();
+  const load = (name) => import(pathToFileURL(path.join(root, 'dist/io/cli', name)).href);
+  const { commandList } = await load('command-list.js');
+  const { COMPLETION_SCRIPTS: scripts, describeCommands } = await load('completion.js');
+  const io = { stdout: process.stdout, stderr: process.stderr, finish: () => undefined };
+  const commands = await describeCommands(commandList(io, io.finish));
   return new Map([
     ['man/man1/tocsin.1.gz', file(gzip(manualPage(commands, release), 9))],
-    ...Object.entries(completions(commands)).map(([name, text]) => [name, file(text)]),
+    ['bash-completion/completions/tocsin', file(scripts.bash(commands))],
+    ['zsh/vendor-completions/_tocsin', file(scripts.zsh(commands))],
+    ['fish/vendor_completions.d/tocsin.fish', file(scripts.fish(commands))],
   ]);
 }
 

@@ -8,7 +8,7 @@ const FILES = {
 };
 
 /**
- * @param {import('./commands.mjs').Described[]} commands
+ * @param {import('../../src/io/cli/completion.ts').DescribedCommand[]} commands
  * @param {import('./forms.mjs').Release} release
  * @returns {string}
  */

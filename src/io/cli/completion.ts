@@ -3,23 +3,42 @@
  * command among the words typed so far, and falls back to completing file names.
  */
 
-/** @typedef {import('./commands.mjs').Described} Described */
+import { Command, type Option } from 'commander';
 
-/**
- * The scripts, by their paths below `share`.
- * @param {Described[]} commands
- * @returns {Record<string, string>}
- */
-export function completions(commands) {
-  return {
-    'bash-completion/completions/tocsin': bash(commands),
-    'zsh/vendor-completions/_tocsin': zsh(commands),
-    'fish/vendor_completions.d/tocsin.fish': fish(commands),
-  };
+export interface DescribedCommand {
+  /** Each way to call the command, such as `tocsin alert ls`. The first has its name, and the others have aliases. */
+  readonly paths: readonly string[];
+  readonly command: Command;
+  readonly options: readonly Option[];
+  readonly subcommands: readonly Command[];
 }
 
-/** @param {Described[]} commands */
-function bash(commands) {
+/** The function that writes the script, by the name of the shell. */
+export const COMPLETION_SCRIPTS = { bash, zsh, fish };
+
+/** Loads every command of `loaders`. Returns `tocsin` itself, and then each command before its subcommands. */
+export async function describeCommands(
+  loaders: Readonly<Record<string, () => Promise<Command>>>,
+): Promise<readonly DescribedCommand[]> {
+  const program = new Command('tocsin').option('-V, --version', 'print the version and the commit');
+  for (const load of Object.values(loaders)) program.addCommand(await load());
+  return describe(program, ['tocsin']);
+}
+
+function describe(command: Command, paths: readonly string[]): readonly DescribedCommand[] {
+  const help = command.createHelp();
+  const subcommands = help.visibleCommands(command).filter((each) => each.name() !== 'help');
+  const below = subcommands.flatMap((each) => {
+    const names = [each.name(), ...each.aliases()];
+    return describe(
+      each,
+      paths.flatMap((parent) => names.map((name) => `${parent} ${name}`)),
+    );
+  });
+  return [{ paths, command, options: help.visibleOptions(command), subcommands }, ...below];
+}
+
+function bash(commands: readonly DescribedCommand[]): string {
   return `# bash completion for tocsin
 ${candidatesFunction(commands)}
 
@@ -35,8 +54,7 @@ complete -o default -F _tocsin tocsin
 `;
 }
 
-/** @param {Described[]} commands */
-function zsh(commands) {
+function zsh(commands: readonly DescribedCommand[]): string {
   return `#compdef tocsin
 ${candidatesFunction(commands)}
 
@@ -46,19 +64,17 @@ compadd -- $(_tocsin_candidates "$PREFIX" "\${before[@]}") || _files
 `;
 }
 
-/**
- * A function for bash and zsh: given the current word and those before it, it prints the candidates.
- * @param {Described[]} commands
- */
-function candidatesFunction(commands) {
-  const anyOf = (texts) => texts.map((text) => `'${text}'`).join('|');
-  const print = (texts, words) => `    ${anyOf(texts)}) echo '${words.join(' ')}' ;;`;
+/** Returns a function for bash and zsh that prints the candidates, given the current word and the words before it. */
+function candidatesFunction(commands: readonly DescribedCommand[]): string {
+  const anyOf = (texts: readonly string[]): string => texts.map((text) => `'${text}'`).join('|');
+  const print = (texts: readonly string[], words: readonly string[]): string =>
+    `    ${anyOf(texts)}) echo '${words.join(' ')}' ;;`;
   const values = commands.flatMap(({ options, paths }) =>
     options
       .filter(({ argChoices }) => argChoices !== undefined)
       .map((option) => {
         const calls = paths.flatMap((each) => flagsOf(option).map((flag) => `${each} ${flag}`));
-        return print(calls, option.argChoices).replace(' ;;', '; return ;;');
+        return print(calls, option.argChoices ?? []).replace(' ;;', '; return ;;');
       }),
   );
   const groups = commands.filter(({ subcommands }) => subcommands.length > 0);
@@ -89,9 +105,8 @@ ${groups
 }`;
 }
 
-/** @param {Described[]} commands */
-function fish(commands) {
-  const quote = (text) => `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
+function fish(commands: readonly DescribedCommand[]): string {
+  const quote = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
   const lines = commands.flatMap(({ options, paths, subcommands }) => {
     const start = `complete -c tocsin -n "__tocsin_is ${paths.map(quote).join(' ')}"`;
     const flags = options.map((option) => {
@@ -120,7 +135,6 @@ ${lines.join('\n')}
 `;
 }
 
-/** @param {import('commander').Option} option */
-function flagsOf({ long, short }) {
+function flagsOf({ long, short }: Option): readonly string[] {
   return [short, long].filter((flag) => flag !== undefined);
 }
