@@ -48,6 +48,12 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'run a node',
     load: async (_, exit) => (await import('./run/start.ts')).startCommand(exit),
   },
+  completion: {
+    group: 'first',
+    description: 'print the script that completes commands and flags in bash, zsh or fish',
+    load: async (io, exit) =>
+      (await import('./completion.ts')).completionCommand(io, commandList(io, exit)),
+  },
   status: {
     group: 'alerts',
     description: 'show what needs attention, and the members of the cluster',

@@ -1,9 +1,14 @@
 /**
- * Generates the scripts that complete commands, flags and their values in bash, zsh and fish. Each script finds the
- * command among the words typed so far, and falls back to completing file names.
+ * `tocsin completion SHELL` prints the script that completes commands, flags and their values in bash, zsh or fish. The
+ * release packages ship the same scripts. Each script finds the command among the words typed so far, and falls back
+ * to completing file names.
  */
 
-import { Command, type Option } from 'commander';
+import { Argument, Command, type Option } from 'commander';
+import type { Terminals } from './shared/command-io.ts';
+import { Output } from './shared/render-output.ts';
+
+type Loaders = Readonly<Record<string, () => Promise<Command>>>;
 
 export interface DescribedCommand {
   /** Each way to call the command, such as `tocsin alert ls`. The first has its name, and the others have aliases. */
@@ -16,10 +21,25 @@ export interface DescribedCommand {
 /** The function that writes the script, by the name of the shell. */
 export const COMPLETION_SCRIPTS = { bash, zsh, fish };
 
+export function completionCommand(io: Terminals, loaders: Loaders): Command {
+  return new Command('completion')
+    .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(COMPLETION_SCRIPTS)))
+    .addHelpText('after', HELP)
+    .action(async (shell: keyof typeof COMPLETION_SCRIPTS) => {
+      await new Output(io.stdout).data(COMPLETION_SCRIPTS[shell](await describeCommands(loaders)));
+    });
+}
+
+const HELP = `
+Save the script, and start a new shell. Save it again after an upgrade of Tocsin.
+
+Examples:
+  tocsin completion bash > ~/.tocsin.bash && echo 'source ~/.tocsin.bash' >> ~/.bashrc
+  tocsin completion zsh > ~/.tocsin.zsh && echo 'source ~/.tocsin.zsh' >> ~/.zshrc
+  tocsin completion fish > ~/.config/fish/completions/tocsin.fish`;
+
 /** Loads every command of `loaders`. Returns `tocsin` itself, and then each command before its subcommands. */
-export async function describeCommands(
-  loaders: Readonly<Record<string, () => Promise<Command>>>,
-): Promise<readonly DescribedCommand[]> {
+export async function describeCommands(loaders: Loaders): Promise<readonly DescribedCommand[]> {
   const program = new Command('tocsin').option('-V, --version', 'print the version and the commit');
   for (const load of Object.values(loaders)) program.addCommand(await load());
   return describe(program, ['tocsin']);
@@ -58,9 +78,18 @@ function zsh(commands: readonly DescribedCommand[]): string {
   return `#compdef tocsin
 ${candidatesFunction(commands)}
 
-local -a before=("\${(@)words[2,CURRENT-1]}")
-compset -P '--*=' && before+=("\${IPREFIX%=}")
-compadd -- $(_tocsin_candidates "$PREFIX" "\${before[@]}") || _files
+_tocsin() {
+  local -a before=("\${(@)words[2,CURRENT-1]}")
+  compset -P '--*=' && before+=("\${IPREFIX%=}")
+  compadd -- $(_tocsin_candidates "$PREFIX" "\${before[@]}") || _files
+}
+
+# CURRENT is set if zsh has loaded this file from fpath, to complete a word. Otherwise the file is being sourced.
+if (( \${+CURRENT} )); then _tocsin
+else
+  (( \${+functions[compdef]} )) || { autoload -Uz compinit && compinit }
+  compdef _tocsin tocsin
+fi
 `;
 }
 

@@ -9,7 +9,8 @@ import { PRIVATE_UMASK } from '../disk/private-files.ts';
 import { forgetEmptyVariables } from './shared/environment.ts';
 import { withAges } from './shared/ages.ts';
 import { commandList, COMMANDS, GROUPS, helpSection } from './command-list.ts';
-import { NODE_TOOLS } from './node-tools.ts';
+import { suggestionFor, withGuessReplaced, withSubcommand } from './first-guesses.ts';
+import { NODE_FLAGS } from './history/node-flags.ts';
 import { withHelpLayout } from './shared/help-layout.ts';
 import { isClosed, OutputFailed } from './shared/render-output.ts';
 import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts';
@@ -52,14 +53,17 @@ withHelpLayout(program, {
   formatItemList: helpSection,
 });
 
-const called = process.argv[2] ?? '';
+let args = withGuessReplaced(process.argv.slice(2));
+const called = args[0] ?? '';
+const suggestion = suggestionFor(args, Object.hasOwn(COMMANDS, called));
 // Only the command that the command line names is loaded, as in `tocsin start` or `tocsin help start`. The other
 // commands are empty placeholders, which suffice for the help and for suggestions after a typo.
-const named = process.argv.slice(2).find((arg) => Object.hasOwn(COMMANDS, arg));
+const named = args.find((arg) => Object.hasOwn(COMMANDS, arg));
 for (const [name, { description, group }] of Object.entries(COMMANDS)) {
   const loaded = name === named ? await LOADERS[name]?.() : undefined;
   const command = loaded ?? new Command(name).description(description);
   program.addCommand(command.helpGroup(GROUPS[group]));
+  if (name === called) args = withSubcommand(command, args);
 }
 
 for (const command of withSubcommands(program)) {
@@ -89,14 +93,15 @@ process.stdout.on('error', (error) => {
 process.stderr.on('error', () => undefined);
 
 try {
-  if (NODE_TOOLS.has(called) && asksNode(process.argv)) {
+  if (suggestion !== null) program.error(suggestion);
+  if (Object.hasOwn(NODE_FLAGS, called) && asksNode()) {
     // Imported only here, because loading the HTTP client takes a third of the start-up time.
     const { askTool } = await import('./history/ask-tool.ts');
-    finish(await askTool(process.argv.slice(2), io));
+    finish(await askTool(args, io));
   } else
-    await program.parseAsync(
-      COMMANDS_WITH_POINTS.has(called) ? withAges(process.argv) : process.argv,
-    );
+    await program.parseAsync(COMMANDS_WITH_POINTS.has(called) ? withAges(args) : args, {
+      from: 'user',
+    });
 } catch (error) {
   if (error instanceof OutputFailed) exitOnWriteError(error);
   if (!(error instanceof CommanderError)) throw error;
@@ -107,7 +112,7 @@ try {
  * Returns whether the command line has `--url`. The command line then goes to that node unparsed, so the tool need not
  * be run here.
  */
-function asksNode(args: readonly string[]): boolean {
+function asksNode(): boolean {
   if (args.includes('--help') || args.includes('-h')) return false;
   return args.some((arg) => arg === '--url' || arg.startsWith('--url='));
 }

@@ -15,6 +15,7 @@ import { stateChanges } from '../../../src/io/http/tocsin/state-changes.ts';
 import { evaluationLines } from '../../../src/io/lib/text/evaluation-text.ts';
 import { Captured } from '../../cli/recording.ts';
 import { NOON, openDesk, type Desk } from '../harness.ts';
+import { inProcess } from '../../blackbox/in-process.ts';
 
 const BASE = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 
@@ -354,6 +355,15 @@ describe('series and instances', () => {
 });
 
 describe('pending alerts', () => {
+  it('are shown by tocsin alert ls --pending', async () => {
+    const { url } = await ratioDesk();
+    const list = (matcher: string) =>
+      inProcess('alert', 'ls', '--pending', matcher, '--url', url, '--timeout', '1m');
+
+    expect((await list('dc=eu')).stdout).toMatch(/\nErrorRatio +pending +0\.2 .*dc="eu"/);
+    expect((await list('dc=us')).stdout).not.toContain('ErrorRatio');
+  });
+
   it('of levels are listed, counted and announced, and API v2 has none', async () => {
     const desk = await ratioDesk();
     const { pending } = pendingListSchema.parse(await read(desk, '/pending?filter=dc%3Deu'));

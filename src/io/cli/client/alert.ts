@@ -19,6 +19,7 @@ import {
   collectMatchers,
   collectPairs,
   filterQuery,
+  labelText,
   type LabelPairs,
 } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -30,6 +31,7 @@ import {
   type Format,
 } from '../shared/render-table.ts';
 import { ackCommands, askAcks } from './alert-acks.ts';
+import { listPending } from './alert-pending.ts';
 import { closeCommand } from './alert-close.ts';
 import { noteCommands } from './alert-notes.ts';
 import type { AlertDetails } from '../../api/alert-details.ts';
@@ -54,6 +56,7 @@ interface ListFlags extends TeamFlags {
   readonly inhibited?: boolean;
   readonly unprocessed?: boolean;
   readonly acked?: boolean;
+  readonly pending?: boolean;
   readonly receiver?: string;
 }
 
@@ -76,6 +79,12 @@ export function alertCommand(io: CommandIo): Command {
     .option('-i, --inhibited', 'show inhibited alerts')
     .option('-u, --unprocessed', 'show alerts that are not routed yet')
     .option('--acked', 'show only acknowledged alerts, muted or not, and who acknowledged them')
+    .addOption(
+      new Option(
+        '--pending',
+        'show instead the alerts that are in breach and do not fire yet',
+      ).conflicts(['active', 'silenced', 'inhibited', 'unprocessed', 'acked', 'receiver', 'team']),
+    )
     .option(
       '-r, --receiver <expression>',
       'show alerts whose receiver matches this regular expression',
@@ -84,7 +93,7 @@ export function alertCommand(io: CommandIo): Command {
     .addOption(zoneOption())
     .addOption(outputOption())
     .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
-      io.finish(await listAlerts(matchers, flags, io)),
+      io.finish(await (flags.pending ? listPending : listAlerts)(matchers, flags, io)),
     );
   const add = new Command('add')
     .description('push an alert, as Prometheus does')
@@ -269,11 +278,4 @@ async function addAlert(labels: LabelPairs, flags: AddFlags, io: Terminals): Pro
   const request = { method: 'POST', path: '/api/v2/alerts', body: [alert] } as const;
   const asked = await askNode(request, z.unknown(), flags);
   return asked.ok ? EXIT.ok : printFailure(asked, io);
-}
-
-function labelText(labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels)
-    .filter(([name]) => name !== 'alertname')
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
-    .join(' ');
 }

@@ -17,7 +17,7 @@ import { noiseRow } from '../../api/noise.ts';
 import { previewSchema } from '../../api/preview.ts';
 import { definitionChangeSchema, reportSchema } from '../../api/report.ts';
 import { reviewSchema } from '../../api/review/review.ts';
-import { messageSchema } from '../../api/notifications.ts';
+import { messageSchema, pendingSchema } from '../../api/notifications.ts';
 import { calendarLinkSchema } from '../../api/calendar-links.ts';
 import { signedInUserSchema } from '../../api/people/sessions.ts';
 import { absenceSchema, onCallNowSchema, shiftSchema } from '../../api/schedules.ts';
@@ -45,6 +45,7 @@ const snapshotState = z.enum(['good', 'damaged', 'unreadable', 'newer', 'lost'])
  */
 const ROWS = {
   alerts: alertSchema.extend({ ack: ackSchema.optional().describe('With --acked.') }),
+  pending: pendingSchema,
   silences: silenceSchema,
   schedules: onCallNowSchema,
   shifts: shiftSchema,

@@ -61,3 +61,11 @@ function unquoted(value: string): string {
     return value;
   }
 }
+
+/** Formats the labels of an alert for a table, without its name. */
+export function labelText(labels: Readonly<Record<string, string>>): string {
+  return Object.entries(labels)
+    .filter(([name]) => name !== 'alertname')
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+    .join(' ');
+}
