@@ -86,6 +86,12 @@ describe('the commands', () => {
     ]);
     expect(talk).toMatch(`unreadable: entry ${first + 2} cannot be read: it has type 9`);
     expect(code).toBe(1);
+
+    const data = encodeBatch({ at: Date.parse(time('09:00')), commands: [{ kind: 'clock' }] });
+    const later = [2, 1].map((type, i) => ({ term: 3, index: first + 3 + i, type, data }));
+    await store.append({ entries: later });
+    const found = await commands(folder, '--from', time('08:00'));
+    expect(found.commands.map(({ kind }) => kind)).toEqual(['newLeader', 'clock']);
   });
 
   test('are all named in the manual', async () => {
@@ -129,6 +135,11 @@ describe('the readings of a series', () => {
       ]
     `);
     expect((await readings(folder, '*')).talk).toContain('no reading of a series that matches');
+  });
+
+  test('stay numbers in CSV', async () => {
+    const folder = await recorded(deskWith().reading('a', -1.5e-7));
+    expect((await log(folder, '--series', 'a', '-o', 'csv')).text).toContain(',a,-0.00000015,');
   });
 
   test('are named by snapshots, without a fold, also before the first snapshot', async () => {

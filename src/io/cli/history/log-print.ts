@@ -68,8 +68,14 @@ function cellsOf(row: Row, zone: string | null): readonly string[] {
   const timeCell = (at: number): string => (at === 0 ? '' : timeTextIn(at, zone));
   const position = [String(row.index), timeCell(row.at)];
   return 'series' in row
-    ? [...position, row.series, String(row.value), timeCell(row.ownTime), row.source]
+    ? [...position, row.series, numberText(row.value), timeCell(row.ownTime), row.source]
     : [...position, row.kind, fieldsText(row.content)];
+}
+
+/** CSV would escape a number such as -1e-7 as a formula, so a negative number gets no exponent. */
+function numberText(value: number): string {
+  if (!/^-.*e/.test(String(value))) return String(value);
+  return value.toLocaleString('en-US', { useGrouping: false, maximumSignificantDigits: 17 });
 }
 
 /** Formats an object as `name=value name=value`, without its empty fields. */

@@ -58,6 +58,8 @@ export class EntryScan {
     const { to } = this.#range;
     let [waiting, dueMs] = [[] as Row[], performance.now() + BATCH.ms];
     let [isOver, damagedAt] = [false, 0];
+    /** Raft's entries directly before the range. They have no time, so they belong to the range if the next entry does. */
+    let leading: Decoded<Row>[] = [];
     for await (const item of this.#recording.read({ from: this.#last.index + 1 })) {
       if (item.kind === 'tail') {
         this.tail = `${item.file} ends in an incomplete write of ${item.bytes} bytes at ${item.offset}`;
@@ -66,12 +68,14 @@ export class EntryScan {
         this.damages.add(`${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`);
         damagedAt = index;
       } else {
-        const { rows } = this.#take(item.entry, decode);
+        const decoded = this.#take(item.entry, decode);
         const { at, index } = this.#last;
         if (isInRange(this.#range, index, at)) {
-          this.entriesInRange++;
-          if (rows !== undefined) for (const row of await rows()) waiting.push(row);
-        }
+          for (const { rows } of [...leading.splice(0), decoded]) {
+            this.entriesInRange++;
+            if (rows !== undefined) for (const row of await rows()) waiting.push(row);
+          }
+        } else leading = decoded.at === null && decoded.rows ? [...leading, decoded] : [];
         if ((isOver = to !== null && isBefore(to, index + 1, at))) break;
       }
       if (waiting.length < BATCH.rows && (waiting.length === 0 || performance.now() < dueMs))

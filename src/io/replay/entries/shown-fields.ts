@@ -52,8 +52,8 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   silence: ['id', 'freshId', 'matchers', ...TIMES, 'createdBy', 'comment', 'actor'],
   expireSilence: ['id', 'actor'],
   flush: [
-    { verdicts: ['integration', 'notify', 'reason', { via: VIA }, 'fallbackFor'] },
     'group',
+    { verdicts: ['integration', 'notify', 'reason', { via: VIA }, 'fallbackFor'] },
     ...ALERTS,
     { muted: ['fingerprint', 'by'], escalation: [{ next: ['name', 'round', 'step', 'nextAt'] }] },
     'overdue',
