@@ -1,16 +1,18 @@
 /**
- * `npm run bench -- history [--only=questions,readings,start] [--rounds=N] …` measures questions about the past on the
+ * `npm run bench -- history [--only=questions,readings,start,log] [--rounds=N] …` measures questions about the past on the
  * aged installation, whose flags it also takes. The run fails if an answer is wrong or a figure misses its target.
  *
  * - `questions`: the processor time of each question, on the command line and through a node's routes.
  * - `readings`: how much more each question costs with twenty times the healthy readings.
  * - `start`: a node's start and memory with the whole journal, compared with a journal that is as short as the log.
+ * - `log`: the cost of `tocsin log --series` for the busy hours, compared with their replay, and its memory.
  */
 
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { DAY_MS } from '../src/io/lib/time/durations.ts';
+import { timeText } from '../src/io/lib/time/time-text.ts';
 import { listJournal } from '../src/io/replay/journal/files.ts';
 import { freezeStates } from '../src/projections/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
@@ -20,6 +22,7 @@ import { inScratch, percentile } from './cluster/process.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 import { costsOf } from './history/costs.ts';
 import { withNode, type RunningNode } from './history/running-node.ts';
+import { runTool, type ToolFigures } from './record/tool.ts';
 
 const BASELINE_SECONDS_MAX = 10;
 const READINGS_FACTOR = 20;
@@ -30,11 +33,15 @@ const READINGS_DAYS = 2;
 const NOISE_SECONDS = 0.15;
 /** Two starts on the same data differ by up to this ratio. */
 const START_RATIO_MAX = 1.25;
+const LOG_COST_RATIO_MAX = 0.25;
+/** The garbage collector lets the peak memory of two runs differ by up to this ratio. */
+const LOG_MEMORY_RATIO_MAX = 1.25;
 const NTFY_CONFIRMATION = '{"id":"1","event":"message"}';
 const PARTS = new Map([
   ['questions', measureQuestions],
   ['readings', measureReadings],
   ['start', measureStart],
+  ['log', measureLog],
 ]);
 
 const { isFresh, options, own } = readAgedFlags(['only', 'rounds']);
@@ -110,6 +117,43 @@ async function measureStart(): Promise<void> {
       );
     const [old, young] = [median(whole), median(short)];
     row(`${what}: ${old.toFixed(1)} to ${young.toFixed(1)}`, old / young, START_RATIO_MAX);
+  }
+}
+
+async function measureLog(): Promise<void> {
+  const { dataDir, ledger } = await installationWith({});
+  const busyMs = ledger.endsAt - ledger.busyFrom;
+  /** Runs a tool on the last `ms` of the history. Its figures are NaN if it fails, or if it does not print `shows`. */
+  const run = async (
+    ms: number,
+    shows: string,
+    ...args: readonly string[]
+  ): Promise<ToolFigures> => {
+    let isShown = false as boolean;
+    const all = [...args, '--data', dataDir, '--from', timeText(ledger.endsAt - ms)];
+    const figures = await runTool(all, (bytes) => (isShown ||= bytes.includes(shows)));
+    return isShown && figures.exit === 0 ? figures : { ...figures, cpuSeconds: NaN, peakMb: NaN };
+  };
+  const row = table('tocsin log, on the busy hours');
+  const series = 'fleet.host-1.cpu';
+  const replay = (await run(busyMs, 'INDEX', 'replay')).cpuSeconds;
+  const one = (await run(busyMs, series, 'log', '--series', series)).cpuSeconds;
+  row(
+    `one series, to a replay: ${one.toFixed(1)} s to ${replay.toFixed(1)} s`,
+    one / replay,
+    LOG_COST_RATIO_MAX,
+  );
+  for (const [what, shows, ...flags] of [
+    ['many series', series, '--series', 'fleet.host-1*.cpu'],
+    ['all commands', 'observe'],
+  ] as const) {
+    const whole = (await run(busyMs, shows, 'log', ...flags)).peakMb;
+    const half = (await run(busyMs / 2, shows, 'log', ...flags)).peakMb;
+    row(
+      `MB for ${what}, to half the range: ${whole.toFixed(0)} to ${half.toFixed(0)}`,
+      whole / half,
+      LOG_MEMORY_RATIO_MAX,
+    );
   }
 }
 
