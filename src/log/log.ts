@@ -32,6 +32,8 @@ export interface Log {
   readonly identity: LogIdentity;
   /** The index of the first entry. For an empty log it is `lastIndex` + 1. */
   readonly firstIndex: number;
+  /** Whether {@link Log.prune} has dropped the entries before `firstIndex`, also in an earlier process. */
+  readonly isPruned: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
   /** The 32-byte chain hash over all entries. It is equal on all nodes at the same index. */

@@ -59,6 +59,12 @@ export async function* pack(image: Uint8Array, codec: Codec): AsyncGenerator<Uin
   yield encodeBlockHeader(end, codec.digest);
 }
 
+/** Whether the bytes of a file are a compressed segment. A plain segment has the masked start of a group here. */
+export function isPacked(bytes: Uint8Array): boolean {
+  const hasBlock = bytes.length >= HEADER_BYTES + BLOCK_HEADER_BYTES;
+  return hasBlock && viewOf(bytes).getUint32(HEADER_BYTES + AT.magic, true) === BLOCK_MAGIC;
+}
+
 /** Unpacks the bytes of a whole file. */
 export async function unpack(bytes: Uint8Array, codec: Codec): Promise<Unpacked> {
   const layout = readLayout(bytes, codec.digest);

@@ -95,6 +95,11 @@ export class SegmentedLog implements Log {
     return (this.#segments[0]?.header.previous.index ?? this.#tail.index) + 1;
   }
 
+  get isPruned(): boolean {
+    const begunBy = this.#segments[0]?.header.begunBy;
+    return begunBy === 'rotation' || begunBy === 'conflict';
+  }
+
   get lastIndex(): number {
     return this.#tail.index;
   }
@@ -243,9 +248,6 @@ export class SegmentedLog implements Log {
       await this.#active.close();
     });
   }
-
-  // -------------------------------------------------------------------------------------------
-  // Writing
 
   #checkOpen(): void {
     if (this.#failure !== undefined) throw this.#failure;
@@ -430,9 +432,6 @@ export class SegmentedLog implements Log {
       throw this.#failure;
     }
   }
-
-  // -------------------------------------------------------------------------------------------
-  // Closed segments
 
   #lastIndexes(): number[] {
     const firstIndexes = this.#segments.map(({ header }) => header.previous.index + 1);

@@ -327,8 +327,32 @@ const rangeSchema = z.object({
   to: optionalTime,
 });
 
-const historyReachSchema = z.object({
-  logFrom: optionalTime.describe('The time of the oldest entry of the log. Null if unknown.'),
+/** Members of 0.5.0 report only `logFrom`. */
+const logReachSchema = z.object({
+  logFrom: optionalTime.describe(
+    'The time of the oldest entry of the log, including the copies from other members. Null if unknown.',
+  ),
+  logRanges: z
+    .array(rangeSchema)
+    .readonly()
+    .optional()
+    .describe(
+      'The unbroken ranges of the log that can be replayed, oldest first. `to` is null for the range that still grows. Absent in the first seconds after a start.',
+    ),
+  olderLogBytes: z.number().optional().describe('The size of the copies from other members.'),
+  isCopyingLog: z
+    .boolean()
+    .optional()
+    .describe('Whether the node is still copying the older log from other members.'),
+  logCopyProblem: z
+    .string()
+    .optional()
+    .describe('Why the latest attempt to copy the older log has failed. The node tries again.'),
+});
+
+export type OlderLogReach = z.infer<typeof logReachSchema>;
+
+const historyReachSchema = logReachSchema.extend({
   journal: rangeSchema
     .nullable()
     .describe('From the oldest to the newest entry of the journal. Null if it is empty.'),

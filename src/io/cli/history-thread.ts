@@ -16,12 +16,14 @@ import { HistoryQueries } from '../daemon/history/queries.ts';
 import {
   behindOf,
   REBUILD_PATH,
+  SEGMENT_PATH,
   type FromThread,
   type HistorySettings,
   type ToThread,
 } from '../daemon/history/protocol.ts';
 import { rebuild } from '../daemon/journal/rebuild.ts';
 import type { RebuildOrder } from '../daemon/journal/repair.ts';
+import { storeSegment, type SegmentOrder } from '../daemon/older-log/segment.ts';
 
 /**
  * The nice value of this thread. Its priority is lower than the node's priority, so that the node never waits for a
@@ -76,6 +78,10 @@ async function responseTo(
       asked.checkpoint,
     );
     return Response.json('done');
+  }
+  if (isBackground === true && target.pathname === SEGMENT_PATH) {
+    const order = JSON.parse(target.searchParams.get('order') ?? '') as SegmentOrder;
+    return Response.json(await storeSegment(order, asked.checkpoint));
   }
   if (target.pathname === HISTORY_PATHS.output) {
     const { runTool } = await import('./node-tools.ts');

@@ -32,8 +32,8 @@ import { rollupBytesOf } from './history/rollup-bytes.ts';
 import { HistoryThread } from './history/history-thread.ts';
 import { httpFormats } from './http-formats.ts';
 import { backupFor } from './journal/backups.ts';
-import type { NodeJournal } from './journal/node-journal.ts';
 import { historyReachOf } from './journal/status-json.ts';
+import type { KeptHistory } from './kept-history.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
 import { REVISION, VERSION } from './version.ts';
 import { warnOfLinkPrefix } from './config/link-prefix.ts';
@@ -51,7 +51,7 @@ import { startCommand } from './process/start-command.ts';
  */
 const WEB_FOLDER = path.join(import.meta.dirname, '../../../dist/ui');
 
-export interface HttpPortModules {
+export interface HttpPortModules extends KeptHistory {
   /** Called with the watch over the files of secrets, once it runs. */
   readonly onSecretFiles: (files: SecretFiles) => void;
   readonly node: NodeHandle;
@@ -63,7 +63,6 @@ export interface HttpPortModules {
   readonly configThread: Pick<ConfigThread, 'ask'>;
   /** Returns the section `global` of a configuration file. */
   readonly globalOf: (source: string) => Promise<object>;
-  readonly journal: NodeJournal;
   readonly snapshots: Pick<SnapshotStore, 'heads'>;
   readonly definitions: Definitions;
   readonly monitors: () => readonly MonitorReport[];
@@ -78,7 +77,7 @@ export interface HttpPortModules {
   readonly onAddress: (address: string) => void;
 }
 
-export type StoredHistory = Pick<HttpPortModules, 'journal' | 'snapshots'>;
+export type StoredHistory = Pick<HttpPortModules, keyof KeptHistory | 'snapshots'>;
 
 /** Binds every address of `--http`. Rejects with a StartupError if an address is already in use. */
 export async function bindHttp(options: DaemonOptions, modules: HttpPortModules): Promise<void> {
@@ -87,6 +86,7 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
   const history = historyOf(options, modules);
   cleanups.add('history', () => history.close());
   cleanups.add('journal repair', () => journal.stopRepair());
+  cleanups.add('older log', () => modules.olderLog.close());
   modules.metrics.watchJournal(() => journal.status());
   const shared = {
     ...modules,
@@ -181,7 +181,7 @@ async function listen(
           dataDirectory: options.dataDirectory,
           flush: (waitMs) => modules.journal.flush(waitMs),
         }),
-      historyReach: () => historyReachOf(modules.journal.status()),
+      historyReach: () => historyReachOf(modules.journal.status(), modules.olderLog),
       backupKey,
       reload,
       failedReloads: modules.failedReloads,

@@ -16,7 +16,7 @@ import { rollupBytesOf } from './history/rollup-bytes.ts';
 import type { Instruments } from './instruments.ts';
 import { journalBytesOf } from './journal/limits.ts';
 import { shareJournal } from './journal/members.ts';
-import type { NodeJournal } from './journal/node-journal.ts';
+import type { KeptHistory } from './kept-history.ts';
 import type { DaemonOptions } from './options.ts';
 import { connectionShares } from './process/connection-shares.ts';
 import { memoryShares } from './process/memory-shares.ts';
@@ -30,12 +30,11 @@ const TICK_MS = 100;
 const SNAPSHOT_ENTRIES = 20_000;
 const SNAPSHOT_MS = 60_000;
 
-export interface CreateNodeModules {
+export interface CreateNodeModules extends KeptHistory {
   readonly addresses: NodeAddresses;
   readonly config: ConfigFile;
   readonly externalUrl: () => string;
   readonly instruments: Instruments;
-  readonly journal: NodeJournal;
   readonly logger: Logger;
   readonly namesUnusableFile: (settings: string) => boolean;
   readonly notifiers: Notifiers;
@@ -82,6 +81,8 @@ export async function createNode(
     { index: start.appliedIndex, at: start.appliedAt, term: start.restored.snapshot?.term ?? 0 },
     members.length > 0 || (!founds && storedIndex === 0),
   );
+  const own = { dataDirectory: options.dataDirectory, log, snapshots: storage.snapshots };
+  await modules.olderLog.open(own, () => node.journalPeers());
   const node: Node = new Node(
     {
       name,
@@ -117,6 +118,7 @@ export async function createNode(
         { ...options, clusterId, isJoining: !founds && storedIndex === 0 },
         { clock: realClock, journal: modules.journal, logger, peers: () => node.journalPeers() },
       ),
+      olderLog: modules.olderLog,
       vitals: {
         syncMs: () => storage.syncTimes.recentMs(),
         descriptorsFree: () => descriptors.free(),

@@ -41,7 +41,7 @@ import { openStorage, type Storage } from './data/storage.ts';
 import { hasPendingImports, runImports } from './data/imports.ts';
 import { startInputs } from './inputs.ts';
 import { Instruments } from './instruments.ts';
-import { NodeJournal } from './journal/node-journal.ts';
+import { keepHistory, type KeptHistory } from './kept-history.ts';
 import { canMerge, optionsAfterRestart, orderMerge } from './merge/restart.ts';
 import { NodeProxy } from './node-proxy.ts';
 import type { DaemonOptions, DaemonSignals } from './options.ts';
@@ -205,14 +205,14 @@ class Daemon {
       joiner: storage.clusterId === null && !joiner.isAlone ? joiner : null,
     });
     const watching = { node: slot, clock: realClock, logger: this.#logger, ...untilEnd };
-    const journal = new NodeJournal(this.#options, watching, this.#configThread);
-    this.#cleanups.add('journal', () => journal.close());
+    const history = keepHistory(this.#options, watching, this.#configThread);
+    this.#cleanups.add('journal', () => history.journal.close());
     this.#cleanups.add('notifiers', () => this.#notifiers.close());
     this.#cleanups.add('node', async () => {
       this.#ending.abort(new Error('node is shutting down'));
       await this.#node?.stop();
     });
-    await this.#startInputs(slot, config, { journal, snapshots: storage.snapshots });
+    await this.#startInputs(slot, config, { ...history, snapshots: storage.snapshots });
     warnOfMemberLinks(this.#options, config.config, watching);
     const { externalUrl, moreHttp, shadow } = this.#options;
     const reach = reachOf(externalUrl ?? this.#externalUrl(), this.#addresses.bound, moreHttp);
@@ -230,7 +230,7 @@ class Daemon {
     );
     const startNode = async (clusterId: string): Promise<Node> => {
       const network = { peerList, transport };
-      const node = await this.#startNode(clusterId, config, storage, journal, network);
+      const node = await this.#startNode(clusterId, config, storage, history, network);
       slot.fill(node);
       this.#followList(node, peerList, storage);
       this.#keepFindable(node, joiner);
@@ -377,7 +377,7 @@ class Daemon {
     clusterId: string,
     config: ConfigFile,
     storage: Storage,
-    journal: NodeJournal,
+    history: KeptHistory,
     { peerList, transport }: { readonly peerList: PeerList; readonly transport: TcpTransport },
   ): Promise<Node> {
     const node = await createNode(clusterId, this.#options, {
@@ -388,7 +388,7 @@ class Daemon {
       logger: this.#logger,
       namesUnusableFile: this.#namesUnusableFile,
       notifiers: this.#notifiers,
-      journal,
+      ...history,
       onFailure: (error) => this.#fail(error),
       peerList: () => peerList.view(),
       storage,

@@ -83,6 +83,8 @@ export class IncomingFrames {
         return null;
       case 'wantJournal':
       case 'journal':
+      case 'wantOlderLog':
+      case 'olderLog':
         this.#modules.journalFrames.onFrame(from, frame);
         return null;
       case 'time':

@@ -21,6 +21,7 @@ import type { NodeId, RaftStatus } from '../../raft/types.ts';
 import { lagText } from '../lib/text/lag-text.ts';
 import type { OnReadingsLost, Proposed } from '../ports/ingest.ts';
 import type { JournalPeers } from '../ports/journal-copies.ts';
+import type { OlderLogPeers } from '../ports/older-log.ts';
 import type {
   JoinAnswer,
   JoinRequest,
@@ -244,7 +245,7 @@ export class Node implements NodeHandle, PeerReceiver {
     return this.#parts.raft.status();
   }
 
-  journalPeers(): JournalPeers {
+  journalPeers(): JournalPeers & OlderLogPeers {
     return this.#parts.journalFrames;
   }
 

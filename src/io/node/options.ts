@@ -9,6 +9,7 @@ import type { Steps } from '../../projections/store/steps.ts';
 import type { ServeJournal } from '../ports/journal-copies.ts';
 import type { NodeObserver } from '../ports/node.ts';
 import type { Notifier } from '../ports/notifier.ts';
+import type { OlderLogKeeper } from '../ports/older-log.ts';
 import type { PeerListView } from '../ports/peer-list.ts';
 import type { Vitals } from '../ports/status.ts';
 import type { Clock, Logger, Random } from '../ports/system.ts';
@@ -86,6 +87,8 @@ export interface NodeModules {
   readonly peerList?: () => PeerListView | null;
   /** Absent if the node has no journal, as in the simulator. */
   readonly serveJournal?: ServeJournal;
+  /** Absent if the node keeps no copies of the older log, as in the simulator. */
+  readonly olderLog?: OlderLogKeeper;
   /** Whether `/-/ready` should wait, because this new member still copies the journal. */
   readonly isAwaitingJournal?: () => boolean;
   /** Whether the settings of an integration name a file that this node cannot use, such as an empty token file. */

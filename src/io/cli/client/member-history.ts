@@ -24,7 +24,14 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'JOURNAL SINCE', text: ({ journal }) => (journal === null ? '' : startText(journal)) },
   { title: 'JOURNAL SIZE', text: ({ journalBytes }) => bytesText(journalBytes) },
   { title: 'HOLES', text: (row) => `${row.holeCount}${row.isRepairing ? ', repairing' : ''}` },
+  { title: 'OLDER LOG', text: olderLogText },
 ];
+
+/** Says how much of the log a member has copied from other members, and whether it is still copying. */
+function olderLogText({ isCopyingLog, olderLogBytes = 0 }: Row): string {
+  const size = olderLogBytes > 0 ? [bytesText(olderLogBytes)] : [];
+  return [...size, ...(isCopyingLog === true ? ['copying'] : [])].join(', ');
+}
 
 function rowsOf(members: readonly Reported[]): readonly Row[] {
   return members.flatMap(({ history, name }) => (history ? { ...history, name } : []));
@@ -42,6 +49,21 @@ export function holeWarnings(members: readonly Reported[]): readonly string[] {
       ({ holeCount, holes, name }) =>
         `warning: the journal of ${cellText(name)} lacks the history ${rangesText(holes, holeCount)}`,
     );
+}
+
+/** Returns a warning for each member whose log has a hole, or that fails to copy the older log. */
+export function logWarnings(members: readonly Reported[]): readonly string[] {
+  return rowsOf(members).flatMap(({ logCopyProblem: problem, logRanges = [], name }) => {
+    const holes = logRanges
+      .slice(1)
+      .map(({ from }, i) => ({ from: logRanges[i]?.to ?? null, to: from }));
+    return [
+      ...(holes.length > 0
+        ? [`warning: ${name} lacks the log ${rangesText(holes, holes.length)}`]
+        : []),
+      ...(problem === undefined ? [] : [`warning: ${name} cannot copy the older log: ${problem}`]),
+    ].map((line) => cellText(line));
+  });
 }
 
 /** Returns a warning while log time is ahead of the wall clock. `CLOCK` compares only the members' wall clocks. */
@@ -66,8 +88,40 @@ export function sizeWarnings(members: readonly Reported[]): readonly string[] {
   );
 }
 
-/** Returns a warning if the journal of a removed member has entries that the journals of all `others` lack. */
-export function removalWarnings(
+/** Returns warnings about the parts of the log and of the journal that a removed member has, and all `others` lack. */
+export function removalWarnings(removed: Reported, others: readonly Reported[]): readonly string[] {
+  return [...lostLogWarnings(removed, others), ...lostJournalWarnings(removed, others)];
+}
+
+function lostLogWarnings(
+  { history, name }: Reported,
+  others: readonly Reported[],
+): readonly string[] {
+  const kept = rowsOf(others).flatMap((row) => logTimesOf(row));
+  const alone = kept.reduce(without, history ? logTimesOf(history) : []);
+  // The other members have the newest entries, even if they have not reported them.
+  const lost = alone.filter(({ to }) => to !== null);
+  if (lost.length === 0) return [];
+  return [
+    `warning: no other member that answers has the log ${rangesText(lost, lost.length)}`,
+    '  Readings, past states and what-ifs of that time need this log.',
+    `  To keep it, keep the data directory of ${cellText(name)}, which the history tools can read.`,
+  ];
+}
+
+/**
+ * Returns the ranges of a member's log with epoch milliseconds in place of indexes, because members of 0.5.0 report only
+ * the time at which their log begins.
+ */
+function logTimesOf({ logFrom, logRanges }: HistoryReach): HistoryRange[] {
+  return (logRanges ?? [{ from: logFrom, to: null }]).flatMap(({ from, to }) =>
+    from === null
+      ? []
+      : { from, to, fromIndex: Date.parse(from), toIndex: to === null ? Infinity : Date.parse(to) },
+  );
+}
+
+function lostJournalWarnings(
   { history, name }: Reported,
   others: readonly Reported[],
 ): readonly string[] {
@@ -96,11 +150,11 @@ function without(ranges: readonly HistoryRange[], cut: HistoryRange): HistoryRan
   });
 }
 
-function startText({ from }: HistoryRange): string {
+function startText({ from }: Pick<HistoryRange, 'from'>): string {
   return from ?? 'the beginning';
 }
 
-function rangesText(ranges: readonly HistoryRange[], count: number): string {
+function rangesText(ranges: readonly Pick<HistoryRange, 'from' | 'to'>[], count: number): string {
   const named = ranges
     .slice(-NAMED_RANGES_MAX)
     .map((range) => `from ${startText(range)} to ${range.to ?? '?'}`);

@@ -18,7 +18,13 @@ import { counted } from '../../lib/text/counted.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { downWarnings, peerWarnings } from './member-health.ts';
-import { historyLines, holeWarnings, logTimeWarnings, sizeWarnings } from './member-history.ts';
+import {
+  historyLines,
+  holeWarnings,
+  logTimeWarnings,
+  logWarnings,
+  sizeWarnings,
+} from './member-history.ts';
 import { leaderlessLines, removalOf, toleranceLines, troubleLines } from './member-troubles.ts';
 import { unreachableLines } from './unreachable.ts';
 import { urgentAlertLines } from './urgent-alerts.ts';
@@ -111,6 +117,7 @@ export async function status(
     ...(removalOf(seen) === undefined ? downWarnings(seen.members) : []),
     ...peerWarnings(answers.toSorted(byName)),
     ...holeWarnings(answers.toSorted(byName)),
+    ...logWarnings(answers.toSorted(byName)),
     ...sizeWarnings(answers.toSorted(byName)),
     ...logTimeWarnings(seen),
     ...attentionWarnings(seen),

@@ -7,6 +7,8 @@ import type { EntryPosition } from '../../replay/journal/chunks.ts';
 
 /** The path of the background query that fills a hole of the journal. No HTTP route leads to it. */
 export const REBUILD_PATH = '/journal/rebuild';
+/** The path of the background query that verifies a segment of the older log. No HTTP route leads to it either. */
+export const SEGMENT_PATH = '/older-log/segment';
 
 /** The settings that the thread gets when it starts. */
 export interface HistorySettings {

@@ -3,7 +3,7 @@
 import {
   JOURNAL_COPY_BYTES_MAX,
   type JournalPeers,
-  type JournalRequest,
+  type JournalPiece,
 } from '../../ports/journal-copies.ts';
 import type { Logger } from '../../ports/system.ts';
 import type { Stretch } from '../../replay/journal/stretches.ts';
@@ -31,7 +31,7 @@ export async function fetchHole(
   for (const member of peers.members()) {
     const copied = { files: 0, bytes: 0 };
     for (let { to } = hole; to >= from && copied.bytes < bytesMax;) {
-      const file = await download(peers, member, { from, to, sinceAt });
+      const file = await download((offset) => peers.ask(member, { from, to, sinceAt, offset }));
       if (file === null) break;
       to = Math.min(to, file.from) - 1;
       await checkFreeSpace(dataDirectory);
@@ -50,18 +50,16 @@ export async function fetchHole(
   return false;
 }
 
-/** Returns null if the member has no matching file, or stops answering. */
-async function download(
-  peers: JournalPeers,
-  member: string,
-  wanted: Omit<JournalRequest, 'offset'>,
-): Promise<{ readonly from: number; readonly bytes: Buffer } | null> {
+/** Asks for the pieces of one answer, and joins them. Returns null if the member has nothing, or stops answering. */
+export async function download<Piece extends Pick<JournalPiece, 'bytes' | 'size'>>(
+  ask: (offset: number) => Promise<Piece | null>,
+): Promise<(Piece & { readonly bytes: Buffer }) | null> {
   const pieces: Uint8Array[] = [];
   for (let offset = 0; ;) {
-    const piece = await peers.ask(member, { ...wanted, offset });
+    const piece = await ask(offset);
     if (!piece?.bytes.length || piece.size > JOURNAL_COPY_BYTES_MAX) return null;
     pieces.push(piece.bytes);
     offset += piece.bytes.length;
-    if (offset >= piece.size) return { from: piece.from, bytes: Buffer.concat(pieces) };
+    if (offset >= piece.size) return { ...piece, bytes: Buffer.concat(pieces) };
   }
 }

@@ -23,13 +23,21 @@ export function dayBytesOfJournal(journalBytes: number): number {
   return Math.max(DAY_BYTES_MIN, Math.floor(journalBytes * DAY_PART));
 }
 
-/** Rejects if the disk is nearly full. A node stops when its log cannot be written, so the journal must stop earlier. */
-export async function checkFreeSpace(directory: string): Promise<void> {
+/** Returns the free space of a disk, and how much of it the journal leaves to the log. */
+export async function diskSpaceOf(
+  directory: string,
+): Promise<{ readonly freeBytes: number; readonly reserveBytes: number }> {
   // Some file systems do not report their size.
   const disk = await statfs(directory).catch(() => null);
-  if (disk === null) return;
-  const freeBytes = disk.bavail * disk.bsize;
-  if (freeBytes >= Math.min(RESERVE.bytes, disk.blocks * disk.bsize * RESERVE.part)) return;
+  if (disk === null) return { freeBytes: Infinity, reserveBytes: 0 };
+  const reserveBytes = Math.min(RESERVE.bytes, disk.blocks * disk.bsize * RESERVE.part);
+  return { freeBytes: disk.bavail * disk.bsize, reserveBytes };
+}
+
+/** Rejects if the disk is nearly full. A node stops when its log cannot be written, so the journal must stop earlier. */
+export async function checkFreeSpace(directory: string): Promise<void> {
+  const { freeBytes, reserveBytes } = await diskSpaceOf(directory);
+  if (freeBytes >= reserveBytes) return;
   throw new Error(
     `the disk of ${directory} has only ${Math.floor(freeBytes / 1e6)} MB free: enlarge it, or lower the size in --retention`,
   );

@@ -27,13 +27,7 @@ import { memoryShares } from '../process/memory-shares.ts';
 import { JournalFolder } from './folder.ts';
 import { dayBytesOf, journalBytesOf } from './limits.ts';
 import { LiveRecorder, type LiveOptions } from './live.ts';
-import {
-  Repair,
-  ROUND_MS,
-  type Coverage,
-  type RebuildOrder,
-  type RepairOptions,
-} from './repair.ts';
+import { Repair, ROUND_MS, type Coverage, type RepairOptions } from './repair.ts';
 
 /** The longest waits for the journal: of a reader for the newest entries, and of a clean stop. */
 const WAIT_MS = { flush: 500, close: 2_000 } as const;
@@ -51,7 +45,7 @@ interface Options extends RepairOptions {
   readonly memoryLimitBytes?: number | null;
 }
 
-interface Modules {
+export interface NodeJournalModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly node: Pick<NodeHandle, 'ready' | 'status' | 'time' | 'view'>;
@@ -79,7 +73,7 @@ export class NodeJournal {
    */
   fetchFromMembers: (hole: Stretch) => Promise<boolean> = () => Promise.resolve(false);
   readonly #options: Options;
-  readonly #modules: Modules;
+  readonly #modules: NodeJournalModules;
   readonly #configThread: Pick<ConfigThread, 'ask'>;
   readonly #warnings: LogLimiter;
   readonly #stopping = new AbortController();
@@ -91,7 +85,11 @@ export class NodeJournal {
   #requests = { made: 0, served: 0 };
   #wake: () => void = () => undefined;
 
-  constructor(options: Options, modules: Modules, configThread: Pick<ConfigThread, 'ask'>) {
+  constructor(
+    options: Options,
+    modules: NodeJournalModules,
+    configThread: Pick<ConfigThread, 'ask'>,
+  ) {
     this.#configThread = configThread;
     this.#options = options;
     this.#modules = modules;
@@ -141,7 +139,7 @@ export class NodeJournal {
       logger,
       now: () => node.time().at,
       fetchFromMembers: (hole) => this.fetchFromMembers(hole),
-      rebuild: (order) => this.#rebuild(order),
+      rebuild: async (order) => void (await this.inBackground(REBUILD_PATH, order)),
       onProblem: (message, problem) => this.#warn(message, problem),
     });
     this.#parts = { log, folder, live, repair };
@@ -165,6 +163,19 @@ export class NodeJournal {
         return history.ask({ ...query, until: { appliedIndex, appliedAt } }, gone);
       },
     };
+  }
+
+  /** Runs a background job in the history thread, and returns its result. Rejects if the job fails, or the node stops. */
+  async inBackground(jobPath: string, order: object): Promise<unknown> {
+    const url = `${jobPath}?order=${encodeURIComponent(JSON.stringify(order))}`;
+    // Each query adds a listener to its signal, so each query gets a signal of its own.
+    const gone = AbortSignal.any([this.#stopping.signal]);
+    const answer = await this.#history?.ask({ url, isBackground: true }, gone);
+    if (answer === undefined) return undefined;
+    if (!answer.ok) throw new Error(answer.message);
+    const result: unknown = await new Response(answer.body).json();
+    if (answer.status !== 200) throw new Error(String(result));
+    return result;
   }
 
   /** Reads no file. The end of `reach` is current, and the rest is as the latest round of the repair has found it. */
@@ -237,17 +248,6 @@ export class NodeJournal {
     if (this.#stopping.signal.aborted) return;
     const woken = new Promise<void>((resolve) => (this.#wake = resolve));
     await woken.finally(this.#modules.clock.after(delayMs, this.#wake));
-  }
-
-  async #rebuild(order: RebuildOrder): Promise<void> {
-    const url = `${REBUILD_PATH}?order=${encodeURIComponent(JSON.stringify(order))}`;
-    // Each query adds a listener to its signal, so each query gets a signal of its own.
-    const gone = AbortSignal.any([this.#stopping.signal]);
-    const answer = await this.#history?.ask({ url, isBackground: true }, gone);
-    if (answer === undefined || gone.aborted) return;
-    if (!answer.ok) throw new Error(answer.message);
-    const message = await new Response(answer.body).json();
-    if (answer.status !== 200) throw new Error(String(message));
   }
 
   /** Returns the result of `work`, or null after a warning if it fails. */

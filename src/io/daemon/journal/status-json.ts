@@ -1,14 +1,18 @@
-/** Turns the status of the journal into its part of `GET /tocsin/v1/status`. */
+/** Turns the status of the journal and of the older log into their part of `GET /tocsin/v1/status`. */
 
 import { HOLES_MAX, type HistoryRange, type HistoryReach } from '../../api/status.ts';
 import { timeOrNull } from '../../lib/time/time-text.ts';
+import type { OlderLog } from '../older-log/older-log.ts';
 import type { JournalStatus } from './node-journal.ts';
 import type { EntryRange } from './repair.ts';
 
-export function historyReachOf(status: JournalStatus): HistoryReach {
+export function historyReachOf(
+  status: JournalStatus,
+  olderLog: Pick<OlderLog, 'reach'>,
+): HistoryReach {
   const { bytes, holes, isRepairPending, isShortened, logFrom, reach } = status;
   return {
-    logFrom: timeOrNull(logFrom?.at ?? 0),
+    ...olderLog.reach(logFrom?.at ?? 0),
     journal: reach && rangeOf(reach),
     journalBytes: bytes,
     holeCount: holes.length,

@@ -11,6 +11,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { unlessMissing } from '../../lib/missing-files.ts';
 import { replaceJsonFile, syncDirectory } from '../../lib/durable-files.ts';
+import { OLDER_LOG_FOLDER } from '../../replay/recording/older-log.ts';
 
 const FOLDER = 'merged';
 const RECORD = 'merge.json';
@@ -19,7 +20,7 @@ const RECORD = 'merge.json';
 export const MERGES_KEPT = 3;
 
 /** The files that belong to one node of one cluster. A merge moves them aside. */
-const MOVED = ['log', 'snapshots', 'journal', 'acknowledged', 'node.json'];
+const MOVED = ['log', 'snapshots', 'journal', OLDER_LOG_FOLDER, 'acknowledged', 'node.json'];
 /** A merge deletes these files, because they are derived from the log and named by its indexes. */
 const REMOVED = ['readings'];
 

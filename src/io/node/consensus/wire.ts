@@ -40,13 +40,15 @@ export const WIRE_VERSION = 1;
  * - Level 3 adds `members`.
  * - Level 4 adds `upgrade`, `leaving`, `released` and the request `drop`.
  * - Level 5 adds `wantJournal` and `journal`.
+ * - Level 6 adds `wantOlderLog` and `olderLog`.
  */
-export const FRAMES_LEVEL = 5;
+export const FRAMES_LEVEL = 6;
 export const FITNESS_LEVEL = 2;
 export const MEMBERS_LEVEL = 3;
 export const DEPARTURES_LEVEL = 4;
 export const UPGRADE_LEVEL = 4;
 export const JOURNAL_LEVEL = 5;
+export const OLDER_LOG_LEVEL = 6;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
 /** The index of an entry. */
@@ -246,6 +248,8 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  * - `leaving` says that a member is stopping, and whether it waits for the leader's `released`. They need {@link
  *   DEPARTURES_LEVEL}.
  * - `wantJournal` asks for a piece of a journal file, and `journal` answers. They need {@link JOURNAL_LEVEL}.
+ * - `wantOlderLog` asks for a piece of the log or of a snapshot, for a copy of the older log, and `olderLog` answers. They
+ *   need {@link OLDER_LOG_LEVEL}.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],
@@ -323,6 +327,8 @@ const FRAMES = {
     record({ ref: number, from: number, to: number, sinceAt: number, offset: number }),
   ],
   journal: [25, record({ ref: number, from: number, size: number, bytes: bytes(ENTRY_BYTES_MAX) })],
+  wantOlderLog: [26, record({ ref: number, query: text(32_768), offset: number })],
+  olderLog: [27, record({ ref: number, size: number, bytes: bytes(ENTRY_BYTES_MAX) })],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 
 type FrameKind = keyof typeof FRAMES;

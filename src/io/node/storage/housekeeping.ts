@@ -18,7 +18,7 @@ import type { Clock, Logger } from '../../ports/system.ts';
 import type { SnapshotStore } from '../../ports/snapshots.ts';
 import { BackgroundPace, type Pauses } from './background-pace.ts';
 import { hex } from './restore.ts';
-import { Retention, type RetentionOptions } from './retention.ts';
+import { Retention, type RetentionModules, type RetentionOptions } from './retention.ts';
 import { droppedFrom, keptOf } from './thinning.ts';
 
 export interface HousekeepingOptions extends RetentionOptions {
@@ -29,7 +29,7 @@ export interface HousekeepingOptions extends RetentionOptions {
   readonly snapshotMs: number;
 }
 
-export interface HousekeepingModules {
+export interface HousekeepingModules extends Pick<RetentionModules, 'olderLog'> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: Log;

@@ -7,10 +7,12 @@
  *   folded.
  * - The age limit never drops an entry that is younger than the limit.
  * - The cost of freeing space does not grow with the size of the snapshot store.
+ * - Copies of the older log get only the space that is left. They go first, and never cause input to be refused.
  * - Input is refused while it arrives faster than old history can be dropped.
  */
 
 import type { Log } from '../../../log/log.ts';
+import type { OlderLogKeeper } from '../../ports/older-log.ts';
 import type { Clock, Logger } from '../../ports/system.ts';
 import type { KeptSnapshot, SnapshotStore } from '../../ports/snapshots.ts';
 import { WAITING_PART } from '../proposals/proposals.ts';
@@ -30,6 +32,7 @@ export interface RetentionModules {
   readonly logger: Logger;
   readonly log: Log;
   readonly snapshots: SnapshotStore;
+  readonly olderLog?: Pick<OlderLogKeeper, 'retain'>;
   /** Returns the index of the newest snapshot that the Raft core knows of. */
   readonly newest: () => number;
   /** Takes a snapshot now. Returns false if nothing was applied since the last snapshot. */
@@ -126,6 +129,11 @@ export class Retention {
   async #enforceBytes(): Promise<void> {
     for (let step = 0; step < STEPS_MAX; step++) {
       const excess = (await this.#bytes()) + this.#reserved() - this.#bytesMax;
+      await this.#modules.olderLog?.retain({
+        bytesMax: -excess,
+        expiredAt: this.#modules.clock.now() - this.#options.retentionMs,
+        snapshots: await this.#usable(),
+      });
       if (excess <= 0) {
         this.#isOver = false;
         this.#hasWarned = false;

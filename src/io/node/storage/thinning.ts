@@ -10,6 +10,8 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../lib/time/durations.ts';
 import type { KeptSnapshot, SnapshotStock } from '../../ports/snapshots.ts';
 
+type Timed = Pick<KeptSnapshot, 'at'>;
+
 const QUARTER_DAY_MS = 6 * HOUR_MS;
 
 /** The most snapshots kept from the last hour. */
@@ -118,13 +120,17 @@ function fillGapsFrom(
   });
 }
 
-function firstOfSlots(all: readonly KeptSnapshot[], slotMs: number): readonly KeptSnapshot[] {
+/** Returns the first snapshot of each slot of log time. `all` must be sorted, oldest first. */
+export function firstOfSlots<Snapshot extends Timed>(
+  all: readonly Snapshot[],
+  slotMs: number,
+): readonly Snapshot[] {
   return all.filter((each, i) => {
     const before = all[i - 1];
     return before === undefined || slotsBetween(before, each, slotMs) > 0;
   });
 }
 
-function slotsBetween(from: KeptSnapshot, to: KeptSnapshot, slotMs: number): number {
+function slotsBetween(from: Timed, to: Timed, slotMs: number): number {
   return Math.floor(to.at / slotMs) - Math.floor(from.at / slotMs);
 }

@@ -1,0 +1,39 @@
+/** Declares how a node limits its copies of the older log, and how it exchanges parts of that log with other members. */
+
+import type { KeptSnapshot } from './snapshots.ts';
+
+/** Asks for the piece of an answer that begins at `offset`. Only the daemon reads `query`. */
+export interface OlderLogRequest {
+  readonly query: string;
+  readonly offset: number;
+}
+
+export interface OlderLogPiece {
+  /** The size of the whole answer; 0 if the member does not have what was asked for. */
+  readonly size: number;
+  readonly bytes: Uint8Array;
+}
+
+export interface OlderLogPeers {
+  /** Returns the members that have caught up, in the order in which to ask them. */
+  members(): readonly string[];
+  /** Resolves to null if the member is down, runs a release that cannot pass on its log, or does not answer in time. */
+  askOlderLog(member: string, request: OlderLogRequest): Promise<OlderLogPiece | null>;
+}
+
+/** What the retention of the node's own log and snapshots leaves for the copies. */
+export interface OlderLogLimits {
+  /** The bytes that the copies may take. Negative if the node's own data already takes too much. */
+  readonly bytesMax: number;
+  /** States before this log time need not be kept. */
+  readonly expiredAt: number;
+  /** The node's own snapshots, oldest first. */
+  readonly snapshots: readonly KeptSnapshot[];
+}
+
+export interface OlderLogKeeper {
+  /** Answers the request of a member. Never rejects. Calls for the same member must not overlap. */
+  serve(member: string, request: OlderLogRequest): Promise<OlderLogPiece>;
+  /** Deletes the copies that exceed the limits, oldest first. Never rejects. */
+  retain(limits: OlderLogLimits): Promise<void>;
+}
