@@ -175,6 +175,8 @@ export function framesOf(from: string, to: string, status: Status): readonly Fra
     { kind: 'wantPart', index, hash, offset: 2 ** 40 },
     { kind: 'wantJournal', ref: 1, from: 1, to: 2 ** 40, sinceAt: 0, offset: 0 },
     { kind: 'journal', ref: 1, from: 1, size: 2 ** 40, bytes },
+    { kind: 'wantOlderLog', ref: 1, query: '{"what":"segment","index":1}', offset: 0 },
+    { kind: 'olderLog', ref: 1, size: 2 ** 40, bytes },
     { kind: 'have', index },
     { kind: 'gone', index },
     { kind: 'root', index, root: hash },
