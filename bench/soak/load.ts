@@ -31,11 +31,11 @@ export class Load {
   /** The requests and connections that have failed, each with its reason. */
   readonly failures: string[] = [];
   readings = 0;
-  readonly #node: RunningNode;
+  readonly #node: Pick<RunningNode, 'carbonPort' | 'url'>;
   readonly #stopping = new AbortController();
 
   /** Starts the load. Each of the `series` reports every 10 seconds. */
-  constructor(node: RunningNode, series: number) {
+  constructor(node: Pick<RunningNode, 'carbonPort' | 'url'>, series: number) {
     this.#node = node;
     this.#sendFleet(series);
     void this.#repeat(POD_ALERT_EVERY_MS, (round) => this.#pushPodAlert(round));
