@@ -49,6 +49,7 @@ test.each([0, 2, 4])('after a crash with %i parts moved, the node is new once', 
   const directory = await scratch();
   const { folder, nodeId } = await ordered(directory);
   await mkdir(path.join(directory, 'readings'));
+  await mkdir(path.join(directory, 'older-log'));
   for (const part of PARTS.slice(0, n)) {
     await rename(path.join(directory, part), path.join(folder, part));
   }
@@ -58,7 +59,9 @@ test.each([0, 2, 4])('after a crash with %i parts moved, the node is new once', 
   expect(fresh).toMatchObject({ clusterId: null, founds: false });
   expect(fresh.nodeId).not.toBe(nodeId);
   expect(await readdir(directory)).not.toContain('readings');
-  expect((await readdir(folder)).toSorted()).toEqual([...PARTS, 'merge.json'].toSorted());
+  expect((await readdir(folder)).toSorted()).toEqual(
+    [...PARTS, 'older-log', 'merge.json'].toSorted(),
+  );
   await opened(directory, (storage) => {
     expect(storage.file.facts.nodeId).toBe(fresh.nodeId);
     expect(hasPendingImports(storage)).toBe(true);

@@ -44,12 +44,10 @@ it(
     ];
     const answersOf = async (dataDir: string): Promise<readonly string[]> => {
       const answers: string[] = [];
-      for (const tool of [
-        ['replay', '--full'],
-        ['replay', '--what-if', slower],
-      ]) {
+      for (const tool of [['replay', '--full'], ['log'], ['replay', '--what-if', slower]]) {
         const { code, stderr, stdout } = await inProcess(...tool, dataDir, ...range);
-        expect(code, stderr).toBeLessThanOrEqual(1);
+        expect([0, 1]).toContain(code);
+        expect(stderr).not.toContain('error');
         expect(stdout.split('\n').length).toBeGreaterThan(5);
         answers.push(stdout);
       }

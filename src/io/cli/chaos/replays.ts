@@ -3,7 +3,7 @@
  */
 
 import type { Folded } from '../../replay/recording/fold.ts';
-import { openRecording } from '../../replay/recording/recording.ts';
+import { openOwnRecording } from '../../replay/recording/recording.ts';
 import { Replay } from '../../replay/recording/run.ts';
 import type { Member } from './member.ts';
 
@@ -34,7 +34,7 @@ export async function replayTo(
   onEntry?: (folded: Folded, replay: Pick<Replay, 'chain' | 'seriesId'>) => void,
 ): Promise<ReplayResult> {
   const nothing = { name, index: 0, root: null, chain: null, entries: 0, compared: 0, matched: 0 };
-  const opened = await openRecording(dataDirectory);
+  const opened = await openOwnRecording(dataDirectory);
   if (!opened.ok) return { ...nothing, problems: [opened.message] };
   const { recording } = opened;
   try {

@@ -139,7 +139,7 @@ export class NodeJournal {
       logger,
       now: () => node.time().at,
       fetchFromMembers: (hole) => this.fetchFromMembers(hole),
-      rebuild: async (order) => void (await this.inBackground(REBUILD_PATH, order)),
+      rebuild: (order) => this.inBackground(REBUILD_PATH, order),
       onProblem: (message, problem) => this.#warn(message, problem),
     });
     this.#parts = { log, folder, live, repair };

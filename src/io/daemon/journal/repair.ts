@@ -55,7 +55,7 @@ export interface RepairModules extends FolderModules {
   /** Returns the current log time. */
   readonly now: () => number;
   readonly fetchFromMembers: (hole: Stretch) => Promise<boolean>;
-  readonly rebuild: (order: RebuildOrder) => Promise<void>;
+  readonly rebuild: (order: RebuildOrder) => Promise<unknown>;
   readonly onProblem: (message: string, problem: string) => void;
 }
 
