@@ -140,7 +140,7 @@ describe('tocsin config', () => {
     const early = await run('show', folder, '2020-01-01');
     expect(early).toMatchObject({ exit: 1, stdout: '' });
     expect(early.stderr).toContain('config:1 to config:3');
-    expect(await run('show', folder, 'yesterday')).toMatchObject({ exit: 2, stdout: '' });
+    expect(await run('show', folder, 'soon')).toMatchObject({ exit: 2, stdout: '' });
     expect(await run('show', '/nowhere')).toMatchObject({ exit: 1, stdout: '' });
   });
 });

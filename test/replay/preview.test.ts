@@ -368,7 +368,7 @@ describe('a preview', () => {
   });
 
   it.each([
-    [{ from: 'yesterday' }, 'from: "yesterday" is not a point'],
+    [{ from: 'soon' }, 'from: "soon" is not a point'],
     [{ from: '-1m', to: '-2m' }, 'from is after to'],
     [{ from: '2030-01-01T00:00:00Z' }, 'from is in the future'],
   ])('refuses the range %j', async (range, message) => {

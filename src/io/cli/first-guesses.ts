@@ -91,7 +91,7 @@ export function suggestionFor(args: readonly string[], isCommand: boolean): stri
   const meant = found === undefined ? parents.map((name) => `${name} ${first}`) : [found.meant];
   if (meant.length === 0) return null;
   const commands = meant.map((each) => `tocsin ${each}`).join(' or ');
-  return `error: unknown command '${found?.guess ?? first}'\n(Did you mean ${commands}?)`;
+  return `error: unknown command '${found?.guess.split(' ').at(-1) ?? first}'\n(Did you mean ${commands}?)`;
 }
 
 /**

@@ -318,7 +318,7 @@ const RANGES: Readonly<Record<string, Omit<Input, 'make'> & { readonly flags: st
     exit: 2,
     says: /^error: .* beyond the log.*hint: .*@1767582000/m,
   },
-  'is a word': { flags: '--from yesterday', exit: 2, says: /^error: .*"yesterday".*hint: /m },
+  'is a word': { flags: '--from soon', exit: 2, says: /^error: .*"soon".*hint: /m },
   'begins at a configuration that never was': {
     flags: '--from config:7',
     exit: 2,
