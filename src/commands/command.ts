@@ -23,6 +23,12 @@ import {
   type Unacknowledge,
 } from './on-call/acks.ts';
 import {
+  lateNoteSchema,
+  withdrawNoteSchema,
+  type AddLateNote,
+  type WithdrawNote,
+} from './on-call/amendments.ts';
+import {
   issueCodeSchema,
   tryCodeSchema,
   type IssueCode,
@@ -132,6 +138,8 @@ export type Command =
   | Acknowledge
   | Escalate
   | AddNote
+  | AddLateNote
+  | WithdrawNote
   | Reassign
   | OpenPage
   | ClosePage
@@ -258,6 +266,8 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   revokeCalendarLink: { tag: 36, version: 1, schema: revokeCalendarLinkSchema, upcasters: [] },
   escalate: { tag: 37, version: 1, schema: escalateSchema, upcasters: [] },
   note: { tag: 55, version: 1, schema: noteSchema, upcasters: [] },
+  lateNote: { tag: 59, version: 1, schema: lateNoteSchema, upcasters: [] },
+  withdrawNote: { tag: 60, version: 1, schema: withdrawNoteSchema, upcasters: [] },
   reassign: { tag: 56, version: 1, schema: reassignSchema, upcasters: [] },
   scheduleReview: { tag: 38, version: 1, schema: scheduleReviewSchema, upcasters: [] },
   page: { tag: 39, version: 1, schema: pageSchema, upcasters: [] },

@@ -145,6 +145,9 @@ function estimatedBytes(command: Command): number {
     case 'note':
     case 'reassign':
       return 18 * command.alerts.length + 8_192;
+    case 'lateNote':
+    case 'withdrawNote':
+      return 16_384 + maxBytes(command.labels);
     case 'page':
       return 512 + maxBytes([...command.labels, command.to, command.summary, command.author]);
     case 'override':

@@ -42,6 +42,7 @@ import { postponeAcks, setLinkKey } from './on-call/acks.ts';
 import { reviewAllHeld } from './on-call/held-alerts.ts';
 import { closePage, openPage } from './on-call/pages.ts';
 import { requestNextStep, requestStepsOfReturns } from './on-call/requested-steps.ts';
+import { addLateNote, withdrawNote } from './on-call/work/amendments.ts';
 import { addNote } from './on-call/work/note-commands.ts';
 import { trimNotes } from './on-call/work/notes.ts';
 import { tickCatchAlls } from './on-call/work/catch-alls.ts';
@@ -312,6 +313,10 @@ function* reduce(
     case 'note':
       yield* addNote(tx, command);
       return;
+    case 'lateNote':
+      return addLateNote(tx, command);
+    case 'withdrawNote':
+      return yield* withdrawNote(tx, command);
     case 'reassign':
       yield* reassign(tx, command);
       return;

@@ -37,6 +37,12 @@ export const RULES = {
   /** When a person leaves, the acknowledgements and holds under their name in another case end too, such as `Ana` for `ana`. */
   leaversTypedNames: { since: 12 },
 
+  // Notes
+  /** An incident that has ended can get a note. The event of a note on a resolved alert names the times of its incident. */
+  lateNotes: { since: 12, kind: 'lateNote' },
+  /** A note can be withdrawn. */
+  withdrawnNotes: { since: 12, kind: 'withdrawNote' },
+
   // Schedules
   /** An absence is stored, and applies to whatever shifts the person has in its time. */
   storedAbsences: { since: 12, fields: ['coveredShifts'] },

@@ -17,6 +17,7 @@ import type { Obstacle, ReportObstacle } from '../commands/notifications/obstacl
 import type { Ping } from '../commands/input/heartbeats.ts';
 import type { IntakeFormat } from '../commands/input/intakes.ts';
 import type { Lost } from '../commands/input/losses.ts';
+import type { AddLateNote, WithdrawNote } from '../commands/on-call/amendments.ts';
 import type { Labels } from '../commands/labels.ts';
 import type { SetPollers } from '../commands/input/polls.ts';
 import type { Notification, Silence } from './state.ts';
@@ -54,6 +55,8 @@ export type Transition =
   | AckChanged
   | StepRequested
   | Noted
+  | AddLateNote
+  | WithdrawNote
   | ReassignmentChanged
   | CatchAllChanged
   | PageChanged
@@ -385,7 +388,10 @@ interface StepRequested {
 }
 
 /** A person has written a note on an alert. The comment of an acknowledgement is reported by `acknowledged` alone. */
-type Noted = Omit<StepRequested, 'kind'> & { readonly kind: 'noted'; readonly text: string };
+type Noted = Omit<StepRequested, 'kind'> & {
+  readonly kind: 'noted';
+  readonly text: string;
+} & Partial<Pick<AddLateNote, 'incidentStartedAt' | 'incidentEndedAt'>>;
 
 /** A person has given an alert to `policy`, or the routes of the alert apply again. `author` has reassigned the alert. */
 type ReassignmentChanged = Omit<StepRequested, 'kind'> & { readonly policy: string } & (

@@ -172,6 +172,25 @@ test('every kind of event has its schema', async () => {
   desk.config({ ...before, escalations: [...escalations, { ...escalations[0], name: 'other' }] });
   desk.append(
     { kind: 'note', ...about, text: 'yours' },
+    {
+      kind: 'lateNote',
+      labels: ['alertname', 'A'],
+      incidentStartedAt: 1,
+      incidentEndedAt: 2,
+      text: 'the backup',
+      author: 'ana',
+    },
+    {
+      kind: 'withdrawNote',
+      labels: ['alertname', 'A'],
+      incidentStartedAt: 1,
+      incidentEndedAt: 2,
+      text: 'the backup',
+      author: 'ana',
+      writtenAt: 3,
+      writtenBy: 'ana',
+      writtenOn: '0'.repeat(16),
+    },
     { kind: 'reassign', ...about, to: 'other' },
   );
   desk.config(before);

@@ -508,6 +508,23 @@ const FIELDS: {
     text,
     author: text,
   }),
+  lateNote: fc.record({
+    labels,
+    incidentStartedAt: time,
+    incidentEndedAt: time,
+    text,
+    author: text,
+  }),
+  withdrawNote: fc.record({
+    labels,
+    incidentStartedAt: time,
+    incidentEndedAt: time,
+    text,
+    author: text,
+    writtenAt: time,
+    writtenBy: text,
+    writtenOn: fc.stringMatching(/^[0-9a-f]{16}$/),
+  }),
   reassign: fc.record({
     alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)),
     before: time,

@@ -31,6 +31,7 @@ import { RefusedSenders } from '../../src/io/http/auth/refused-senders.ts';
 import { createHttpServer, routeList } from '../../src/io/http/server.ts';
 import { createMetrics, type Metrics } from '../../src/io/metrics/metrics.ts';
 import type { History } from '../../src/io/http/history-port.ts';
+import { NOTED_INCIDENTS_PATH } from '../../src/io/ports/noted-incidents.ts';
 import { lateness } from '../../src/io/lib/time/point-time.ts';
 import { normalSeriesName } from '../../src/io/monitors/series-name.ts';
 import type { MonitorReport } from '../../src/io/ports/status.ts';
@@ -189,7 +190,10 @@ export async function openDesk(
     lateAfterMs: 0,
     sendsTests: false,
     monitors: [],
-    askHistory: () => Promise.resolve(NO_HISTORY),
+    askHistory: async ({ url: asked }) =>
+      asked.startsWith(NOTED_INCIDENTS_PATH)
+        ? (await import('./noted-incidents.ts')).askNotedIncidents(node, asked)
+        : NO_HISTORY,
     fetchFromProvider: providerFetch(realClock),
   };
   closeAfterTest(desk);

@@ -15,6 +15,7 @@ describe('a route whose own scope is too weak', () => {
     'DELETE /tocsin/v1/acks/:fingerprint': null,
     'POST /tocsin/v1/escalations/next': ALERTS,
     'POST /tocsin/v1/alerts/notes': { ...ALERTS, text: 'looking' },
+    'POST /tocsin/v1/alerts/notes/withdraw': { ...ALERTS, text: 'looking' },
     'POST /tocsin/v1/alerts/reassign': { ...ALERTS, to: 'ops' },
     'POST /tocsin/v1/alerts/close': ALERTS,
     'POST /tocsin/v1/pages': { to: 'ana', summary: 'help', author: 'ben' },

@@ -37,6 +37,7 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'without this rule, a held alert cannot change its likeness, so the review of such an alert changes nothing',
   'strandedOverrideNotices in reloadWatches':
     'the same condition also needs movedShiftNotices, which has the same reducer version',
+  'lateNotes in writeNotes': 'it only adds two times to an event, and changes no state',
   'steps in trackReading':
     'only a fold that changes windows in place asks this guard, and the pinned logs are not folded that way',
   'reassignments in escalatingAmong':

@@ -93,6 +93,8 @@ const READ_SINCE: Partial<Record<CommandKind, number>> = {
   reassign: 11,
   issueCode: 11,
   tryCode: 11,
+  lateNote: 12,
+  withdrawNote: 12,
 };
 
 /**

@@ -7,7 +7,12 @@
 
 import { lagText } from '../../src/io/lib/text/lag-text.ts';
 import type { Admin } from '../../src/commands/cluster/admin.ts';
-import { batchFromWire, batchToWire, type Command } from '../../src/commands/command.ts';
+import {
+  batchFromWire,
+  batchToWire,
+  type Batch,
+  type Command,
+} from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/input/observe.ts';
 import { MalformedCommand } from '../../src/commands/schema.ts';
 import type { OnReadingsLost, Proposed } from '../../src/io/ports/ingest.ts';
@@ -32,6 +37,8 @@ export class InstantNode implements NodeHandle {
   readonly #clock: Clock;
   #projection: Projection;
   readonly #listeners = new Set<AppliedListener>();
+  /** What the node has folded, in place of a log. */
+  readonly batches: Batch[] = [];
   #index = 0;
   #at = 0;
   /** While this is set, the node refuses every proposal with it and folds nothing. */
@@ -89,6 +96,7 @@ export class InstantNode implements NodeHandle {
     try {
       const batch = batchFromWire(batchToWire({ at, commands }));
       transitions = this.#projection.apply(this.#index + 1, batch);
+      this.batches.push(batch);
     } catch (error) {
       if (!(error instanceof MalformedCommand)) throw error;
       return { ok: false, code: 'malformed', message: error.message };

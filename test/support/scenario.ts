@@ -558,6 +558,9 @@ function transitionText(transition: Transition): string {
       return `${nameOf(transition)} ${transition.isJoining ? 'joins' : 'leaves'} ${transition.policy}`;
     case 'noted':
       return `note on ${nameOf(transition)} by ${transition.author}`;
+    case 'lateNote':
+    case 'withdrawNote':
+      return `${transition.kind} by ${transition.author}`;
     case 'reassigned':
     case 'reassignmentEnded':
       return `${transition.kind} ${nameOf(transition)}: ${transition.policy}`;

@@ -6,6 +6,7 @@
 import { actorText, type AnswerChannel } from '../../commands/actor.ts';
 import type { State } from '../../projections/state.ts';
 import type { WantedChange } from '../ports/definitions.ts';
+import type { NotedIncident } from '../ports/noted-incidents.ts';
 import { hasScope, type Principal } from '../ports/principal.ts';
 import type { Scope } from '../ports/sign-in.ts';
 import { refusal, type Refusal } from './action.ts';
@@ -18,6 +19,7 @@ const SCOPE_OF_ACTION = {
   unacknowledge: 'silence',
   escalate: 'silence',
   note: 'silence',
+  withdrawNote: 'silence',
   reassign: 'silence',
   close: 'silence',
   page: 'silence',
@@ -45,9 +47,13 @@ export interface Target {
   /** The name of a schedule. */
   readonly schedule?: string;
   readonly definitions?: readonly WantedChange[];
+  /** The note that is to be withdrawn. */
+  readonly note?: WrittenNote;
   /** Present if the action is the answer to a notification. */
   readonly answered?: AnsweredNotification;
 }
+
+type WrittenNote = Pick<NotedIncident['notes'][number], 'actor' | 'author'>;
 
 interface AnsweredNotification {
   readonly channel: AnswerChannel;
@@ -76,11 +82,19 @@ export function mayAct(principal: Principal, action: Action, target: Target): Re
   return reason === null ? null : refusal('forbidden', reason);
 }
 
-function whyNot(
-  { actor, person, scopes }: Principal,
-  action: Action,
-  { answered }: Target,
-): string | null {
+/**
+ * Whether the principal has written a note. A person owns each note under the person's name, also from a link or a chat.
+ * Any other client needs the credentials and the name with which the note was written, because a name proves nothing.
+ */
+export function isAuthorOf({ actor, author, person }: Principal, note: WrittenNote): boolean {
+  const isSameActor = actor !== undefined && actorText(actor) === actorText(note.actor);
+  return person === null
+    ? isSameActor && author === note.author
+    : isSameActor || person === note.author;
+}
+
+function whyNot(principal: Principal, action: Action, { answered, note }: Target): string | null {
+  const { actor, person, scopes } = principal;
   const scope = SCOPE_OF_ACTION[action];
   if (!hasScope(scopes, scope))
     return `${actorText(actor ?? null)} is not authorized: scope ${scope} is required`;
@@ -88,6 +102,8 @@ function whyNot(
     return 'not authorized: a link reads a calendar, so scope read is required too';
   if ((action === 'changeOwnChannels' || action === 'testOwnChannels') && person === null)
     return noPersonText(actor);
+  if (note !== undefined && !isAuthorOf(principal, note) && !hasScope(scopes, 'admin'))
+    return `${note.author} wrote this note, and only its author or an administrator can withdraw it`;
   if (answered?.hasLeft === true) return RECIPIENT_HAS_LEFT;
   if (answered?.isForKnownPeopleOnly === true && person === null) {
     const { channel } = answered;

@@ -1,4 +1,4 @@
-/** Adds a note to alerts, by itself or as the comment of another action. */
+/** Adds a note to alerts or to past incidents, by itself or as the comment of another action. It also withdraws notes. */
 
 import type { Command } from '../../commands/command.ts';
 import { ACK_COMMENT_MAX } from '../../commands/on-call/acks.ts';
@@ -6,19 +6,26 @@ import { canGetNote } from '../../projections/on-call/work/note-commands.ts';
 import { hasRule, ruleRefusal } from '../../projections/rules.ts';
 import { get } from '../../projections/store/table.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
+import type { NotedIncident } from '../ports/noted-incidents.ts';
 import type { Principal } from '../ports/principal.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
-import { mayAct } from './may-act.ts';
+import { isAuthorOf, mayAct } from './may-act.ts';
 
-/** An alert that has just resolved gets the note too. */
+const HINT = '`tocsin incidents` lists the incidents, with their fingerprints, times and notes';
+
+/** An alert that has just resolved gets the note too. `past` has the incidents that have ended, and get a late note. */
 export function note(
   principal: Principal,
   target: SelectedAlerts,
   text: string,
+  past: readonly NotedIncident[],
 ): Planned<{ readonly alerts: readonly string[] }> {
   const denied = mayAct(principal, 'note', target);
   if (denied !== null) return denied;
-  const tooEarly = ruleRefusal(target.state, 'notes', 'a note');
+  const tooEarly =
+    past.length === 0
+      ? ruleRefusal(target.state, 'notes', 'a note')
+      : ruleRefusal(target.state, 'lateNotes', 'a note on a past incident');
   if (tooEarly !== null) return refusal('conflict', tooEarly);
   if (target.alerts.length > NOTED_PER_REQUEST) {
     const message = `filter: ${target.alerts.length} alerts match, and the limit for a note is ${NOTED_PER_REQUEST}: add a matcher`;
@@ -27,9 +34,64 @@ export function note(
   const alerts = [...new Set(target.alerts)].filter((each) =>
     canGetNote(get(target.state.alerts, each), target.before),
   );
-  if (alerts.length === 0)
-    return refusal('not-found', 'none of these alerts is firing or has just resolved');
-  return { ok: true, alerts, commands: commentCommands(principal, { ...target, alerts }, text) };
+  if (alerts.length + past.length === 0)
+    return refusal('not-found', `none of these alerts is firing or has such an incident: ${HINT}`);
+  // A request that is sent again adds no second note.
+  const late = past
+    .filter(({ notes }) => !notes.some(({ author }) => author === principal.author))
+    .map(
+      (each) =>
+        ({
+          kind: 'lateNote',
+          ...amendmentOf(principal, each, target.now),
+          text: text.trim(),
+        }) as const,
+    );
+  const commands = [...commentCommands(principal, { ...target, alerts }, text), ...late];
+  return { ok: true, alerts: [...alerts, ...past.map(({ fingerprint }) => fingerprint)], commands };
+}
+
+/** Withdraws the notes that `incidents` list. If several people have written that text, the principal's own note goes first. */
+export function withdrawNotes(
+  principal: Principal,
+  { now, state }: SelectedAlerts,
+  incidents: readonly NotedIncident[],
+): Planned {
+  if (incidents.length === 0)
+    return refusal(
+      'not-found',
+      `no incident of these alerts has a note with exactly this text: ${HINT}`,
+    );
+  const commands: Command[] = [];
+  for (const incident of incidents) {
+    const own = incident.notes.filter((each) => isAuthorOf(principal, each));
+    for (const each of own.length > 0 ? own : incident.notes) {
+      const denied = mayAct(principal, 'withdrawNote', { state, note: each });
+      if (denied !== null) return denied;
+      const written = {
+        writtenAt: each.at,
+        writtenBy: each.author,
+        writtenOn: each.fingerprint,
+        text: each.text,
+      };
+      commands.push({ kind: 'withdrawNote', ...amendmentOf(principal, incident, now), ...written });
+    }
+  }
+  return { ok: true, commands };
+}
+
+function amendmentOf(
+  { actor, author }: Principal,
+  { endedAt, labels, startedAt }: NotedIncident,
+  now: number,
+) {
+  return {
+    labels,
+    incidentStartedAt: startedAt,
+    incidentEndedAt: endedAt ?? now,
+    author: author.toWellFormed(),
+    actor,
+  };
 }
 
 /**

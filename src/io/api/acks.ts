@@ -81,16 +81,51 @@ const SELECTION = {
   author: ackRequestSchema.shape.author,
 };
 
+const givenTime = z.iso.datetime({
+  offset: true,
+  error: 'write a time such as 2026-01-05T03:00:00Z',
+});
+
 export const noteRequestSchema = z.object({
   ...SELECTION,
-  filter: escalateRequestSchema.shape.filter,
+  filter: z
+    .string()
+    .optional()
+    .describe(
+      'Matchers such as {a="b"}. If no such alert fires or has just resolved, they select the newest incident, and the incidents that went on at the same time.',
+    ),
+  incident: givenTime
+    .optional()
+    .describe(
+      'A time at which the alert fired, such as `startedAt` of the incident. Default: the newest incident.',
+    ),
   text: z.string().describe('At most 1,024 characters.'),
 });
 
 export type NoteRequest = z.infer<typeof noteRequestSchema>;
 
+const amendedIncidents = z.array(z.object({ fingerprint: z.string(), startedAt: time }));
+
 export const noteAnswerSchema = z.object({
   noted: stringList.describe('The fingerprints of the alerts that have the note.'),
+  incidents: amendedIncidents
+    .optional()
+    .describe('The past incidents that have got the note, if there are any.'),
+});
+
+export const withdrawalRequestSchema = noteRequestSchema.extend({
+  text: z
+    .string()
+    .describe(
+      'The whole text of the note. Without `incident`, the newest incident with such a note loses it.',
+    ),
+  at: givenTime
+    .optional()
+    .describe('When the note was written. It tells apart notes with the same text.'),
+});
+
+export const withdrawalAnswerSchema = z.object({
+  incidents: amendedIncidents.describe('The incidents that have lost the note.'),
 });
 
 export const reassignRequestSchema = z.object({
@@ -199,9 +234,19 @@ export const ACK_OPERATIONS = {
     method: 'POST',
     path: '/alerts/notes',
     scope: 'silence',
-    summary: 'Adds a note to alerts that fire or have just resolved. A note pages nobody.',
+    summary:
+      'Adds a note to the newest incident of alerts, or to an earlier incident. A note pages nobody.',
     body: json(noteRequestSchema),
     answer: json(noteAnswerSchema),
+  },
+  withdrawNote: {
+    method: 'POST',
+    path: '/alerts/notes/withdraw',
+    scope: 'silence',
+    summary:
+      'Withdraws a note, so that pages and views leave it out. Only its author or a client with the scope `admin` can do that.',
+    body: json(withdrawalRequestSchema),
+    answer: json(withdrawalAnswerSchema),
   },
   reassign: {
     method: 'POST',

@@ -37,6 +37,7 @@ export type AuditAction =
   | 'unacknowledge'
   | 'escalate'
   | 'note'
+  | 'withdrawNote'
   | 'reassign'
   | 'page'
   | 'closePage'

@@ -172,6 +172,8 @@ const ROWS: Readonly<Record<string, Row>> = {
   'POST /tocsin/v1/escalations/next': ['allTeams', answer()],
   'POST /tocsin/v1/alerts/close': ['allTeams', answer()],
   'POST /tocsin/v1/alerts/notes': ['allTeams', answer({ text: 'Looking.' })],
+  // `late-notes.test.ts` tests that only the author or an administrator withdraws a note that exists.
+  'POST /tocsin/v1/alerts/notes/withdraw': ['allTeams', answer({ text: 'Looking.' }), 404],
   'POST /tocsin/v1/alerts/reassign': [
     'allTeams',
     async (ok, id) => {

@@ -13,7 +13,7 @@ import {
 import { HISTORY_PATHS } from '../../../src/io/api/history.ts';
 import { TOCSIN_API, type Operation } from '../../../src/io/api/operation.ts';
 import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
-import { OPERATIONS } from '../../../src/io/api/operations.ts';
+import { API, OPERATIONS } from '../../../src/io/api/operations.ts';
 import { PREVIEW_PATH } from '../../../src/io/api/preview.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { check, heartbeat, receiver } from '../../support/scenario-config.ts';
@@ -150,6 +150,10 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     path: '/alerts/notes',
     body: { alerts: [LOUD], author: 'ann', text: 'looking' },
   },
+  'POST /alerts/notes/withdraw': {
+    path: '/alerts/notes/withdraw',
+    body: { alerts: [LOUD], author: 'ann', text: 'looking' },
+  },
   'POST /alerts/reassign': {
     path: '/alerts/reassign',
     body: { alerts: [fingerprint(PAGE)], author: 'ann', to: 'ops' },
@@ -275,6 +279,7 @@ describe('/tocsin/v1/openapi.json', () => {
           method === 'PUT' && path === operation.path.replace(/\/(?:rename|dependents)$/, ''),
       );
       if (put !== undefined) expect(await ask(desk, put)).toMatchObject({ status: 201 });
+      if (operation.path.endsWith('/withdraw')) await ask(desk, API.acks.note);
       if (operation.path.endsWith('/leave'))
         await desk.request('/tocsin/v1/definitions/people/own', {
           method: 'PUT',

@@ -226,6 +226,8 @@ describe('while members of an earlier build may be in the cluster', () => {
     'scheduleReview',
     'intake',
     'note',
+    'lateNote',
+    'withdrawNote',
     'reassign',
   ];
 

@@ -2,8 +2,19 @@
 
 import { expect, it } from 'vitest';
 import { NOTES_SIZE_MAX, notesOf } from '../../../src/projections/on-call/work/notes.ts';
+import { entries } from '../../../src/projections/store/table.ts';
 import type { Desk } from '../../support/scenario.ts';
-import { A, ack, deskOf, end, escalateCommand, fingerprintOf } from './desk.ts';
+import {
+  A,
+  ack,
+  deskOf,
+  end,
+  escalateCommand,
+  fingerprintOf,
+  holding,
+  MINUTE,
+  START,
+} from './desk.ts';
 
 const note = (desk: Desk, text: string, alerts = [fingerprintOf(A)]) =>
   desk.append({ kind: 'note', alerts, text, author: 'ana', before: 2 ** 40 });
@@ -76,4 +87,38 @@ it('drops the notes on a storm first when the budget is full', () => {
   expect(desk.state.facts.notesSize).toBeLessThanOrEqual(NOTES_SIZE_MAX);
   expect(texts(desk)).toEqual(['ana: the oldest']);
   expect(notesOf(desk.state, fingerprintOf(storm[0]!)).at(-1)?.text).toMatch(/^13x/);
+});
+
+it('withdraws a comment from the notes, the acknowledgement and the hold, and changes no page', () => {
+  const run = (withdraws: boolean) => {
+    const desk = deskOf(holding()).push(A).at('1:00');
+    comment(note(desk, 'looking'), 'ana', 'the disk')
+      .at('2:00')
+      .push({ ...A, instance: 'db-2' })
+      .at('3:00');
+    const times = {
+      incidentStartedAt: START,
+      incidentEndedAt: START + 3 * MINUTE,
+      writtenAt: START + MINUTE,
+    };
+    const written = { text: 'the disk', writtenBy: 'ana', writtenOn: fingerprintOf(A) };
+    if (withdraws)
+      desk.append({
+        kind: 'withdrawNote',
+        labels: ['alertname', 'A'],
+        author: 'ana',
+        ...times,
+        ...written,
+      });
+    const { acks, groups, notes } = desk.state;
+    const rows = JSON.stringify([...entries(acks), ...entries(groups), ...entries(notes)]);
+    return {
+      copies: rows.split('the disk').length - 1,
+      notes: texts(desk),
+      sent: desk.at('3:00:00').notified(),
+    };
+  };
+  const [kept, withdrawn] = [run(false), run(true)];
+  expect(kept.copies).toBe(4);
+  expect(withdrawn).toEqual({ copies: 0, notes: ['ana: looking'], sent: kept.sent });
 });

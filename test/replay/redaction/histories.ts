@@ -23,7 +23,7 @@ import { configOf } from '../../../src/projections/match/routing.ts';
 import { REDUCERS_MAX } from '../../../src/projections/reducers.ts';
 import { hasRule } from '../../../src/projections/rules.ts';
 import { runToCompletion } from '../../../src/projections/store/steps.ts';
-import { entries, type Table } from '../../../src/projections/store/table.ts';
+import { entries, get, type Table } from '../../../src/projections/store/table.ts';
 import { storm } from '../../projections/bundles/storm-desk.ts';
 import { evaluationOf } from '../../support/rule-groups.ts';
 import { matchers } from '../../support/scenario-config.ts';
@@ -52,6 +52,13 @@ function seriesName(company: Company): string {
 }
 
 /** The fields of a command with which a person acts on some alerts. */
+function amendment(company: Company) {
+  const { alerts } = company.desk.state;
+  const labels = get(alerts, keyIn(company, alerts))?.labels ?? [];
+  const times = { incidentStartedAt: 1, incidentEndedAt: 2 ** 42 };
+  return { labels, ...times, text: TEXT, author: company.name('people'), actor: ACTOR };
+}
+
 function byPerson(company: Company) {
   const { log, state } = company.desk;
   const alerts = [...new Set([keyIn(company, state.alerts), keyIn(company, state.alerts)])];
@@ -265,6 +272,18 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   unack: [(c) => c.append({ kind: 'unack', alerts: [keyIn(c, c.desk.state.acks)], actor: ACTOR })],
   escalate: [(c) => c.append({ kind: 'escalate', ...byPerson(c) })],
   note: [(c) => c.append({ kind: 'note', ...byPerson(c), text: TEXT })],
+  lateNote: [(c) => c.append({ kind: 'lateNote', ...amendment(c) })],
+  withdrawNote: [
+    (c) => {
+      const about = amendment(c);
+      const written = {
+        writtenAt: 1,
+        writtenBy: about.author,
+        writtenOn: fingerprint(about.labels),
+      };
+      c.append({ kind: 'withdrawNote', ...about, ...written });
+    },
+  ],
   reassign: [1, 2].map(
     () => (c) => c.append({ kind: 'reassign', ...byPerson(c), to: c.name('escalations') }),
   ),

@@ -58,6 +58,11 @@ it.each<[label: string, shortText: string, fields: object]>([
   ],
   ['note', 'ana wrote: hi', { what: 'noted', ...ALERT, ...BY_ADDRESS, text: 'hi' }],
   [
+    'note withdrawn',
+    'ana withdrew a note of ben',
+    { what: 'withdrawn', ...ALERT, ...BY_ADDRESS, writtenBy: 'ben' },
+  ],
+  [
     'admin',
     'ana took a backup',
     {

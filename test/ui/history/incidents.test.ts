@@ -143,6 +143,30 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     await textOf(page.locator('.incidents h2')).toBe('DiskFull on db-3 (staging)');
   });
 
+  it('adds a note to a past incident while its alert fires again, and withdraws it', async () => {
+    const { button, field } = controlsOf(page);
+    const cause = 'The <i>tape</i> was full';
+    await open('history?show=incidents&text=BackupLate');
+    const older = page.locator('.incidents > li').nth(1);
+
+    await older.getByRole('button', { name: 'Add note' }).click();
+    await field('Note').fill(cause);
+    await field('Author').fill('ana');
+    await button('Save note').click();
+
+    await textOf(older).toContain(cause);
+    await textOf(page.locator('.incidents > li').first()).not.toContain(cause);
+    await older.locator('h2 a').click();
+    const timeline = page.getByRole('region', { name: 'Timeline' });
+    await textOf(timeline).toContain(cause);
+    await expectUsableOnScreens(page);
+
+    await button('Withdraw this note').click();
+    await button('Withdraw').click();
+
+    await textOf(timeline).not.toContain(cause);
+  });
+
   it('shows a range before the history as not known', async () => {
     await open('history?show=incidents&from=2020-01-01T00:00:00Z&to=2020-02-01T00:00:00Z');
     await textOf(page.locator('.empty h2')).toBe('Not known');

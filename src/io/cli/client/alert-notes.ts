@@ -1,12 +1,14 @@
 /**
- * `tocsin alert note` writes a note on alerts, and `tocsin alert reassign` gives alerts to another policy. Both print the
+ * `tocsin alert note` writes or withdraws a note, and `tocsin alert reassign` gives alerts to another policy. Both print the
  * fingerprints of the alerts to stdout, one per line.
  *
  * Exit code 0 means that the change is committed.
  */
 
 import { Command } from 'commander';
+import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
+import { ruleRefusal } from '../../../projections/rules.ts';
 import {
   noteAnswerSchema,
   reassignAnswerSchema,
@@ -14,18 +16,23 @@ import {
   type ReassignRequest,
 } from '../../api/acks.ts';
 import { TOCSIN_API } from '../../api/operation.ts';
+import { upgradeSchema } from '../../api/status.ts';
+import { timeText, timeTextIn } from '../../lib/time/time-text.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
+import { timeParser, zoneOption, type TimeFlag, type ZoneFlag } from '../shared/time-flags.ts';
 import { filterText } from './alert-acks.ts';
 import { userName } from './change-flags.ts';
 
-interface NoteFlags extends NodeFlags {
+interface NoteFlags extends NodeFlags, ZoneFlag {
   readonly author: string;
   readonly text: string;
+  readonly incident?: TimeFlag;
+  readonly withdraw?: boolean;
 }
 
 interface ReassignFlags extends NodeFlags {
@@ -34,14 +41,33 @@ interface ReassignFlags extends NodeFlags {
   readonly comment?: string;
 }
 
+const NOTE_HELP = `
+In place of matchers, you can give a FINGERPRINT from tocsin incidents.
+
+Examples:
+  tocsin alert note HostDown host=db-1 --text 'The switch is down too'
+  tocsin alert note 5f0e3c1a9b7d2468 --incident 03:00 --text 'The cause was the backup'
+  tocsin alert note 5f0e3c1a9b7d2468 --withdraw --text 'The cause was the backup'`;
+
 export function noteCommands(io: CommandIo): readonly Command[] {
   const note = new Command('note')
     .description(
-      'write a note on the alerts that match, and print their fingerprints; it pages nobody',
+      'write a note on the alerts that match, or on a past incident, and print their fingerprints; it pages nobody',
     )
     .addArgument(matchersArgument())
     .requiredOption('--text <text>', 'the note')
+    .option(
+      '--incident <time>',
+      'a time at which the alert fired, such as STARTED of tocsin incidents (default: the newest incident)',
+      timeParser('past'),
+    )
+    .option(
+      '--withdraw',
+      'withdraw the note that has exactly this text; only its author or an administrator can',
+    )
+    .addOption(zoneOption())
     .option('-a, --author <name>', 'name of the person who writes the note', userName())
+    .addHelpText('after', NOTE_HELP)
     .action(async (matchers: readonly Matcher[], flags: NoteFlags) =>
       io.finish(await writeNote(matchers, flags, io)),
     );
@@ -64,16 +90,41 @@ async function writeNote(
   flags: NoteFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const body: NoteRequest = {
-    filter: filterText(matchers),
-    author: flags.author,
-    text: flags.text,
-  };
-  const request = { method: 'POST', path: `${TOCSIN_API}/alerts/notes`, body } as const;
-  const asked = await askNode(request, noteAnswerSchema, flags);
+  const { author, text, tz, withdraw = false } = flags;
+  const firedAt = flags.incident?.at(tz ?? 'UTC', Date.now());
+  const tooEarly = withdraw || firedAt !== undefined ? await upgradeRefusal(flags) : null;
+  if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
+  const incident = firedAt === undefined ? undefined : timeText(firedAt);
+  const body: NoteRequest = { ...selectionOf(matchers), author, text, incident };
+  const path = `${TOCSIN_API}/alerts/notes${withdraw ? '/withdraw' : ''}`;
+  const asked = await askNode({ method: 'POST', path, body }, noteAnswerSchema.partial(), flags);
   if (!asked.ok) return printFailure(asked, io);
-  await new Output(io.stdout).lines(asked.value.noted);
+  const { incidents = [], noted = incidents.map(({ fingerprint }) => fingerprint) } = asked.value;
+  const done = withdraw ? 'withdrew the note from' : 'added the note to';
+  await new Output(io.stderr).lines(
+    incidents.map(
+      ({ fingerprint, startedAt }) =>
+        `${done} the incident of ${fingerprint} that began at ${timeTextIn(Date.parse(startedAt), tz ?? null)}`,
+    ),
+  );
+  await new Output(io.stdout).lines(noted);
   return EXIT.ok;
+}
+
+/** A single word of 16 hexadecimal digits is a fingerprint, and not the name of an alert. */
+function selectionOf(matchers: readonly Matcher[]): Pick<NoteRequest, 'alerts' | 'filter'> {
+  const filter = filterText(matchers);
+  const [, fingerprint] = /^\{alertname="([0-9a-f]{16})"\}$/.exec(filter) ?? [];
+  return fingerprint === undefined ? { filter } : { alerts: [fingerprint] };
+}
+
+/** Returns why the cluster cannot amend an incident yet, or null. Release 0.5.0 would ignore `incident`, and note another incident. */
+async function upgradeRefusal(flags: NoteFlags): Promise<string | null> {
+  const schema = z.object({ upgrade: upgradeSchema.pick({ reducerVersion: true }) });
+  const asked = await askNode({ method: 'GET', path: `${TOCSIN_API}/status` }, schema, flags);
+  if (!asked.ok) return null;
+  const reducers = { version: asked.value.upgrade.reducerVersion, since: 0 };
+  return ruleRefusal({ reducers }, 'lateNotes', flags.withdraw ? '--withdraw' : '--incident');
 }
 
 async function reassignAlerts(

@@ -5,6 +5,7 @@
 
 import { HISTORY_PATHS, RECENT_READINGS_PATH } from '../../api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
+import { NOTED_INCIDENTS_PATH } from '../../ports/noted-incidents.ts';
 
 /** How many queries of each lane run at once. Each fold holds a whole state in memory, so few folds may run. */
 export const LANE_WIDTHS = {
@@ -45,6 +46,7 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
     case RECENT_READINGS_PATH:
       return 'plot';
     case HISTORY_PATHS.incidents:
+    case NOTED_INCIDENTS_PATH:
     case HISTORY_PATHS.shifts:
     case HISTORY_PATHS.pages:
       return 'view';

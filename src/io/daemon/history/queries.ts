@@ -14,6 +14,7 @@ import {
 import type { HistoryQuery } from '../../http/history-port.ts';
 import type { Parsed } from '../../lib/parsed.ts';
 import { HOUR_MS, MINUTE_MS, parseDuration } from '../../lib/time/durations.ts';
+import { NOTED_INCIDENTS_PATH } from '../../ports/noted-incidents.ts';
 import { Previewer } from '../../replay/preview/previewer.ts';
 import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
 import type { Point, Range } from '../../replay/recording/point.ts';
@@ -28,6 +29,7 @@ import { parseRange, rangeIn, type WrittenRange } from '../../replay/recording/w
 import { touches } from '../../replay/recording/unknown.ts';
 import { unknownText } from '../../replay/timeline/unknown-events.ts';
 import { incidents } from './incidents.ts';
+import { notedIncidents } from './noted-incidents.ts';
 import { pages } from './pages.ts';
 import { refused, type QueryContext } from './past.ts';
 import { behindOf, type HistorySettings } from './protocol.ts';
@@ -57,6 +59,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.shifts, shifts],
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.incidents, incidents],
+    [NOTED_INCIDENTS_PATH, notedIncidents],
     [HISTORY_PATHS.explain, story],
     [HISTORY_PATHS.pages, pages],
     [HISTORY_PATHS.review, review],

@@ -62,6 +62,7 @@ interface Asked<Body> {
 interface AlertRequest<Body> {
   readonly body: Body;
   readonly principal: Principal;
+  readonly selected: Asked<Body>['selected'];
   readonly target: SelectedAlerts;
   readonly terms: AckTerms;
 }
@@ -125,7 +126,13 @@ export async function readAlertRequest<Body extends AckRequest>(
     const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
     return problem(c, 400, message);
   }
-  return { principal: principalOf(c, modules, author), target: { ...target, alerts }, terms, body };
+  return {
+    principal: principalOf(c, modules, author),
+    target: { ...target, alerts },
+    terms,
+    body,
+    selected,
+  };
 }
 
 /** Selects these alerts in the current state. */

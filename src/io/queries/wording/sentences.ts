@@ -75,8 +75,17 @@ export function pageSentence(page: Authored & { readonly to: string }): string {
   return actionSentence(page, `paged ${page.to}`);
 }
 
-export function noteWords(note: Authored & { readonly text: string }): Worded {
-  return worded(`${authorName(note)} wrote`, { note: note.text });
+interface Note extends Authored {
+  readonly text: string;
+  readonly isLate?: true | undefined;
+  readonly incidentStartedAt?: number | undefined;
+}
+
+export function noteWords(note: Note): Worded {
+  const about = note.isLate
+    ? ` about the incident of ${timeText(note.incidentStartedAt ?? 0)}`
+    : '';
+  return worded(`${authorName(note)} wrote${about}`, { note: note.text });
 }
 
 export function reassignedSentence(who: Authored, policy: string): string {

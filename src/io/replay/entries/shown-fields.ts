@@ -80,6 +80,8 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   unack: ['alerts', 'actor'],
   escalate: ['alerts', ...BY],
   note: ['alerts', ...BY, 'text'],
+  lateNote: ['labels', 'incidentStartedAt', 'incidentEndedAt', 'text', 'author', 'actor'],
+  withdrawNote: ['labels', 'incidentStartedAt', 'writtenAt', 'writtenBy', 'author', 'actor'],
   reassign: ['alerts', 'to', ...BY],
   page: ['to', 'summary', ...BY, 'labels'],
   closePage: ['fingerprint', 'closedBy', 'actor'],

@@ -106,9 +106,9 @@ export class IncidentFollower {
       case 'ack':
         return this.#onAck(event, annex ?? {});
       case 'noted': {
-        const { at, author, fingerprint, text } = event;
-        const incident = this.#latest.get(fingerprint)?.incident;
-        return incident && addNote(incident, { at, author, text });
+        // A late note may be about an earlier incident, so `readIncidents` adds it.
+        const incident = event.isLate ? undefined : this.#latest.get(event.fingerprint)?.incident;
+        return incident && addNote(incident, event);
       }
       case 'reassigned':
         return this.#onReassigned(event);
@@ -176,7 +176,7 @@ export class IncidentFollower {
       incident.acknowledged ??= { at, by: author };
       const reassignment = incident.reassignments.at(-1);
       if (reassignment !== undefined) reassignment.acknowledgedAt ??= at;
-      addComment(incident, { at, author, text: comment });
+      addComment(incident, { ...event, text: comment });
     }
   }
 
@@ -236,7 +236,7 @@ export class IncidentFollower {
     Object.assign(incident, { isHeld, lastOwner: author });
     if (isHeld) return;
     incident.acknowledged = { at, by: author };
-    addComment(incident, { at, author, text: comment });
+    addComment(incident, { at, author, text: comment, actor: null, fingerprint });
   }
 
   /** Ends the incidents that have not outlasted an unknown part. `state` is the state after that part, if it is known. */

@@ -6,6 +6,7 @@ import type { AlertTexts } from '../../../projections/views.ts';
 import type { IncidentAnswer } from '../../api/incidents/incidents.ts';
 import { alertTitle } from '../../lib/text/alert-title.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
 import type { SentPage } from './sent-pages.ts';
 
 export interface Incident {
@@ -41,7 +42,7 @@ export interface Incident {
   /** The pages that listed the alert and were not rejected, oldest first. Several incidents may share a page. */
   pages: SentPage[];
   /** The notes and the comments of answers, oldest first. */
-  readonly notes: IncidentNote[];
+  notes: IncidentNote[];
   /** The reassignments, oldest first. */
   readonly reassignments: Reassignment[];
 }
@@ -55,11 +56,10 @@ interface Reassignment {
   acknowledgedAt: number | null;
 }
 
-interface IncidentNote {
-  readonly at: number;
-  readonly author: string;
-  readonly text: string;
-}
+export type IncidentNote = Pick<
+  EventOf<'noted'>,
+  'actor' | 'at' | 'author' | 'fingerprint' | 'text'
+>;
 
 /** Returns how an incident was first answered. */
 export function answerOf({ acknowledged, isHeld }: Incident): IncidentAnswer['answer'] {

@@ -6,6 +6,7 @@ import type { Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { IncidentFollower, type IncidentListeners } from './follower.ts';
+import type { Incident } from './incident.ts';
 
 const SECTIONS = sectionsOf(
   [
@@ -47,8 +48,11 @@ export async function readIncidents(
   question: IncidentsQuestion,
 ): Promise<HistoryReader> {
   const { alertFilter, isQuick, onEvent, onProgress, onStart, range } = question;
-  const follower = new IncidentFollower(question);
-  const reader = new HistoryReader(recording, {
+  const follower = new IncidentFollower({
+    ...question,
+    onIncident: (incident) => question.onIncident(amend(incident, reader)),
+  });
+  const reader: HistoryReader = new HistoryReader(recording, {
     ...question,
     tables: question.tables ?? [],
     startTables: ['config', 'alerts', 'acks'],
@@ -90,6 +94,24 @@ export async function readIncidents(
   }
   follower.finish();
   return reader;
+}
+
+/** Adds the late notes to an incident. It also drops a withdrawn comment that the state at the start of the range still had. */
+function amend(incident: Incident, { amendments, beginsAt }: HistoryReader): Incident {
+  if (amendments === null) return incident;
+  const { end, fingerprint, notes, startedAt } = incident;
+  const endedAt = end?.at ?? Infinity;
+  // The start of a carried incident comes from the alert's sender, and may lie before an earlier incident or in the future.
+  const written = amendments.notesOn(
+    Math.min(Math.max(startedAt, beginsAt), endedAt),
+    endedAt,
+    fingerprint,
+  );
+  incident.notes = [
+    ...notes.filter((note) => !amendments.isWithdrawn(note)),
+    ...written.filter(({ isLate }) => isLate),
+  ].sort((a, b) => a.at - b.at);
+  return incident;
 }
 
 /** Returns the history after a range, or null if the range reaches the end of the history. */

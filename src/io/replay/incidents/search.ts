@@ -146,7 +146,9 @@ function jsonOf(incident: Incident): IncidentAnswer {
       person,
       result: result === 'delivered' ? result : 'unconfirmed',
     })),
-    notes: notes.slice(-LISTED.notes).map((note) => ({ ...note, at: timeText(note.at) })),
+    notes: notes
+      .slice(-LISTED.notes)
+      .map(({ at, author, text }) => ({ at: timeText(at), author, text })),
   };
 }
 

@@ -42,6 +42,9 @@ export class FileWriter {
   #blocks = 0;
   /** The estimated size of the blocks and of the unwritten items. */
   #blockBytes = 0;
+  #amendsFrom: number | undefined;
+  /** Whether the head on disk lacks the present `#amendsFrom`. Readers would then miss an amendment in a block. */
+  #isHeadStale = false;
 
   constructor(folder: string, head: Head) {
     this.head = head;
@@ -65,9 +68,15 @@ export class FileWriter {
     if (this.#blockBytes < BLOCK_BYTES_MAX) this.#unwritten.push(item);
   }
 
+  /** Records that the file has an amendment of an incident that began at `startedAt`. */
+  markAmendment(startedAt: number): void {
+    if (startedAt < (this.#amendsFrom ?? Infinity))
+      [this.#amendsFrom, this.#isHeadStale] = [startedAt, true];
+  }
+
   /** Makes the items up to `reach` visible to readers. `counts` has the counts at that entry. */
   async flush(reach: Reach, counts: EncodedItem): Promise<void> {
-    if (this.#blocks >= BLOCKS_MAX || this.#blockBytes >= BLOCK_BYTES_MAX) {
+    if (this.#isHeadStale || this.#blocks >= BLOCKS_MAX || this.#blockBytes >= BLOCK_BYTES_MAX) {
       this.#chunk.add(counts);
       return this.#pack(reach, true);
     }
@@ -96,7 +105,12 @@ export class FileWriter {
   async #pack(reach: Reach, isOpen: boolean): Promise<void> {
     const chunk = await this.#chunk.encode(reach, true);
     const offset = Math.max(HEAD_BYTES, this.#sealedBytes);
-    const head = { ...this.head, reach, bytes: offset + chunk.length };
+    const head = {
+      ...this.head,
+      amendsFrom: this.#amendsFrom,
+      reach,
+      bytes: offset + chunk.length,
+    };
     const copy = `${this.#path}.tmp`;
     try {
       if (this.#sealedBytes === 0) await mkdir(this.#folder, { recursive: true, mode: 0o700 });
@@ -116,6 +130,7 @@ export class FileWriter {
       throw error;
     }
     this.packedBytes = head.bytes;
+    this.#isHeadStale = false;
     const header = decodeFrame(chunk)?.value as ChunkHeader;
     this.#exemptBytes.packed = header.sections
       .filter(([name]) => !isInDayAllowance(name))

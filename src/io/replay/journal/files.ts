@@ -43,6 +43,8 @@ export interface Head {
   readonly hasIncidents?: true | undefined;
   /** Present once retention has dropped the breaches that never fired, so that it does not search for them again. */
   readonly lacksUnfiredBreaches?: true | undefined;
+  /** Present if the file has amendments, such as late notes: the start of the earliest incident that they amend. */
+  readonly amendsFrom?: number | undefined;
   /** The entry before the file's first entry. The file opens with the rows after this entry. */
   readonly base: Reach;
   readonly reach: Reach;
@@ -92,8 +94,8 @@ export function fileNameOf({ base, day, reach }: Head, isOpen: boolean): string 
 
 export function encodeHead(head: Head): Buffer {
   const { base, bytes, clusterId, day, detail, format, leader, reach } = head;
-  const { hasIncidents, lacksUnfiredBreaches } = head;
-  const content = { detail, hasIncidents, lacksUnfiredBreaches };
+  const { amendsFrom, hasIncidents, lacksUnfiredBreaches } = head;
+  const content = { detail, hasIncidents, lacksUnfiredBreaches, amendsFrom };
   const frame = encodeFrame({ format, clusterId, leader, day, ...content, base, reach, bytes });
   return Buffer.concat([MAGIC, frame], HEAD_BYTES);
 }

@@ -92,7 +92,7 @@ export function isThin(detail: Detail): boolean {
 
 const ACTIONS: readonly EventKind[] = [
   ...(['ack', 'unack', 'escalate', 'page', 'close', 'silence', 'expired', 'forget'] as const),
-  ...(['noted', 'reassigned', 'rerouted'] as const),
+  ...(['noted', 'withdrawn', 'reassigned', 'rerouted'] as const),
   ...(['override', 'cancel', 'link', 'revoke', 'admin', 'config', 'definition'] as const),
 ];
 

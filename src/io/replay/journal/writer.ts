@@ -137,8 +137,10 @@ export class JournalWriter {
       const { detail } = file.head;
       const items = this.#recorder.record(entry, detail, this.#breachesPerHour(detail));
       yield* this.#write(file, entry, items);
-      for (const each of change?.transitions ?? [])
+      for (const each of change?.transitions ?? []) {
         if (each.kind === 'leader') this.#leader = each.node;
+        if ('incidentStartedAt' in each) file.markAmendment(each.incidentStartedAt ?? 0);
+      }
       this.#last = { index, at };
       this.#counts = [this.#counts[0] + 1, this.#counts[1] + readings];
       if (isCounted) file.add(this.#countsItem());

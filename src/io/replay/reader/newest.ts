@@ -4,6 +4,7 @@ import type { Outage } from '../../api/common-schemas.ts';
 import type { Recording } from '../recording/recording.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
+import { Amendments } from './amendments.ts';
 import { narrowed } from './from-log.ts';
 import { journalOf, lostByRestore, stretchesIn } from './plan.ts';
 import type { Question } from './question.ts';
@@ -33,12 +34,20 @@ export async function newestIn<Row>(
 ): Promise<Newest<Row>> {
   const journal = question.journal ?? (await journalOf(recording, question.range.to));
   let [rows, lastIndex, breachesLeftOut] = [[] as readonly Row[], 0, 0];
+  const amendments = new Amendments(recording, journal, question.range);
   const unknown: string[][] = [];
   const outages: Outage[] = [];
   for (const stretch of stretchesIn(journal, question.range).toReversed()) {
     const range = narrowed(question.range, stretch);
     const alertFilter = question.alertFilter?.fresh() ?? null;
-    const part = { ...question, journal, range, wholeRange: question.range, alertFilter };
+    const part = {
+      ...question,
+      journal,
+      amendments,
+      range,
+      wholeRange: question.range,
+      alertFilter,
+    };
     const reader = new HistoryReader(recording, part);
     const isIdle = lastIndex > 0 && !(await reader.maySelectIn(stretch));
     if (isIdle && (await lostByRestore(stretch, journal.files)) === null) continue;

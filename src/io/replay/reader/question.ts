@@ -3,6 +3,7 @@
 import type { WaitingAlert } from '../../../projections/sources/source.ts';
 import type { AlertingState, AppliedConfig, State } from '../../../projections/state.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
+import type { Amendments } from './amendments.ts';
 import type { ListedJournal } from './plan.ts';
 import type { JournalFile } from '../journal/files.ts';
 import { isThin, JOURNAL_TABLES, type JournalTable, type Section } from '../journal/sections.ts';
@@ -55,10 +56,14 @@ export interface Question {
   readonly needsOnlyThinSections?: true;
   /** True if a thin file with `hasIncidents` keeps all that the tool needs. The range of such a file then counts as known. */
   readonly needsOnlyIncidents?: true | undefined;
+  /** True if the events of the range are followed by the notes that its incidents got after their end and after the range. */
+  readonly wantsLaterNotes?: true;
   /** `ends` finds the exact first and last entry of the range, and `counts` also counts its entries and readings. */
   readonly exact?: 'ends' | 'counts';
   /** The files to read, if the caller has listed them already. */
   readonly journal?: ListedJournal;
+  /** The amendments, if several readers of one question share them. */
+  readonly amendments?: Amendments;
   /** Called with the state before the first known entry of the range, and again after each unknown part. */
   readonly onStart?: (before: Moment, entry: EntryPosition) => void;
   /** Called with each entry, before its events are yielded. */
@@ -108,6 +113,6 @@ export const ALERT_SECTIONS: ReadonlySet<Section> = new Set([
   ...NOTIFICATION_SECTIONS,
   ...sectionsOf(['breach', 'recovered', 'deferred', 'firing', 'resolved', 'dropped']),
   ...sectionsOf(['ping', 'overdue', 'intakeEvent', 'ack', 'unack', 'escalate']),
-  ...sectionsOf(['noted', 'reassigned', 'rerouted']),
+  ...sectionsOf(['noted', 'withdrawn', 'reassigned', 'rerouted']),
   ...sectionsOf(['step', 'paused', 'resumed', 'moved', 'stopped']),
 ]);

@@ -22,6 +22,7 @@ import { stateAt } from '../recording/state-at.ts';
 import { gapEventOf } from '../timeline/unknown-events.ts';
 import { touches, type Unknown, type UnknownCause } from '../recording/unknown.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
+import { Amendments } from './amendments.ts';
 import { Cursor } from './cursor.ts';
 import { FromJournal } from './from-journal.ts';
 import { FromLog, momentOf } from './from-log.ts';
@@ -45,6 +46,8 @@ export class HistoryReader {
   hasEarlier = false;
   /** Whether {@link foldEnd} has failed because the log no longer has the end of the range. */
   lacksEnd = false;
+  /** Null until the reading begins, and for a question that reads neither notes nor acknowledgements. */
+  amendments: Amendments | null = null;
   readonly #fromJournal: FromJournal;
   readonly #view: WallView;
   #files: readonly JournalFile[] = [];
@@ -98,6 +101,15 @@ export class HistoryReader {
     return (this.filesRead.size > 0 && this.cursor.last) || { index, at };
   }
 
+  /** The time at which the range begins, or else the time of its first entry. */
+  get beginsAt(): number {
+    const {
+      first,
+      range: { from },
+    } = this.cursor;
+    return this.recording.clock.wallTimeOf(from?.kind === 'time' ? from.at : (first?.at ?? 0));
+  }
+
   /** The time at which the range ends, or else the recorded history. */
   get endsAt(): number {
     return this.recording.clock.wallTimeOf(this.endsAtInLog);
@@ -136,7 +148,15 @@ export class HistoryReader {
 
   /** Yields the events of the range in order. Read each run to its end before the next run. Call it only once. */
   async *runs(): Runs {
-    for await (const events of this.#runsInLogTime()) yield this.#view.events(events);
+    for await (const inLogTime of this.#runsInLogTime()) {
+      const events = this.#view.events(inLogTime);
+      yield this.amendments?.withoutWithdrawn(events) ?? events;
+    }
+    const { last, question } = this.cursor;
+    if (question.wantsLaterNotes)
+      yield (this.amendments?.notesOn(this.beginsAt, this.endsAt) ?? [])
+        .filter(({ at, index }) => index > (last?.index ?? 0) && at >= this.endsAt)
+        .filter((note) => question.alertFilter?.includes(note) !== false);
   }
 
   async *#runsInLogTime(): Runs {
@@ -146,7 +166,11 @@ export class HistoryReader {
     this.damagedFiles.push(...journal.damaged);
     const stretches = await this.#newestDays(stretchesIn(journal, question.range));
     const last = stretches.at(-1);
+    if (question.sections.has('events.noted') || question.sections.has('events.ack'))
+      this.amendments =
+        question.amendments ?? new Amendments(this.recording, journal, question.range);
     for (const stretch of stretches) {
+      await this.amendments?.loadFor(stretch);
       if (beginsEpoch(stretch, journal.files)) this.cursor.outages.recoveries.push(stretch);
       const lost = await lostByRestore(stretch, journal.files);
       if (lost !== null) yield this.cursor.lose(lost, 'restored', question.wholeRange);

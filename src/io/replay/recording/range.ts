@@ -98,7 +98,7 @@ export async function entryUpTo(recording: Recording, point: Point): Promise<End
 }
 
 /** Returns the first index of the segment that contains a point. */
-async function startOf(recording: Recording, point: Point): Promise<number> {
+export async function startOf(recording: Recording, point: Point): Promise<number> {
   const { segments } = recording;
   const first = segments[0] ?? 1;
   if (point.kind === 'index') return segments.findLast((each) => each <= point.index) ?? first;

@@ -101,6 +101,7 @@ export async function reportOf(
     tables: STORY_TABLES,
     sections: STORY_SECTIONS,
     exact: 'counts',
+    wantsLaterNotes: true,
     alertFilter: null,
     onProgress,
     onStart: (before, { at, index }) => {

@@ -52,6 +52,7 @@ export async function explain(
     tables: STORY_TABLES,
     sections: STORY_SECTIONS,
     exact: 'ends',
+    wantsLaterNotes: true,
     onStart: (before, { index }) => {
       if (reader.cursor.first === null) begin(before, index - 1);
     },

@@ -122,7 +122,8 @@ function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'step') return event.reached.some(({ name }) => name === receiver);
   if (event.what === 'ack' || event.what === 'unack' || event.what === 'escalate')
     return event.author === receiver;
-  if (event.what === 'noted' || event.what === 'reassigned') return event.author === receiver;
+  if (event.what === 'noted' || event.what === 'withdrawn' || event.what === 'reassigned')
+    return event.author === receiver;
   if (event.what === 'page' || event.what === 'close') return event.to === receiver;
   if (event.what === 'override' || event.what === 'cancel') return event.people.includes(receiver);
   if (!('integration' in event)) return false;

@@ -5,6 +5,7 @@ import { audit } from '../../cluster/audit.ts';
 import { hasRule } from '../../rules.ts';
 import type { Alert } from '../../state.ts';
 import type { Steps } from '../../store/steps.ts';
+import { logTimeOf } from '../../time/client-time.ts';
 import type { Transaction } from '../../transaction.ts';
 import { subjectOf } from '../acks.ts';
 import { withWorkSuspended } from './continuation.ts';
@@ -72,6 +73,11 @@ function* writeNotes(
       author,
       text,
       actor: actor ?? null,
+      ...(alert.resolved &&
+        hasRule(tx, 'lateNotes') && {
+          incidentStartedAt: logTimeOf(alert.startsAt, alert),
+          incidentEndedAt: logTimeOf(alert.endsAt, alert),
+        }),
     });
   }
   return noted;

@@ -26,6 +26,13 @@ const group = (key: string, { groupKey }: CommandContext): string => groupKey(ke
 const notification = (id: string, { notificationIds }: CommandContext): string =>
   notificationIds.of(id);
 
+const AMENDMENT = {
+  labels: field.labels,
+  text: field.ACK.comment,
+  author: field.person,
+  actor: ACTOR,
+};
+
 /** The redactors for each kind of command. Null leaves the command out of the export. */
 const COMMANDS: {
   readonly [Kind in Exclude<CommandKind, 'config'>]: Redactors<
@@ -62,6 +69,8 @@ const COMMANDS: {
   unack: { alerts: fingerprints, actor: ACTOR },
   escalate: { alerts: fingerprints, author: field.person, actor: ACTOR },
   note: { alerts: fingerprints, text: field.ACK.comment, author: field.person, actor: ACTOR },
+  lateNote: AMENDMENT,
+  withdrawNote: { ...AMENDMENT, writtenBy: field.person, writtenOn: field.fingerprint },
   reassign: { alerts: fingerprints, to: field.escalation, author: field.person, actor: ACTOR },
   page: { labels: field.labels, ...field.PAGE, summary: emptyString, actor: ACTOR },
   closePage: { fingerprint: field.fingerprint, actor: ACTOR, closedBy: field.person },

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
+import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/amendments.ts';
 import type { AckEndCause, ReassignmentEndCause } from '../../../../projections/transitions.ts';
 import { alertName } from '../../../queries/wording/names.ts';
 import {
@@ -186,7 +187,15 @@ export function escalateText(who: Authored): string {
 /** A person has written a note on an alert. The comment of an `ack` event is a note too, and has no `noted` event. */
 export const noted = defineEvent(
   'noted',
-  { ...ACK_FIELDS, text: z.string() },
+  {
+    ...ACK_FIELDS,
+    text: z.string(),
+    /** The times of the incident. They are present if the alert had resolved before the note. */
+    incidentStartedAt: timeField.optional(),
+    incidentEndedAt: timeField.optional(),
+    /** Present if only the history has the note. The alert may have fired again since that incident. */
+    isLate: z.literal(true).optional(),
+  },
   {
     ...ABOUT_ACK,
     label: () => 'note',
@@ -194,7 +203,11 @@ export const noted = defineEvent(
     shortText: (event) => noteWords(event).text,
     fromTransition: {
       noted: ({ kind: _kind, ...fields }, position) => [{ ...position, what: 'noted', ...fields }],
+      lateNote: (command, position) => [
+        { ...position, what: 'noted', ...amendmentFields(command), isLate: true },
+      ],
     },
+    alwaysEmittedBy: { lateNote: (command) => [command] },
     fromCommand: {
       note({ actor = null, alerts, author, text }, position) {
         const fields = { what: 'noted', labels: [], author, text, actor } as const;
@@ -203,6 +216,46 @@ export const noted = defineEvent(
     },
   },
 );
+
+/** `author` has withdrawn a note. The event has only a hash of the note's text, so that no view shows that text again. */
+export const withdrawn = defineEvent(
+  'withdrawn',
+  {
+    ...ACK_FIELDS,
+    incidentStartedAt: timeField,
+    incidentEndedAt: timeField,
+    writtenAt: timeField,
+    writtenBy: z.string(),
+    writtenOn: z.string(),
+    textHash: z.string(),
+  },
+  {
+    ...ABOUT_ACK,
+    label: () => 'note withdrawn',
+    text: (event) => withdrawalSentence(event) + otherActorSuffix(event),
+    shortText: withdrawalSentence,
+    fromTransition: {
+      withdrawNote(command, position) {
+        const { text, ...fields } = amendmentFields(command);
+        return [{ ...position, what: 'withdrawn', ...fields, textHash: fingerprintOf([text]) }];
+      },
+    },
+    alwaysEmittedBy: { withdrawNote: (command) => [command] },
+  },
+);
+
+function withdrawalSentence(event: Authored & { readonly writtenBy: string }): string {
+  return actionSentence(event, `withdrew a note of ${event.writtenBy}`);
+}
+
+function amendmentFields<Amendment extends AddLateNote | WithdrawNote>({
+  kind: _kind,
+  actor,
+  ...fields
+}: Amendment) {
+  const { labels } = fields as Pick<AddLateNote, 'labels'>;
+  return { fingerprint: fingerprintOf(labels), ...fields, actor: actor ?? null };
+}
 
 /** Why a reassignment has ended, or why an alert has joined or left a catch-all. */
 type RerouteCause = ReassignmentEndCause | 'team-unreachable' | 'team-reachable';

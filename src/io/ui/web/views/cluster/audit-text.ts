@@ -14,6 +14,8 @@ export function objectText({ action, detail, subject }: Event): string {
     case 'note':
     case 'page':
       return `${subject}, with the text "${detail}"`;
+    case 'withdrawNote':
+      return `${subject}, ${detail}`;
     case 'escalate':
     case 'closePage':
       return subject;

@@ -17,6 +17,7 @@ const WORDS: Readonly<Record<string, string>> = {
   unacknowledge: 'ended the acknowledgement of',
   escalate: 'escalated',
   note: 'wrote a note on',
+  withdrawNote: 'withdrew a note on',
   reassign: 'reassigned',
   page: 'paged',
   closePage: 'closed the page to',

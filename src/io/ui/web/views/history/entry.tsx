@@ -49,6 +49,7 @@ const SENTENCES = new Set([
   'unack',
   'escalate',
   'noted',
+  'withdrawn',
   'reassigned',
   'rerouted',
   'page',

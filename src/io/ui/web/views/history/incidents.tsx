@@ -17,6 +17,7 @@ import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
 import { linkTo, setQuery, type Route } from '../../core/router.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
+import { NoteButton } from '../alerts/actions/note-buttons.tsx';
 import './incidents.css';
 
 /** The number of incidents in the first request, and in each further request. */
@@ -78,7 +79,7 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
       <Terms query={query} field={field} />
       <LinkedTerms query={query} />
       <Problem message={problem} onRetry={refresh} />
-      {found === null ? problem === null && <Loading /> : <Found {...found} />}
+      {found === null ? problem === null && <Loading /> : <Found {...found} onChange={refresh} />}
       {found !== null &&
         found.count > found.incidents.length &&
         (step + 1 < LIMITS.length || isOld ? (
@@ -184,7 +185,19 @@ function LinkedTerms({ query }: Pick<Route, 'query'>) {
   );
 }
 
-function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents) {
+interface Changeable {
+  /** Called after the user has written or withdrawn a note. */
+  readonly onChange: () => void;
+}
+
+function Found({
+  count,
+  incidents,
+  medianMs,
+  onChange,
+  outages,
+  unknown,
+}: FoundIncidents & Changeable) {
   const isComplete = unknown.length === 0;
   return (
     <>
@@ -211,7 +224,11 @@ function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents)
           </p>
           <ol class="card entries incidents" aria-label="Incidents">
             {incidents.map((incident) => (
-              <Incident key={`${incident.fingerprint} ${incident.startedAt}`} {...incident} />
+              <Incident
+                key={`${incident.fingerprint} ${incident.startedAt}`}
+                {...incident}
+                onChange={onChange}
+              />
             ))}
           </ol>
         </>
@@ -220,7 +237,7 @@ function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents)
   );
 }
 
-function Incident(incident: IncidentAnswer) {
+function Incident({ onChange, ...incident }: IncidentAnswer & Changeable) {
   const { endedAt, ending, fingerprint, notes, startedAt, summary, title } = incident;
   // The messages about the end follow it by up to a group interval.
   const until = endedAt && new Date(Date.parse(endedAt) + 15 * 60_000).toISOString();
@@ -251,7 +268,13 @@ function Incident(incident: IncidentAnswer) {
           </p>
         )}
         <p class="soft small">{sentencesOf(incident).join(' ')}</p>
-        <PastNotes notes={notes} />
+        <PastNotes fingerprint={fingerprint} notes={notes} onChange={onChange} />
+        <NoteButton
+          kind="quiet"
+          alerts={[fingerprint]}
+          incident={ending === null ? undefined : (endedAt ?? startedAt)}
+          onSaved={onChange}
+        />
       </div>
     </li>
   );

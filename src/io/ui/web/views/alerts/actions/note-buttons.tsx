@@ -55,12 +55,15 @@ export function NoteButtons({ present = [], rows }: NoteButtonsProps) {
   );
 }
 
-export function NoteButton(props: Pick<NoteFormProps, 'alerts' | 'onSaved'>) {
+export function NoteButton({
+  kind = 'plain',
+  ...props
+}: Pick<NoteFormProps, 'alerts' | 'incident' | 'onSaved'> & { readonly kind?: 'plain' | 'quiet' }) {
   const [isAsking, setAsking] = useState(false);
   if (pastPoint !== null) return null;
   return (
     <>
-      <Button icon="edit" needs="silence" onClick={() => setAsking(true)}>
+      <Button kind={kind} icon="edit" needs="silence" onClick={() => setAsking(true)}>
         Add note
       </Button>
       {isAsking && <NoteForm {...props} policies={null} onClose={() => setAsking(false)} />}
@@ -70,6 +73,8 @@ export function NoteButton(props: Pick<NoteFormProps, 'alerts' | 'onSaved'>) {
 
 interface NoteFormProps {
   readonly alerts: readonly string[];
+  /** A time at which the alert fired, if the note is about a past incident. */
+  readonly incident?: string | undefined;
   /** The policies to choose from, or null if the form only writes a note. */
   readonly policies: readonly Policy[] | null;
   readonly onSaved?: () => void;
@@ -78,17 +83,20 @@ interface NoteFormProps {
 
 function NoteForm(props: NoteFormProps) {
   // Keep the alerts that the user saw when the form opened.
-  const [{ alerts, policies }] = useState(props);
+  const [{ alerts, incident, policies }] = useState(props);
   const [problem, setProblem] = useState<string | null>(null);
   const [text, setText] = useState('');
   const [to, setTo] = useState('');
   const [name, setName] = useState(knownAuthor());
-  const what = alerts.length === 1 ? 'this alert' : counted(alerts.length, 'alert');
+  const what =
+    alerts.length === 1
+      ? `this ${incident ? 'incident' : 'alert'}`
+      : counted(alerts.length, 'alert');
   const submit = async (): Promise<void> => {
     const given = { alerts, author: name.trim() };
     try {
       if (policies === null) {
-        await send('POST', 'tocsin/v1/alerts/notes', { ...given, text });
+        await send('POST', 'tocsin/v1/alerts/notes', { ...given, incident, text });
         showMessage('The note is saved.');
       } else {
         const body = { ...given, to, comment: text };
@@ -146,7 +154,7 @@ function NoteForm(props: NoteFormProps) {
         <p class="soft">
           {policies
             ? 'The policy takes its first step at once. Any acknowledgement ends, and the present policy stops.'
-            : 'A note pages nobody. The next page shows the newest note.'}
+            : `A note pages nobody. ${incident ? 'The next person finds it under past incidents.' : 'The next page shows the newest note.'}`}
         </p>
         <Problem message={problem} />
         <div class="actions">

@@ -83,7 +83,7 @@ export function Before({ alert }: Pick<Row, 'alert'>) {
         )}
         {caveat && <span class="soft">{caveat}</span>}
       </p>
-      <PastNotes notes={noted?.notes.slice(-NOTES_SHOWN) ?? []} />
+      {noted && <PastNotes {...noted} notes={noted.notes.slice(-NOTES_SHOWN)} onChange={refresh} />}
       <a href={linkTo(['history'], list)}>Show {counted(count, 'earlier incident')}</a>
     </section>
   );

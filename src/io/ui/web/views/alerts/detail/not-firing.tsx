@@ -67,9 +67,13 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
           )}
         </p>
       )}
-      {ended !== undefined && successor === undefined && (
+      {endedAt !== null && successor === undefined && (
         <div class="bar">
-          <NoteButton alerts={[fingerprint]} onSaved={history.refresh} />
+          <NoteButton
+            alerts={[fingerprint]}
+            incident={ended ? undefined : endedAt}
+            onSaved={history.refresh}
+          />
         </div>
       )}
       {labels !== undefined && (

@@ -5,6 +5,7 @@ import { Labels } from '../../../components/labels.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { linkTo, route } from '../../../core/router.ts';
+import { NoteButton } from '../actions/note-buttons.tsx';
 import { Annotations } from './annotations.tsx';
 import './detail.css';
 import { Timeline, useAlertHistory } from './timeline.tsx';
@@ -30,6 +31,13 @@ export function PastIncident() {
           This incident began at <Time at={from} as="exact" />.{' '}
           <a href={linkTo(['alerts', fingerprint])}>Show the alert as it is now</a>
         </p>
+        <div class="bar">
+          <NoteButton
+            alerts={[fingerprint]}
+            incident={story?.resolvedAt ?? query.get('from') ?? ''}
+            onSaved={history.refresh}
+          />
+        </div>
         {story !== undefined && (
           <dl class="facts">
             <Annotations annotations={story.annotations} />

@@ -63,7 +63,7 @@ function changeKeyOf(alert: ExplainedAlert, details: AlertDetails | undefined): 
   const { ack, groups, notifications, silencedBy, state } = alert;
   const decisions = groups.map(({ last }) => last?.index);
   const deliveries = notifications.map(({ id, status, tries }) => [id, status, tries]);
-  return JSON.stringify([state, ack, silencedBy, decisions, deliveries, details?.notes?.at(-1)]);
+  return JSON.stringify([state, ack, silencedBy, decisions, deliveries, details?.notes]);
 }
 
 /** Calls `refresh` whenever `key` changes. An undefined key is not loaded yet. */

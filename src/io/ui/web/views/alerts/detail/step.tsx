@@ -16,7 +16,7 @@ interface StepProps {
   /** A step is `next` if it has not happened yet, and `minor` if it is shown only with the details. */
   readonly kind?: 'next' | 'minor' | undefined;
   /** What a person wrote. */
-  readonly note?: string | undefined;
+  readonly note?: ComponentChildren;
   /** Whether the step begins another firing. A rule then separates it from the steps before. */
   readonly beginsFiring?: boolean;
   readonly children: ComponentChildren;
@@ -30,7 +30,7 @@ export function Step({ icon, tone = 'calm', at, kind, note, beginsFiring, childr
       </span>
       <div>
         <p class="sentence">{children}</p>
-        {note !== undefined && <blockquote dir="auto">{note}</blockquote>}
+        {note}
       </div>
       <p class="when">{at && (kind === 'next' ? <Time at={at} /> : <ClockTime at={at} />)}</p>
     </li>

@@ -10,6 +10,7 @@ import { Button } from '../../../components/button.tsx';
 import type { IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
 import { Outages, Problem } from '../../../components/notices.tsx';
+import { WithdrawNote } from '../../../components/notifications/withdraw-note.tsx';
 import { withQuery } from '../../../core/address.ts';
 import { useData, type Data } from '../../../core/data.ts';
 import { inPageZone } from '../../../core/time.ts';
@@ -129,6 +130,7 @@ export function Timeline({ children, details, heading, history }: TimelineProps)
             line={line}
             hasDetails={hasDetails}
             beginsFiring={beginnings.has(line)}
+            history={history}
           />
         ))}
         {children}
@@ -161,8 +163,10 @@ function laterBeginningsIn(lines: readonly StoryLine[]): ReadonlySet<StoryLine> 
 function PastStep({
   beginsFiring,
   hasDetails,
+  history,
   line,
 }: {
+  readonly history: AlertHistory;
   readonly line: StoryLine;
   readonly hasDetails: boolean;
   readonly beginsFiring: boolean;
@@ -178,7 +182,19 @@ function PastStep({
       tone={isDetail ? 'calm' : tone}
       at={at}
       kind={isDetail && hasDetails ? 'minor' : undefined}
-      note={note}
+      note={
+        note !== undefined && (
+          <>
+            <WithdrawNote
+              fingerprint={history.value?.stories[0]?.fingerprint ?? ''}
+              at={at}
+              text={note}
+              onWithdrawn={history.refresh}
+            />
+            <blockquote dir="auto">{note}</blockquote>
+          </>
+        )
+      }
       beginsFiring={beginsFiring}
     >
       {inPageZone(isOutage ? outage.text : shortText)}

@@ -1,0 +1,57 @@
+/** The button that withdraws a note, and its confirmation. The server decides whether the user may withdraw that note. */
+
+import { useState } from 'preact/hooks';
+import { messageOf } from '../../core/data.ts';
+import { pastPoint } from '../../core/past.ts';
+import { send } from '../../core/request.ts';
+import { withAuthor } from '../account/author.tsx';
+import { Button } from '../button.tsx';
+import { Confirm } from '../confirm.tsx';
+import { showMessage } from '../messages.tsx';
+
+interface WithdrawNoteProps {
+  readonly fingerprint: string;
+  readonly at: string;
+  readonly text: string;
+  readonly onWithdrawn: () => void;
+}
+
+export function WithdrawNote({ at, fingerprint, onWithdrawn, text }: WithdrawNoteProps) {
+  const [isAsking, setAsking] = useState(false);
+  if (pastPoint !== null) return null;
+  const withdraw = async (author: string): Promise<void> => {
+    try {
+      await send('POST', 'tocsin/v1/alerts/notes/withdraw', {
+        alerts: [fingerprint],
+        at,
+        author,
+        text,
+      });
+      showMessage('The note is withdrawn.');
+      onWithdrawn();
+    } catch (error) {
+      showMessage(messageOf(error), { isProblem: true });
+    }
+  };
+  return (
+    <>
+      <Button
+        kind="quiet"
+        icon="cross"
+        name="Withdraw this note"
+        needs="silence"
+        onClick={() => setAsking(true)}
+      />
+      {isAsking && (
+        <Confirm
+          title="Withdraw this note?"
+          does="Withdraw"
+          onConfirm={() => withAuthor(withdraw)}
+          onClose={() => setAsking(false)}
+        >
+          <p>Pages and views will leave it out. Messages that were already sent keep it.</p>
+        </Confirm>
+      )}
+    </>
+  );
+}
