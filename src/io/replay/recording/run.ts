@@ -10,7 +10,7 @@ import type { Labels } from '../../../commands/labels.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import type { LogItem } from '../../../log/read-log.ts';
 import { INITIAL_STATE } from '../../../projections/initial.ts';
-import type { State } from '../../../projections/state.ts';
+import type { Alert, State } from '../../../projections/state.ts';
 import { get } from '../../../projections/store/table.ts';
 import { PageHashes, rootOf } from '../../snapshots/root.ts';
 import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
@@ -164,13 +164,15 @@ export class Replay {
     return this.#fold.state;
   }
 
-  /** Returns the labels of an alert that an event of the last entry mentions, even if that entry removed the alert. */
+  /** Returns an alert that an event of the last entry mentions, even if that entry removed the alert. */
+  alertOf(fingerprint: string): Alert | undefined {
+    const find = (state: State | null) => (state ? get(state.alerts, fingerprint) : undefined);
+    return find(this.state) ?? find(this.#before);
+  }
+
+  /** Returns the labels of such an alert. They may be known even if the state is unknown. */
   labelsOf(fingerprint: string): Labels | undefined {
-    for (const state of [this.state, this.#before]) {
-      const alert = state === null ? undefined : get(state.alerts, fingerprint);
-      if (alert !== undefined) return alert.labels;
-    }
-    return this.#lookup?.labelsOf(fingerprint);
+    return this.alertOf(fingerprint)?.labels ?? this.#lookup?.labelsOf(fingerprint);
   }
 
   /** Returns the id of a series after the last entry, or -1. */

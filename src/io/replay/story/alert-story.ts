@@ -45,6 +45,7 @@ import {
   noteOwed,
   noteWithheld,
   GIVEN_UP,
+  givenUpSentence,
   joinsLate,
   newProgress,
   noteAccepted,
@@ -327,10 +328,9 @@ export class AlertStory {
     progress.clock?.move('routing', at);
     progress.owed = null;
     const text = `will not get its pending notification: ${GIVEN_UP[cause]}`;
-    const { byChannel, name } = recipientWords(integration, state);
     addReceiverLine(this.#lines, progress, event, {
       what: 'given up',
-      text: `${name} will not get the pending message${byChannel}: ${GIVEN_UP[cause]}`,
+      text: givenUpSentence(recipientWords(integration, state), GIVEN_UP[cause]),
       blocker: { kind: 'given up', text },
     });
   }

@@ -29,6 +29,7 @@ import {
   recipientWords,
   worded,
   type DeliveryKind,
+  type Recipient,
 } from '../../queries/wording/sentences.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';
@@ -99,8 +100,7 @@ export function noteAccepted(
   state: AlertingState | null,
 ): void {
   const reason = progress.owed?.reason ?? UNKNOWN_REASON;
-  const { byChannel, name } = recipientWords(event.integration, state);
-  const sentence = `a message was sent to ${name}${byChannel}, and its delivery is unconfirmed`;
+  const sentence = unconfirmedSentence(recipientWords(event.integration, state));
   const line = addReceiverLine(lines, progress, event, {
     what: 'unconfirmed',
     ...worded(sentence, { details: `${reason}; ${event.detail}` }),
@@ -108,6 +108,10 @@ export function noteAccepted(
   });
   (progress.accepted ??= new Map()).set(event.notification, { line, reason });
   progress.owed = null;
+}
+
+export function unconfirmedSentence({ byChannel, name }: Recipient): string {
+  return `a message was sent to ${name}${byChannel}, and its delivery is unconfirmed`;
 }
 
 /** Begins the sentence for a decision not to notify. `integration` is empty if the route's receiver has no channel. */
@@ -224,19 +228,15 @@ export function noteOutcome(
   event: EventOf<'outcome'>,
   alert: AlertInState,
 ): void {
-  const { detail, notification, result, status } = event;
-  const said = [
-    ...(isReceiverStatus(status) ? [String(status)] : []),
-    ...(detail === '' ? [] : [detail]),
-  ];
-  const answer = said.join(': ') || result;
+  const { notification, result } = event;
+  const answer = answerOf(event);
   const acceptedFor = progress.accepted?.get(notification);
   progress.accepted?.delete(notification);
   // The line about the acceptance already says that the delivery is unconfirmed.
   if (acceptedFor !== undefined && result === 'unknown') return;
   // The line about the outcome takes the place of the line about the acceptance.
   if (acceptedFor?.line.times === 1) acceptedFor.line.isDetail = true;
-  const { byChannel, name } = recipientWords(event.integration, alert.state);
+  const recipient = recipientWords(event.integration, alert.state);
   const reason = acceptedFor?.reason ?? progress.owed?.reason ?? UNKNOWN_REASON;
   // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
   if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
@@ -251,7 +251,7 @@ export function noteOutcome(
       const [problem = 'the message was rejected'] =
         (alert.state && firstObstacleWords(alert.state, event.integration)) ?? [];
       const why = acceptedFor === undefined ? `${problem} (${answer})` : answer;
-      const text = `${name} was not reached${byChannel}: ${why}`;
+      const text = failureSentence(recipient, result, why);
       const line = addReceiverLine(lines, progress, event, { what: 'refused', text });
       const lastResult = `${acceptedFor === undefined ? 'not reached' : 'tried'}: ${why}`;
       line.blocker = { kind: 'refused', tries: line.times, lastResult };
@@ -261,7 +261,7 @@ export function noteOutcome(
     case 'unknown': {
       const what = result === 'retry' ? 'not reached' : 'no answer';
       const lastResult = `${result === 'retry' ? 'not reached' : 'may have got it'}: ${answer}`;
-      const text = `${name} ${result === 'retry' ? 'was not' : 'may have been'} reached${byChannel}: ${answer}`;
+      const text = failureSentence(recipient, result, answer);
       progress.failed.add(notification);
       const line = addReceiverLine(lines, progress, event, { what, text, key: what });
       const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
@@ -269,6 +269,29 @@ export function noteOutcome(
       line.blocker = { kind: 'failed', tries: line.times, lastResult };
     }
   }
+}
+
+/** Returns what the receiver has answered to an attempt, such as `503: Service Unavailable`. */
+export function answerOf({ detail, result, status }: EventOf<'outcome'>): string {
+  return (
+    [isReceiverStatus(status) ? String(status) : '', detail].filter(Boolean).join(': ') || result
+  );
+}
+
+export function failureSentence(
+  { byChannel, name }: Recipient,
+  result: 'rejected' | 'retry' | 'unknown',
+  why: string,
+): string {
+  return `${name} ${result === 'unknown' ? 'may have been' : 'was not'} reached${byChannel}: ${why}`;
+}
+
+/** Says that a recipient was told how an alert has ended. */
+export function endingSentence(
+  { byChannel, name }: Recipient,
+  ending: keyof typeof ENDINGS,
+): string {
+  return `${name} was told${byChannel} that ${ENDINGS[ending]}`;
 }
 
 const ENDINGS: Readonly<Record<Unrecovered | 'resolved', string>> = {
@@ -305,7 +328,7 @@ function noteDelivered(
   } as const;
   const recipient = recipientWords(integration, state);
   const sentence = isEnding
-    ? `${recipient.name} was told${recipient.byChannel} that ${ENDINGS[ending]}`
+    ? endingSentence(recipient, ending)
     : deliverySentence(recipient, deliveryKindOf(row));
   // Such a message reports a change of other alerts in the group, and only lists this alert again.
   const isDetail = !isFirst && !isEnding && row?.reason === 'some alerts resolved';
@@ -313,7 +336,7 @@ function noteDelivered(
 }
 
 /** `row` is undefined if the notification is unknown. Nothing then says that it has paged somebody. */
-function deliveryKindOf(row: Notification | undefined): DeliveryKind {
+export function deliveryKindOf(row: Notification | undefined): DeliveryKind {
   if (row === undefined) return 'message';
   if (isQuiet(row)) return 'quiet';
   if (row.reason === 'repeat interval elapsed') return 'reminder';
@@ -351,14 +374,23 @@ export function* owedLines(
     if (owed === null || failed.size > 0) continue;
     const receiver = integrationName(integration, state);
     const { at: decidedAt, reason, waitsUntil } = owed;
-    const wait = waitsUntil === undefined ? 'has not been delivered yet' : 'waits for a bundle';
-    const { byChannel, name } = recipientWords(integration, state);
-    const texts = worded(`a message to ${name}${byChannel} ${wait}`, { details: reason });
+    const sentence = owedSentence(recipientWords(integration, state), waitsUntil);
+    const texts = worded(sentence, { details: reason });
     yield [
       owed,
       { what: 'owed', receiver, ...texts, blocker: { kind: 'queued', decidedAt, waitsUntil } },
     ];
   }
+}
+
+/** `waitsUntil` is set if the message waits for a bundle. */
+export function owedSentence({ byChannel, name }: Recipient, waitsUntil?: number): string {
+  const wait = waitsUntil === undefined ? 'has not been delivered yet' : 'waits for a bundle';
+  return `a message to ${name}${byChannel} ${wait}`;
+}
+
+export function givenUpSentence({ byChannel, name }: Recipient, why: string): string {
+  return `${name} will not get the pending message${byChannel}: ${why}`;
 }
 
 /** The wording of each cause for which an undelivered notification is abandoned. */
