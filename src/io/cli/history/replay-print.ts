@@ -5,7 +5,7 @@
  */
 
 import { eventJson } from '../../replay/timeline/event-json.ts';
-import { Repeats, type Repeated } from '../../replay/timeline/repeats.ts';
+import type { TableRow } from '../../replay/timeline/table-rows.ts';
 import { timeTextIn } from '../../lib/time/time-text.ts';
 import {
   detailText,
@@ -14,9 +14,9 @@ import {
   type TimelineEvent,
 } from '../../replay/timeline/timeline-event.ts';
 import { csvHead, csvLine } from '../../lib/text/csv.ts';
-import { fitLine, markdownHead, markdownLine } from '../shared/render-cells.ts';
+import { markdownHead, markdownLine, WIDTH_MIN } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
-import { padToWidth, widthOf } from '../shared/render-width.ts';
+import { padToWidth, prefixOf, widthOf } from '../shared/render-width.ts';
 
 /** The summary at the end of `-o json` and `-o jsonl`. */
 export type Summary = Readonly<Record<string, unknown>>;
@@ -24,7 +24,7 @@ export type Summary = Readonly<Record<string, unknown>>;
 export interface PrintOptions {
   readonly format: Format;
   readonly isColored: boolean;
-  /** The width of the terminal. If undefined, lines are not shortened. */
+  /** The width of the terminal. If undefined, lines are not wrapped. */
   readonly width?: number | undefined;
   /** The time zone of tables. Null or undefined means UTC. JSON is always in UTC. */
   readonly zone?: string | null;
@@ -32,6 +32,8 @@ export interface PrintOptions {
    * Turns a recorded cause of muting into a readable name. It looks the cause up in the state at the most recent event.
    */
   readonly causeText?: (recorded: string) => string;
+  /** Turns the events into the rows of the default table. Without it, each event is one row with all its details. */
+  readonly rowsOf?: ((events: AsyncIterable<TimelineEvent>) => AsyncIterable<TableRow>) | undefined;
 }
 
 /** Yields the output lines of a replay in the chosen format. `summary` is called after the last event. */
@@ -40,20 +42,21 @@ export async function* linesOf(
   summary: () => Summary,
   options: PrintOptions,
 ): AsyncGenerator<string> {
+  const rows = rowsOf(events, options);
   switch (options.format) {
     case 'table':
-      yield* tableLines(collapseRepeats(events), options);
+      yield* tableLines(rows, options);
       return;
     case 'wide':
-      yield* tableLines(each(events), { ...options, width: undefined });
+      yield* tableLines(rows, { ...options, width: undefined });
       return;
     case 'csv':
       yield csvHead([...TITLES, DETAIL]);
-      for await (const row of each(events)) yield csvLine(cellsOf(row, options));
+      for await (const { cells } of rows) yield csvLine(cells);
       return;
     case 'md':
       yield* markdownHead([...TITLES, DETAIL]);
-      for await (const row of collapseRepeats(events)) yield markdownLine(cellsOf(row, options));
+      for await (const { cells } of rows) yield markdownLine(cells);
       return;
     case 'jsonl':
       for await (const event of events) yield JSON.stringify(eventJson(event));
@@ -75,14 +78,26 @@ const SCHEMA = 'tocsin.replay/1';
 const TITLES = ['INDEX', 'TIME', 'WHAT', 'WHO/ALERT'] as const;
 const DETAIL = 'DETAIL';
 
-async function* collapseRepeats(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
-  const repeats = new Repeats();
-  for await (const event of events) yield* repeats.take(event);
-  yield* repeats.end();
-}
-
-async function* each(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
-  for await (const event of events) yield { event, times: 1, since: event.at };
+async function* rowsOf(
+  events: AsyncIterable<TimelineEvent>,
+  options: PrintOptions,
+): AsyncGenerator<Row> {
+  const time = (at: number): string => timeTextIn(at, options.zone ?? null);
+  if (options.rowsOf === undefined) {
+    for await (const event of events) {
+      const { at, index, what } = event;
+      const texts = [whoText(event), detailText(event, options.causeText)];
+      yield { what, cells: [String(index), time(at), what, ...texts] };
+    }
+    return;
+  }
+  for await (const row of options.rowsOf(events)) {
+    const { at, index, more, times, what } = row;
+    const subject = more === 0 ? row.subject : `${row.subject} and ${more} more`;
+    const often = times === 1 ? '' : ` (×${times}, last at ${time(row.until)})`;
+    const detail = row.detail + often + (row.lacksOutcome ? ' (no outcome yet)' : '');
+    yield { what, cells: [String(index), time(at), what, subject, detail] };
+  }
 }
 
 /**
@@ -97,23 +112,22 @@ interface Row {
 }
 
 async function* tableLines(
-  repeated: AsyncIterable<Repeated>,
+  rows: AsyncIterable<Row>,
   options: PrintOptions,
 ): AsyncGenerator<string> {
   let waiting: Row[] | null = [];
-  let widths: readonly number[] = TITLES.map((title) => title.length);
-  for await (const each of repeated) {
-    // Build the cells before reading the next event, because `causeText` uses the state at the current event.
-    const row = { what: each.event.what, cells: cellsOf(each, options).map(cellText) };
+  let widths: readonly number[] = [];
+  for await (const { cells, what } of rows) {
+    const row = { what, cells: cells.map(cellText) };
     if (waiting === null) {
       yield rowLine(row, widths, options);
     } else if (waiting.push(row) === MEASURED_ROWS) {
-      widths = widthsOf(waiting, widths);
+      widths = widthsOf(waiting, options);
       yield* firstLines(waiting, widths, options);
       waiting = null;
     }
   }
-  if (waiting !== null) yield* firstLines(waiting, widthsOf(waiting, widths), options);
+  if (waiting !== null) yield* firstLines(waiting, widthsOf(waiting, options), options);
 }
 
 function* firstLines(
@@ -121,19 +135,8 @@ function* firstLines(
   widths: readonly number[],
   options: PrintOptions,
 ): Generator<string> {
-  const titles = TITLES.map((title, i) => title.padEnd(widths[i] ?? 0)).join('  ');
-  yield isNarrow(widths, options.width)
-    ? fitLine(titles.trimEnd(), options.width)
-    : `${titles}  ${DETAIL}`;
+  yield fitCells([...TITLES, DETAIL], widths, options.width);
   for (const row of rows) yield rowLine(row, widths, options);
-}
-
-function cellsOf({ event, since, times }: Repeated, options: PrintOptions): readonly string[] {
-  const { causeText, zone = null } = options;
-  const detail = detailText(event, causeText);
-  const often = times === 1 ? '' : `×${times} since ${timeTextIn(since, zone)}: `;
-  const position = [String(event.index), timeTextIn(event.at, zone)];
-  return [...position, event.what, whoText(event), often + detail];
 }
 
 function rowLine(
@@ -141,24 +144,51 @@ function rowLine(
   widths: readonly number[],
   { isColored, width }: PrintOptions,
 ): string {
-  const filled = cells.map((cell, i) => padToWidth(cell, widths[i] ?? 0));
-  const detail = filled.at(-1) ?? '';
-  const line = isNarrow(widths, width)
-    ? [
-        fitLine(filled.slice(0, -1).join('  ').trimEnd(), width),
-        fitLine(' '.repeat((widths[0] ?? 0) + 2) + detail, width),
-      ].join('\n')
-    : fitLine(filled.join('  '), width);
+  const line = fitCells(cells, widths, width);
   const color = isColored ? COLORS[what] : undefined;
   return color === undefined ? line : `\u001b[${color}m${line}\u001b[0m`;
 }
 
-/** The minimum useful width of the DETAIL column. If less width is left, each detail is printed on a separate line. */
-const DETAIL_MIN = 40;
+/** The minimum useful width of the DETAIL column. If less width is left, each detail begins on a separate line. */
+const DETAIL_MIN = 36;
+/** WHO/ALERT gets at most this share of the width that it divides with DETAIL. */
+const SUBJECT_SHARE = 0.45;
 
-function isNarrow(widths: readonly number[], width: number | undefined): boolean {
-  if (width === undefined) return false;
-  return width - widths.reduce((sum, each) => sum + each + 2, 0) < DETAIL_MIN;
+/** Joins the cells of a row. On a terminal, a cell that is too wide goes on in further lines, so no text is lost. */
+function fitCells(cells: readonly string[], widths: readonly number[], width = 0): string {
+  const filled = cells.map((cell, i) => padToWidth(cell, widths[i] ?? 0));
+  if (width < WIDTH_MIN) return filled.join('  ');
+  const [indexWidth = 0, , , widestSubject = 0] = widths;
+  const [, , , subject = '', detail = ''] = cells;
+  const start = `${filled.slice(0, 3).join('  ')}  `;
+  const subjectWidth = Math.min(widestSubject, Math.floor((width - start.length) * SUBJECT_SHARE));
+  const detailWidth = width - start.length - subjectWidth - 2;
+  if (detailWidth < DETAIL_MIN) {
+    const indent = ' '.repeat(indexWidth + 2);
+    const [first = '', rest = ''] = cut(start + subject, width);
+    const below = [rest, detail].flatMap((text) => wrap(text, width - indent.length));
+    return [first, ...below.map((line) => indent + line)].join('\n');
+  }
+  const [left, right] = [wrap(subject, subjectWidth), wrap(detail, detailWidth)];
+  return Array.from({ length: Math.max(left.length, right.length) }, (_, i) => {
+    const lead = (i === 0 ? start : '').padEnd(start.length);
+    return `${lead}${padToWidth(left[i] ?? '', subjectWidth)}  ${right[i] ?? ''}`.trimEnd();
+  }).join('\n');
+}
+
+function wrap(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  for (let [line, rest] = cut(text, width); line + rest !== ''; [line, rest] = cut(rest, width))
+    lines.push(line);
+  return lines;
+}
+
+/** Splits a text after the last word that fits `width`. A word that is wider than that is split itself. */
+function cut(text: string, width: number): readonly [first: string, rest: string] {
+  const fits = prefixOf(text, width).length;
+  const space = text.lastIndexOf(' ', fits);
+  const end = fits < text.length && space > 0 ? space : fits;
+  return [text.slice(0, end).trimEnd(), text.slice(end).trimStart()];
 }
 
 /**
@@ -175,18 +205,20 @@ const COLORS: Partial<Readonly<Record<EventKind, string>>> = {
   gap: '35',
 };
 
-/** Returns the width of each column except the last, which needs no padding. `least` has the minimum widths. */
-function widthsOf(rows: readonly Row[], least: readonly number[]): readonly number[] {
-  return least.map((width, i) =>
+/** Returns the width of each column except the last, which needs no padding. */
+function widthsOf(rows: readonly Row[], { format }: PrintOptions): readonly number[] {
+  const widthMax = format === 'wide' ? WIDE_COLUMN_MAX : COLUMN_MAX;
+  return TITLES.map((title, i) =>
     rows.reduce(
-      (max, { cells }) => Math.max(max, Math.min(widthOf(cells[i] ?? ''), WIDTH_MAX)),
-      width,
+      (max, { cells }) => Math.max(max, Math.min(widthOf(cells[i] ?? ''), widthMax)),
+      title.length,
     ),
   );
 }
 
 /**
- * The maximum width of a column. Otherwise one alert with many labels would push the details of all rows off the
- * screen.
+ * The maximum width of a column, by default and with `--full`. Otherwise one alert with many labels would push the
+ * details of all rows off the screen.
  */
-const WIDTH_MAX = 60;
+const COLUMN_MAX = 40;
+const WIDE_COLUMN_MAX = 60;

@@ -26,6 +26,7 @@ import {
   type EventFilter,
 } from '../../replay/timeline/event-filter.ts';
 import { withIntervals } from '../../replay/timeline/interval-events.ts';
+import { tableRows } from '../../replay/timeline/table-rows.ts';
 import { causeName } from '../../queries/wording/names.ts';
 import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
 import type { Range, WrittenPoint } from '../../replay/recording/point.ts';
@@ -52,6 +53,8 @@ export interface ReplayArgs extends WrittenRange {
   readonly format: Format;
   /** Selects the events to show. Null or undefined shows all events. */
   readonly filter?: EventFilter | null;
+  /** Whether Markdown has a row for each event, as the format `wide` has. */
+  readonly isFull?: boolean;
   /** The time zone of tables. */
   readonly zone?: string | null;
   /** Whether colours are allowed. They are used only if stdout is also a terminal. */
@@ -106,7 +109,10 @@ export function replayCommand(io: CommandIo): Command {
       '--uncertain',
       'show only notifications whose delivery is unknown, or that may be duplicates',
     )
-    .option('--full', 'do not shorten lines or collapse repetitions; same as -o wide')
+    .option(
+      '--full',
+      'print each event on a line of its own, with all ids and labels; same as -o wide',
+    )
     .option('--no-color', 'disable colours; same as setting NO_COLOR')
     .addHelpText('after', HELP);
   for (const option of [...rangeOptions(), ...whatIfOptions()]) command.addOption(option);
@@ -141,7 +147,7 @@ export function replayCommand(io: CommandIo): Command {
     const format = flags.full && output === 'table' ? 'wide' : output;
     const zone = flags.tz ?? null;
     const args = { directory, ...range, alert, format, color: isColored, filter, zone };
-    io.finish(await replay(args, io));
+    io.finish(await replay({ ...args, isFull: flags.full === true }, io));
   });
 }
 
@@ -190,8 +196,9 @@ The command replays the log and checks the result against the snapshots. Without
 the whole log. With --from, it starts at the newest snapshot before that point.
 
 The timeline shows a reading only if it starts or ends a breach; other readings are just counted.
-Each decision about a group gives one line for each channel, "notify" or "withhold", with the
-reason. JSON output has more fields than the table; docs/schema/replay-1.json lists them.
+A notification is one line, at the time of its outcome, and a repetition is counted in its first
+line. Decisions that found nothing new are left out. --what shows all events of its kinds, and
+--full shows every event. JSON output has more fields; docs/schema/replay-1.json lists them.
 
 With --against, the command compares two logs: A is the data-dir argument, and B is the other
 directory. It prints a line for each notification that only one side sent, with what the other side
@@ -236,6 +243,7 @@ async function replayRecording(
     format,
     color,
     filter = null,
+    isFull = false,
     zone = null,
   }: ReplayArgs & { readonly range: Range },
   { stdout, stderr, diagnostics }: Terminals & { readonly diagnostics: Output },
@@ -254,9 +262,20 @@ async function replayRecording(
     withIntervals(run, { localTimeIn: clock.calendar(localTimeIn), range }),
     recording,
   );
-  const events = filter === null ? all : filterEvents(all, run, filter, found);
+  // Events that no filter hides are shown, but not counted.
+  const passes = (event: TimelineEvent, words?: () => string): boolean => {
+    if (filter !== null && !isShown(event, filter, run, words)) return false;
+    if (!isNeverHidden(event)) found.count++;
+    return true;
+  };
+  const rowsOf =
+    format === 'table' || (format === 'md' && !isFull)
+      ? (events: AsyncIterable<TimelineEvent>) =>
+          tableRows(events, { run, filter, isShown: passes })
+      : undefined;
+  const events = filter === null || rowsOf !== undefined ? all : filterEvents(all, passes);
   const causeText = (recorded: string): string => causeName(recorded, run.state);
-  const options = { format, isColored, width: stdout.columns, zone, causeText };
+  const options = { format, isColored, width: stdout.columns, zone, causeText, rowsOf };
   const summary = (): Summary =>
     clock.inWallTime(summaryOf(run, tookMs(), [...run.unknown, ...unrecorded]));
   await out.lines(linesOf(events, summary, options), { isEscaped: isColored });
@@ -293,19 +312,9 @@ async function journalNotes({ unknown }: Replay, { directories }: Recording): Pr
   return isInJournal ? [note] : [];
 }
 
-/**
- * Yields the events that pass `filter`, and counts them in `found`. Events that no filter hides are yielded but not
- * counted.
- */
 async function* filterEvents(
   events: AsyncIterable<TimelineEvent>,
-  run: Replay,
-  filter: EventFilter,
-  found: { count: number },
+  passes: (event: TimelineEvent) => boolean,
 ): AsyncGenerator<TimelineEvent> {
-  for await (const event of events) {
-    if (!isShown(event, filter, run)) continue;
-    if (!isNeverHidden(event)) found.count++;
-    yield event;
-  }
+  for await (const event of events) if (passes(event)) yield event;
 }

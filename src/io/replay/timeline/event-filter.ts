@@ -103,9 +103,14 @@ export function isNeverHidden(event: TimelineEvent): boolean {
 
 /**
  * Returns whether an event passes the filter. `run` supplies the labels of alerts that the event names only by
- * fingerprint.
+ * fingerprint. `words` returns further words in which the filter's text may occur.
  */
-export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay): boolean {
+export function isShown(
+  event: TimelineEvent,
+  filter: EventFilter,
+  run: Replay,
+  words = () => '',
+): boolean {
   if (isNeverHidden(event)) return true;
   const { by, isFailed, isUncertain, receiver, text, what } = filter;
   if (what !== null && !what.has(event.what)) return false;
@@ -113,7 +118,8 @@ export function isShown(event: TimelineEvent, filter: EventFilter, run: Replay):
   if (by !== null && !causesOf(event).some((cause) => isCause(cause, by))) return false;
   if (isFailed && !hasFailed(event)) return false;
   if (isUncertain && !mayBeDuplicate(event)) return false;
-  return text === null || hasText(event, text.toLowerCase(), run);
+  if (text === null || hasText(event, text.toLowerCase(), run)) return true;
+  return words().toLowerCase().includes(text.toLowerCase());
 }
 
 function concerns(event: TimelineEvent, receiver: string): boolean {

@@ -210,7 +210,7 @@ export function textsOfEvent(
   };
 }
 
-function withUnknownEffect(event: TimelineEvent, text: string): string {
+export function withUnknownEffect(event: TimelineEvent, text: string): string {
   return event.effectUnknown === true ? `${text}; whether it took effect is not known` : text;
 }
 
