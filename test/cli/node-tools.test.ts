@@ -74,7 +74,7 @@ test('entries that the node has not applied are not shown: they may never be com
     };
   };
 
-  const { exit, out, talk } = await asked('replay', '-o', 'json');
+  const { exit, out, talk } = await asked('replay', '-o', 'json', '--verbose');
   expect(exit).toEqual([0]);
   expect(JSON.parse(out)).toMatchObject({ summary: { lastIndex } });
   expect(talk).toContain(`up to entry ${lastIndex}, the last entry that this node has applied`);
@@ -110,7 +110,10 @@ test('a client cannot name a directory of the node, and list is ls there too', a
     for (const flag of [['--data', other], ['--data-dir', other], [`--data-dir=${other}`]]) {
       expect(runTool([...tool, ...flag], node).status).toBe(400);
     }
-    expect(await runTool([...tool, other], node).text()).toContain('too many arguments');
+    // For `replay`, a further argument is an alert. The node still opens only its own directory.
+    const refusal =
+      tool[0] === 'replay' ? `${node.directory}: there is no log` : 'too many arguments';
+    expect(await runTool([...tool, other], node).text()).toContain(refusal);
   }
 });
 

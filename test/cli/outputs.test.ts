@@ -61,9 +61,9 @@ describe('a time line', () => {
     const filter = ['--receiver', 'chat', '--by', 'silence'];
     const short = await replayed(folder, ...filter);
     const long = await replayed(folder, ...filter, '--full');
-    expect(short).toHaveLength(3);
+    expect(short).toHaveLength(1);
     expect(short.at(-1)).toMatch(
-      new RegExp(`×${long.length - 2} since .*every alert is muted.*silence 5e1f of alice`),
+      new RegExp(`nothing was sent to chat.*silence 5e1f of alice.*×${long.length}, last at`),
     );
     expect(long.length).toBeGreaterThan(30);
   });
@@ -71,8 +71,8 @@ describe('a time line', () => {
   test('has all that matters on a narrow terminal, too', async () => {
     const folder = await incident();
     const [wide, narrow] = [await shownOn(200, folder), await shownOn(70, folder)];
-    expect(wide.join('\n')).toMatch(/ firing +Disk\{host="db-7"\} +pushed by/);
-    expect(narrow.join('\n')).toMatch(/ firing +Disk\{host="db-7"\}\n {7}pushed by/);
+    expect(wide.join('\n')).toMatch(/ firing +Disk on db-7 +it fired · pushed by/);
+    expect(narrow.join('\n')).toMatch(/ firing +Disk on db-7\n {7}it fired · pushed by/);
     expect(narrow.filter((line) => line.length > 70)).toEqual([]);
   });
 
@@ -92,7 +92,7 @@ describe('a time line', () => {
     await record(folder, { batches: desk.log });
     const lines = await replayed(folder, '--what', 'attempt,outcome');
     const indexes = lines.map((line) => Number.parseInt(line, 10));
-    expect(lines.at(-1)).toContain('delivered 200');
+    expect(lines.join('\n')).toMatch(/503 \(×3, [^]*team was notified/);
     expect(indexes).toEqual(indexes.toSorted((a, b) => a - b));
   });
 
@@ -118,7 +118,7 @@ describe('a time line', () => {
     const [csv] = await replayed(folder, '--what', 'notify', '-o', 'csv');
     expect(csv).toMatch(/^\d+,2026-01-05T[\d:.]+Z,notify,\w+\/webhook\[0\],"first notification;/);
     const [, markdown] = await replayed(folder, '--what', 'notify', '-o', 'md');
-    expect(markdown).toMatch(/^\| \d+ \| .* \| notify \| \w+\/webhook\\\[0\\\] \|/);
+    expect(markdown).toMatch(/^\| \d+ \| .* \| notify \| .* \| a message to \w+ by webhook is due/);
   });
 });
 

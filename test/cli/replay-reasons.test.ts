@@ -35,7 +35,7 @@ async function table(desk: Desk): Promise<string> {
   const folder = await temporaryFolder();
   await record(folder, { batches: desk.log });
   const stdout = new Captured();
-  const args = { from: null, to: null, alert: null, format: 'table', color: false } as const;
+  const args = { from: null, to: null, alert: null, format: 'wide', color: false } as const;
   await replay({ directory: folder, ...args }, { stdout, stderr: new Captured() });
   return stdout.text;
 }

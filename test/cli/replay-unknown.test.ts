@@ -133,7 +133,7 @@ describe('a log that the retention has cut', () => {
     }
     expect(before.talk).toContain('note: the range contains no log entries');
     expect(after.unknown).toEqual([]);
-    expect(after.talk).toContain('all of the range is known');
+    expect(after.talk).not.toContain('unknown');
     expect(after.moments.map(({ what }) => what)).not.toContain('gap');
     expect(after.moments.filter(({ what }) => what === 'firing')).toHaveLength(3);
   });

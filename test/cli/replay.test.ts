@@ -78,7 +78,7 @@ describe('the time line', () => {
     const folder = await temporaryFolder();
     await record(folder, { batches: incident().log, snapshotsAt: [4, 9, 20] });
 
-    const { code, lines, talk } = await replayed(folder);
+    const { code, lines, talk } = await replayed(folder, { format: 'wide' });
 
     const shown = lines.map((line) => line.replace(/ {2,}/g, '  ').replace('2026-01-05T00:', ''));
     expect(shown).toEqual([
@@ -126,7 +126,7 @@ describe('the time line', () => {
 
     for (let from = 2; from <= log.length; from += thorough(1, 4)) {
       const range = { from: { kind: 'index', index: from } } as const;
-      const { talk } = await replayed(folder, range);
+      const { talk } = await replayed(folder, { ...range, isVerbose: true });
       expect(talk).toContain(`the state was taken from the snapshot at ${from - 1}\n`);
       const count = log.length - from + 1;
       expect(talk).toContain(`replayed ${count} ${count === 1 ? 'entry' : 'entries'} `);
@@ -503,8 +503,8 @@ describe('a damaged or incomplete directory', () => {
     const reducerVersion = REDUCERS_MAX + 1;
     await record(folder, { batches: incident().log, snapshotsAt: [10], reducerVersion });
 
-    const whole = await replayed(folder);
-    const part = await replayed(folder, { from: { kind: 'index', index: 12 } });
+    const whole = await replayed(folder, { format: 'wide' });
+    const part = await replayed(folder, { format: 'wide', from: { kind: 'index', index: 12 } });
 
     expect(whole.talk).toContain('1 of 1 root hashes match');
     expect(whole.code).toBe(0);
@@ -712,7 +712,7 @@ describe('the command line', () => {
   test.each([
     [['x', '--from', 'soon'], 'is not a point in the log'],
     [['x', '--from', '2026-01-05T24:00'], 'there is no such day or time'],
-    [['x', '--from', '2026-01-05T03:00', '--to', '2026-01-05'], '--from is after --to'],
+    [['x', '--from', '2026-01-05T03:00', '--to', '2026-01-04'], '--from is after --to'],
     [['x', '--around', 'now', '--to', '5'], 'remove --from and --to'],
     [['x', '--within', '5m'], 'add --around POINT'],
     [['x', '--tz', 'Mars'], 'write a name such as Europe/Berlin'],

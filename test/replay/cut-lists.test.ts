@@ -83,7 +83,7 @@ describe('a group of over a thousand alerts', () => {
     const noise = await ask(noiseCommand, folder, '--by', 'host', '-o', 'csv');
     expect(new Set(noise.lines.slice(1).map((line) => line.replace(/^[^,]*/, ''))).size).toBe(1);
     const last = desk.notifications[0]?.alerts.at(-1)?.labels[3] ?? '';
-    expect((await ask(replayCommand, folder, '--text', last)).text).toContain('delivered');
+    expect((await ask(replayCommand, folder, '--text', last)).text).toContain('was notified');
     const { text } = await ask(reportCommand, folder, '-o', 'md');
     expect(text).toContain('of the first 100 alerts');
     expect(text).toContain('Not listed: 910 alerts without a history or a delay');

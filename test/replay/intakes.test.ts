@@ -84,7 +84,7 @@ describe('the history', () => {
     const timeline = await ask(replayCommand, data, '--what', 'notify');
     const whatIf = await ask(replayCommand, data, '--without', 'intake:zabbix');
     const against = await ask(replayCommand, data, '--against', empty);
-    expect(timeline.text).toMatch(/all alerts ended; .*1 ended/);
+    expect(timeline.text).toContain('is due · all alerts ended');
     expect(whatIf.text).toMatch(/ ended .*A: all alerts ended/);
     expect(against.text).toContain('zabbix fan ended');
     expect(timeline.text + whatIf.text + against.text).not.toContain('resolved');
@@ -92,14 +92,18 @@ describe('the history', () => {
 
   test.each([
     ['LINK', 1, 'link'],
-    ['private link is down (zabbix, critical)', 2, 'link'],
+    ['link is down', 2, 'link'],
     ['load', 1, 'load'],
     ['disk', 1, 'disk'],
-  ])('gives the matchers of the alert with "%s" in its summary', async (text, code, id) => {
+  ])('gives the fingerprint of the alert with "%s" in its summary', async (text, code, id) => {
     const answer = await ask(explainCommand, folder, text);
     expect(answer.code).toBe(code);
-    expect(answer.talk).toContain('1 alert of an intake has this text in the summary');
-    expect(answer.talk).toContain(`'intake="zabbix",intake_id="private-${id}"'  private ${id} is`);
+    expect(answer.talk).toMatch(new RegExp(`^  [0-9a-f]{16}  private ${id} is`, 'm'));
+  });
+
+  test('takes the headline that a message has for the alert of an intake', async () => {
+    const answer = await ask(explainCommand, folder, 'private link is down (zabbix, critical)');
+    expect(answer).toMatchObject({ code: 0, text: expect.stringContaining('private-link') });
   });
 
   test('reports a syntax error for words that are in no summary', async () => {

@@ -48,7 +48,7 @@ test('each begins and ends at its minute', async () => {
 });
 
 test('of one alert, those that muted it', async () => {
-  const flags = ['--what', 'interval,notify', '--alert', 'HighCpu'];
+  const flags = ['--what', 'interval,notify', '--alert', 'HighCpu', '--full'];
   const { lines } = await ask(replayCommand, await recorded(deploy()), ...flags);
   expect(lines.slice(1, 3).map((line) => line.split(' | ').slice(1, 4).join(' '))).toEqual([
     '20:00 interval deploy',

@@ -76,7 +76,15 @@ test('replay and explain show what was pending, and when the rule failed', async
     'fails, and its alerts stay as they are: private error (group private-hosts of prom)',
     'has a result again (group private-hosts of prom)',
   ]);
-  const fired = await ask(replayCommand, folder, '--alert', 'HostDown', '--what', 'firing');
+  const fired = await ask(
+    replayCommand,
+    folder,
+    '--alert',
+    'HostDown',
+    '--what',
+    'firing',
+    '--full',
+  );
   expect(fired.lines[1]).toContain('a result of its rule [');
   const explained = (await ask(explainCommand, folder, 'instance="private-a"')).lines.join('\n');
   expect(explained).toMatch(

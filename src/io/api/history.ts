@@ -243,6 +243,10 @@ export const HISTORY_OPERATIONS = {
         'catch_up',
         'If `true`, the member first waits up to 10 seconds to catch up with the leader. If that fails, the output begins with a warning.',
       ),
+      inQuery(
+        'columns',
+        "The width of the client's terminal, to which `replay` and `explain` wrap their lines.",
+      ),
     ],
     answer: { 'application/x-ndjson': toolLineSchema },
   },

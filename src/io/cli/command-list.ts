@@ -241,13 +241,15 @@ export function helpSection(heading: string, items: readonly string[]): string[]
 /** Returns a function for each command name that loads the complete command. */
 export function commandList(io: Io, exit: Exit): Readonly<Record<string, () => Promise<Command>>> {
   return Object.fromEntries(
-    Object.entries(COMMANDS).map(([name, { description, load }]) => [
+    Object.entries(COMMANDS).map(([name, { description, group, load }]) => [
       name,
       async () => {
         const command = (await load(io, exit)).description(description);
         if (Object.hasOwn(NODE_FLAGS, name)) {
           (await import('./history/optional-directory.ts')).withOptionalDirectory(command, io);
         }
+        if (group === 'history')
+          (await import('./history/optional-directory.ts')).withAlertHint(command, io);
         return withHelpLayout(withDataFlags(withListAliases(command)));
       },
     ]),

@@ -93,6 +93,7 @@ async function responseTo(
       behind: behindOf({ ...asked.present, ...(whyBehind && { isBehind: true }) }),
       whyBehind,
       isAdmin,
+      columns: Math.trunc(Number(target.searchParams.get('columns'))) || undefined,
       closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
     });
   }

@@ -25,6 +25,8 @@ export interface ToolNode {
   readonly directory: string;
   /** The node's last applied index. Later entries of the log are hidden, because they may never be committed. */
   readonly lastIndex: number;
+  /** The width of the client's terminal. Undefined if its output goes elsewhere. */
+  readonly columns?: number | undefined;
   readonly checkpoint?: Checkpoint;
   readonly behind?: Terminals['behind'];
   readonly closedTables?: Terminals['closedTables'];
@@ -78,7 +80,10 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     behind,
     checkpoint,
     closedTables,
-    stdout: stream((out) => ({ out })),
+    stdout: Object.assign(
+      stream((out) => ({ out })),
+      { columns: node.columns },
+    ),
     stderr: stream((err) => ({ err })),
   };
   if (whyBehind !== undefined) {

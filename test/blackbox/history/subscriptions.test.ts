@@ -96,7 +96,7 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
   const late = path.join(exported, 'late');
   const args = ['--out', late, '--redact', '--from', from];
   expect(await inProcess('export', dataDir, ...args)).toMatchObject({ code: 0 });
-  expect((await inProcess('replay', late)).stdout).toMatch(/notify .*person-1/);
+  expect((await inProcess('replay', late, '--full')).stdout).toMatch(/notify .*person-1/);
   const files = await readdir(exported, { recursive: true, withFileTypes: true });
   for (const file of files.filter((each) => each.isFile())) {
     const bytes = await readFile(path.join(file.parentPath, file.name), 'latin1');
@@ -136,5 +136,7 @@ subscriptions:
   );
   const exported = path.join(folder, 'export');
   await inProcess('export', dataDir, '--out', exported, '--redact');
-  expect((await inProcess('replay', exported)).stdout.match(/notify .*person-\d/g)).toHaveLength(1);
+  expect(
+    (await inProcess('replay', exported, '--full')).stdout.match(/notify .*person-\d/g),
+  ).toHaveLength(1);
 }, 60_000);

@@ -68,6 +68,7 @@ export async function askTool(
   // The format that the file name implies goes first. The last `--output` wins, so the user's flag overrides it.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
   const query = new URLSearchParams({ catch_up: 'true' });
+  if (stdout.columns !== undefined) query.set('columns', String(stdout.columns));
   for (const arg of [name, ...format, ...flags, ...zoneFlag(name, flags)]) query.append('arg', arg);
   const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
   const outcome = await askInTurn(node, (url) =>

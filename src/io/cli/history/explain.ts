@@ -6,13 +6,11 @@
  */
 
 import { Command } from 'commander';
-import { runToCompletion } from '../../../projections/store/steps.ts';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import type { Stories, Story } from '../../api/stories.ts';
 import { parseAlertQuery, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
 import type { Range } from '../../replay/recording/point.ts';
 import type { Recording } from '../../replay/recording/recording.ts';
-import { SummarySearch } from '../../replay/story/summary-search.ts';
 import { integrationName } from '../../queries/wording/names.ts';
 import { outageNotes } from '../../replay/reader/outages.ts';
 import { findingsOf } from '../../replay/reader/findings.ts';
@@ -24,14 +22,16 @@ import {
   noStoryLines,
 } from '../../replay/story/story-text.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { valueOf } from '../shared/flag-values.ts';
+import { ALERT_FORMS, isSelector, searchAlert } from './alert-argument.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { wrapLine } from '../shared/render-cells.ts';
-import { terminalLines, terminalWidth, outputOption } from '../shared/render-table.ts';
+import { terminalLines, outputOption } from '../shared/render-table.ts';
 import { Progress } from './replay-progress.ts';
-import { closingLines, exitOf } from './replay-summary.ts';
+import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 import { counted } from '../../lib/text/counted.ts';
 
 const EXPLAIN_FORMATS = ['text', 'md', 'json'] as const;
@@ -40,26 +40,25 @@ interface Flags extends RangeFlags {
   readonly receiver?: string;
   readonly whyNot?: string;
   readonly full?: true;
+  readonly verbose?: true;
   readonly output: (typeof EXPLAIN_FORMATS)[number];
 }
 
 export function explainCommand(io: CommandIo): Command {
   const command: Command = new Command('explain')
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
-    .argument(
-      '<alert>',
-      'the alert to explain: its name, its fingerprint, or matchers such as alertname=HighCpu,host=~"web-.*"',
-    )
+    .argument('<alert>', `the alert to explain: ${ALERT_FORMS}`)
     .option('--receiver <name>', 'show only the notifications to this receiver')
     .option('--why-not <receiver>', 'explain why this receiver or person was not notified')
     .option('--full', 'do not shorten the output, and explain every matching alert in full')
     .addOption(outputOption(EXPLAIN_FORMATS))
+    .addOption(verboseOption())
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, text: string, flags: Flags) => {
     const query = parseAlertQuery(text);
     const syntaxError = query.ok ? null : `error: ${sentenceOf(query)}`;
-    if (syntaxError !== null && !PROSE.test(text)) command.error(syntaxError);
+    if (syntaxError !== null && isSelector(text)) command.error(syntaxError);
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
     const where = { directory, written: range };
@@ -69,9 +68,6 @@ export function explainCommand(io: CommandIo): Command {
     );
   });
 }
-
-/** Matches several words without the signs of matchers. They may be the summary of an alert, pasted from a message. */
-const PROSE = /^\s*[^\s=~{}]+\s+[^\s=~{}][^=~{}]*$/;
 
 function nameQuery(name: string): AlertQuery {
   return { kind: 'matchers', matchers: [{ name: 'alertname', op: '=', value: name }] };
@@ -91,6 +87,7 @@ Exit codes:
 
 Examples:
   tocsin explain HighCpu
+  tocsin explain servers.web1.cpu
   tocsin explain /var/lib/tocsin HighCpu --from -2h
   tocsin explain /var/lib/tocsin 'alertname=HighCpu,host="web-07"' --why-not db-pager`;
 
@@ -109,13 +106,18 @@ async function explainRecording(
 ): Promise<ExitCode> {
   const began = performance.now();
   const progress = new Progress(io.stderr, recording, range.to);
-  const { reader, stories } = await explain(recording, {
-    query: args.query,
-    text: args.text,
-    range,
-    whyNot: args.whyNot ?? null,
-    onProgress: (index) => progress.at(index),
-  });
+  const onProgress = (index: number): void => progress.at(index);
+  const options = { text: args.text, range, whyNot: args.whyNot ?? null, onProgress };
+  const byName = await explain(recording, { ...options, query: args.query });
+  progress.clear();
+  // The search reads all alerts of the range, so it runs only if the words are no name.
+  const isFound = byName.stories.stories.length > 0 || isSelector(args.text);
+  const searched = isFound ? null : await searchAlert(args.text, recording, range, io.stderr);
+  const { lines: searchLines = [], selector = null } = searched ?? {};
+  const { reader, stories } =
+    selector === null || searchLines.length === 0
+      ? byName
+      : await explain(recording, { ...options, query: valueOf(parseAlertQuery(selector)) });
   progress.clear();
   const diagnostics = new Output(io.stderr);
   const asked = args.whyNot ?? args.receiver;
@@ -125,35 +127,42 @@ async function explainRecording(
   if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
   const only =
     args.receiver === undefined ? {} : { receiver: integrationName(args.receiver, reader.state) };
-  await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }));
+  await new Output(io.stdout).lines(linesOf(stories, { ...args, ...only }, io.stdout.columns));
   const findings = findingsOf(reader);
+  const failure = failureOf(stories, args, exitOf(findings), searchLines.length > 0);
   // A history names the outages that concern it. Any other outage may hide an alert that the user expected.
-  if (stories.stories.length === 0 || args.whyNot !== undefined || args.full === true)
-    await diagnostics.lines(outageNotes(reader.outages, args.tz ?? null));
-  await diagnostics.lines(closingLines(findings, performance.now() - began));
-  if (stories.more > 0) {
-    return diagnostics.fail(
-      EXIT.usage,
-      `${counted(stories.more, 'more alert matches', 'more alerts match')} (hint: add matchers or a range)`,
-    );
-  }
-  const exit = exitOf(findings);
-  if (stories.stories.length > 0 || exit !== EXIT.ok) return exit;
-  const summaries = new SummarySearch(args.text);
-  await summaries.read(recording, { range, onProgress: () => undefined });
-  const bySummary = runToCompletion(summaries.lines(reader.state));
-  if (args.syntaxError !== null) {
-    const error = bySummary.length > 0 ? 'error: no alert has this name' : args.syntaxError;
-    await diagnostics.lines([error, ...bySummary]);
-    return EXIT.usage;
-  }
-  const breach = stories.breachesLeftOut === undefined ? 'was in breach' : 'has a recorded breach';
+  const needsOutages = stories.stories.length === 0 || args.whyNot !== undefined || args.full;
+  // An error already says that no alert was found.
+  const closing = failure === null ? findings : { ...findings, alertFilter: null };
   await diagnostics.lines([
-    `error: no alert ${args.text} fired or ${breach} in this range`,
-    ...noStoryLines(stories),
-    ...bySummary,
+    ...(failure?.lines ?? []),
+    ...searchLines,
+    ...(needsOutages ? outageNotes(reader.outages, args.tz ?? null) : []),
+    ...closingLines(closing, performance.now() - began, { isVerbose: args.verbose }),
   ]);
-  return EXIT.refused;
+  return failure?.exit ?? exitOf(findings);
+}
+
+/** Returns the error for too many alerts, or for no alert in a range that is known. Otherwise returns null. */
+function failureOf(
+  stories: Stories,
+  { syntaxError, text }: ExplainArgs,
+  exit: ExitCode,
+  hasChoices: boolean,
+): { readonly exit: ExitCode; readonly lines: readonly string[] } | null {
+  if (stories.more > 0) {
+    const more = counted(stories.more, 'more alert matches', 'more alerts match');
+    return { exit: EXIT.usage, lines: [`error: ${more} (hint: add matchers or a range)`] };
+  }
+  if (stories.stories.length > 0 || exit !== EXIT.ok) return null;
+  if (syntaxError !== null)
+    return {
+      exit: EXIT.usage,
+      lines: [hasChoices ? 'error: no alert has this name' : syntaxError],
+    };
+  const breach = stories.breachesLeftOut === undefined ? 'was in breach' : 'has a recorded breach';
+  const error = `error: no alert ${text} fired or ${breach} in this range`;
+  return { exit: EXIT.refused, lines: [error, ...noStoryLines(stories)] };
 }
 
 /**
@@ -168,7 +177,7 @@ function isNamedIn({ stories }: Stories, name: string): boolean {
 /** If more alerts than this match, the output is a table with one row for each alert instead of their full stories. */
 const FULL_STORIES_MAX = 3;
 
-function linesOf(stories: Stories, flags: Flags): readonly string[] {
+function linesOf(stories: Stories, flags: Flags, width?: number): readonly string[] {
   const options = { zone: flags.tz ?? null, isFull: flags.full === true };
   const all = stories.stories.map((story) => filterByReceiver(story, flags.receiver));
   if (flags.output === 'json') return [JSON.stringify({ ...stories, stories: all }, null, 2)];
@@ -178,7 +187,7 @@ function linesOf(stories: Stories, flags: Flags): readonly string[] {
       ...(i === 0 ? [] : ['']),
       ...storyText(story, options),
     ]);
-    return lines.flatMap((line) => [...wrapLine(line, terminalWidth())]);
+    return lines.flatMap((line) => [...wrapLine(line, width)]);
   }
   const column = (title: string, name: string) => ({
     title,
@@ -195,7 +204,7 @@ function linesOf(stories: Stories, flags: Flags): readonly string[] {
     column('NOTIFIED', 'notified'),
     ...(flags.whyNot === undefined ? [] : [column('WHY-NOT', 'whyNot')]),
   ];
-  return terminalLines(columns, rows, terminalWidth());
+  return terminalLines(columns, rows, width);
 }
 
 /** Returns the story without the lines about other receivers. Lines about the alert itself are kept. */

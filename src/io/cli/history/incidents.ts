@@ -19,8 +19,11 @@ import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Format } from '../shared/render-table.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
+import { parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
+import { valueOf } from '../shared/flag-values.ts';
+import { alertArgument, selectorOf } from './alert-argument.ts';
 import { Progress } from './replay-progress.ts';
-import { closingLines, exitOf } from './replay-summary.ts';
+import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 
 /** The flags that select incidents. Each is the API's parameter of the same name, except that `--alert` is `filter`. */
 const TERMS = [
@@ -35,20 +38,25 @@ const TERMS = [
   ['limit', 'number', 'the most incidents to list, up to 1000 (default: 100)'],
 ] as const;
 
-type Flags = RangeFlags & { readonly output: Format; readonly team?: string } & {
+type Flags = RangeFlags & {
+  readonly output: Format;
+  readonly team?: string;
+  readonly verbose?: true;
+} & {
   readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
 };
 
 export function incidentsCommand(io: CommandIo): Command {
-  const command: Command = new Command('incidents').argument(
-    '<data-dir>',
-    'data directory of a node; it is only read, so the node may be running',
-  );
+  const command: Command = new Command('incidents')
+    .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .addArgument(alertArgument());
   const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text];
   for (const [name, value, help] of TERMS) command.option(`--${name} <${value}>`, help, collect);
   command.option('--team <name>', 'list only the incidents of this team, as in tocsin review');
-  for (const option of [outputOption(), ...rangeOptions()]) command.addOption(option);
-  return command.addHelpText('after', HELP).action(async (directory: string, flags: Flags) => {
+  for (const option of [outputOption(), verboseOption(), ...rangeOptions()])
+    command.addOption(option);
+  command.addHelpText('after', HELP);
+  return command.action(async (directory: string, words: string | undefined, flags: Flags) => {
     const { range: written, remarks } = rangeOf(flags, command);
     const query = new URLSearchParams({ tz: flags.tz ?? '' });
     for (const [name] of TERMS)
@@ -56,8 +64,14 @@ export function incidentsCommand(io: CommandIo): Command {
     const terms = parseSearchTerms(query, (name) => `--${name === 'filter' ? 'alert' : name}`);
     if (!terms.ok) command.error(`error: ${sentenceOf(terms)}`);
     await new Output(io.stderr).lines(remarks);
-    const run = (recording: Recording, range: Range): Promise<ExitCode> =>
-      printIncidents(recording, range, { ...flags, terms: terms.value }, io);
+    const run = async (recording: Recording, range: Range): Promise<ExitCode> => {
+      const selector =
+        words === undefined ? null : await selectorOf(words, recording, range, io.stderr);
+      if (typeof selector === 'number') return selector;
+      const named = selector === null ? [] : [valueOf(parseAlertQuery(selector))];
+      const alerts = [...terms.value.alerts, ...named];
+      return printIncidents(recording, range, { ...flags, terms: { ...terms.value, alerts } }, io);
+    };
     io.finish(await inRange({ directory, written }, io, run));
   });
 }
@@ -84,7 +98,7 @@ Examples:
 async function printIncidents(
   recording: Recording,
   range: Range,
-  { output, team, terms }: Flags & { readonly terms: SearchTerms },
+  { output, team, terms, verbose: isVerbose }: Flags & { readonly terms: SearchTerms },
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();
@@ -110,7 +124,7 @@ async function printIncidents(
   await new Output(stderr).lines([
     ...(count > incidents.length ? [cut] : []),
     ...outageNotes(reader.outages, terms.zone ?? null),
-    ...closingLines(findings, performance.now() - began),
+    ...closingLines(findings, performance.now() - began, { isVerbose }),
   ]);
   return exitOf(findings);
 }

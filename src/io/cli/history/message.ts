@@ -73,7 +73,7 @@ function parseId(text: string): Asked {
   const [, index, position] = ID.exec(text) ?? [];
   if (index === undefined) {
     throw new InvalidArgumentError(
-      'write the id of a notification, 45.0, or the index of an entry.',
+      'write the id of a notification, 45.0, or the index of an entry. For an alert, tocsin explain ALERT shows each index as #47.',
     );
   }
   return { index: Number(index), id: position === undefined ? null : index + position };

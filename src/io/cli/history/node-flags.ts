@@ -11,15 +11,23 @@ const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', 
 const PAGE_TIMES = ['--hour', '--weekday'];
 
 export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  replay: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color'],
-  explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full'],
-  incidents: [...RANGE, ...OUTPUT, ...SEARCH_TERMS, ...PAGE_TIMES, '--team', '--limit'],
+  replay: [...RANGE, ...OUTPUT, ...FILTERS, '--alert', '--full', '--no-color', '--verbose'],
+  explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full', '--verbose'],
+  incidents: [
+    ...RANGE,
+    ...OUTPUT,
+    ...SEARCH_TERMS,
+    ...PAGE_TIMES,
+    '--team',
+    '--limit',
+    '--verbose',
+  ],
   log: [...RANGE, ...OUTPUT, '--kind', '--series'],
   message: OUTPUT,
-  noise: [...RANGE, ...OUTPUT, '--group-by', '--by', '--team'],
+  noise: [...RANGE, ...OUTPUT, '--group-by', '--by', '--team', '--verbose'],
   review: [...PERIOD, ...OUTPUT, '--team', '--table'],
   config: [...OUTPUT, '--tz'],
-  report: [...RANGE, ...OUTPUT, '--title', '--what-if'],
+  report: [...RANGE, ...OUTPUT, '--title', '--what-if', '--verbose'],
   snapshot: [...OUTPUT, '--tz', '--path', '--table', '--where'],
 };
 

@@ -23,12 +23,13 @@ import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { Progress } from './replay-progress.ts';
-import { closingLines, exitOf } from './replay-summary.ts';
+import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 
 interface Flags extends RangeFlags {
   readonly by: readonly string[];
   readonly team?: string;
   readonly output: Format;
+  readonly verbose?: true;
 }
 
 export function noiseCommand(io: CommandIo): Command {
@@ -44,6 +45,7 @@ export function noiseCommand(io: CommandIo): Command {
     )
     .option('--team <name>', 'count only the alerts and pages of this team, as in tocsin review')
     .addOption(outputOption())
+    .addOption(verboseOption())
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, flags: Flags) => {
@@ -97,7 +99,7 @@ function parseDimensions(text: string): readonly string[] {
 async function printNoise(
   recording: Recording,
   range: Range,
-  { by, output, team, tz }: Flags,
+  { by, output, team, tz, verbose: isVerbose }: Flags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();
@@ -128,7 +130,7 @@ async function printNoise(
   const columns = output === 'csv' ? [...shown, ...shown.flatMap(secondsColumnOf)] : shown;
   await new Output(stdout).lines(listLines('noise', columns, noise.rows, output));
   await new Output(stderr).lines(outageNotes(reader.outages, tz ?? null));
-  await new Output(stderr).lines(closingLines(findings, performance.now() - began));
+  await new Output(stderr).lines(closingLines(findings, performance.now() - began, { isVerbose }));
   return exitOf(findings);
 }
 

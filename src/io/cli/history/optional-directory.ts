@@ -3,10 +3,14 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
+import { EXIT } from '../../daemon/process/exit.ts';
+import { escapedLine } from '../../lib/text/characters.ts';
+import { shellQuoted } from '../../lib/text/text.ts';
 import { parsePoint } from '../../replay/recording/point.ts';
 import { beforeArguments } from '../shared/aliases.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
+import { Output } from '../shared/render-output.ts';
 import { withSubcommands } from '../shared/subcommands.ts';
 import { FILE_FLAG, NODE_FLAGS } from './node-flags.ts';
 
@@ -30,7 +34,7 @@ export function withOptionalDirectory(tool: Command, io: CommandIo): Command {
     const flags = recordFlags(command);
     let forNode: readonly string[] | null = null;
     beforeArguments(command, () => {
-      if (hasDirectory(command)) return;
+      if (hasDirectory(tool, command, flags)) return;
       forNode = commandLineForNode(tool, command, flags);
       // An empty directory keeps the other arguments at their positions, so Commander still reports a missing argument.
       command.args.unshift('');
@@ -42,7 +46,11 @@ export function withOptionalDirectory(tool: Command, io: CommandIo): Command {
     command.action(async () => {
       if (forNode === null) return readDirectory(command.processedArgs);
       const { askTool } = await import('./ask-tool.ts');
-      return io.finish(await askTool(forNode, io));
+      const exit = await askTool(forNode, io);
+      // A single word that the node does not know as an alert may be a mistyped directory.
+      const word = takesAlert(command) ? (command.args[1] ?? '') : '';
+      const isInDoubt = WORD.test(word) && (exit === EXIT.refused || exit === EXIT.unavailable);
+      return isInDoubt ? readDirectory([word, undefined]) : io.finish(exit);
     });
   }
   return tool.addHelpText('after', HELP);
@@ -66,7 +74,8 @@ function recordFlags(command: Command): readonly WrittenFlag[] {
 }
 
 /** Returns whether the first argument is a data directory, rather than the argument that follows the directory. */
-function hasDirectory({ args, registeredArguments }: Command): boolean {
+function hasDirectory(tool: Command, command: Command, flags: readonly WrittenFlag[]): boolean {
+  const { args, registeredArguments } = command;
   const [first] = args;
   if (first === undefined) return false;
   if (args.length >= registeredArguments.length) return true;
@@ -74,8 +83,48 @@ function hasDirectory({ args, registeredArguments }: Command): boolean {
   if (registeredArguments[1]?.required === true) {
     return /^[./]/.test(first) || existsSync(path.join(first, 'log'));
   }
+  if (takesAlert(command)) {
+    const needsDirectory = command.getOptionValue('dataDir') ?? refusedFlag(tool, flags);
+    return needsDirectory !== undefined || mayBeDirectory(first);
+  }
   // The other arguments are optional points. A mistyped directory must be reported, and not be sent to a node.
   return existsSync(first) || !isPoint(first);
+}
+
+function takesAlert({ registeredArguments: [, second] }: Command): boolean {
+  return second?.name() === 'alert' && !second.required;
+}
+
+const WORD = /^[\w.-]+$/;
+
+/** Returns whether `text` exists, or is written like a path. */
+function mayBeDirectory(text: string): boolean {
+  return /^(?:$|[./~]|[^\s={]*\/)/.test(text) || existsSync(text);
+}
+
+/** Makes a history tool whose only argument is the data directory say where the name of an alert belongs. */
+export function withAlertHint(command: Command, { stderr }: CommandIo): void {
+  if (command.registeredArguments.map((each) => each.name()).join() !== 'data-dir') return;
+  const flag = ['--alert', '--check', '--series'].find((name) =>
+    command.options.some(({ long }) => long === name),
+  );
+  const hintFor = (text: string): string => {
+    const other = flag === undefined ? '' : `add ${flag} ${shellQuoted(text)}, or `;
+    return `hint: the only argument of ${command.name()} is a data directory; for an alert, ${other}run tocsin explain ${shellQuoted(text)}`;
+  };
+  beforeArguments(command, () => {
+    const [, excess] = command.args;
+    if (excess !== undefined)
+      command.error(`error: too many arguments\n${escapedLine(hintFor(excess))}`);
+  });
+  command.hook('postAction', async ({ args: [first = ''] }) => {
+    if (!mayBeDirectory(first)) await new Output(stderr).lines([hintFor(first)]);
+  });
+}
+
+function refusedFlag(tool: Command, flags: readonly WrittenFlag[]): WrittenFlag | undefined {
+  const accepted = [...(NODE_FLAGS[tool.name()] ?? []), ...CLIENT_FLAGS];
+  return flags.find(({ name }) => !accepted.includes(name));
 }
 
 function isPoint(text: string): boolean {
@@ -92,8 +141,7 @@ function commandLineForNode(
   command: Command,
   flags: readonly WrittenFlag[],
 ): readonly string[] {
-  const accepted = [...(NODE_FLAGS[tool.name()] ?? []), ...CLIENT_FLAGS];
-  const refused = flags.find(({ name }) => !accepted.includes(name));
+  const refused = refusedFlag(tool, flags);
   const words = command === tool ? [tool.name()] : [tool.name(), command.name()];
   if (refused !== undefined) {
     command.error(

@@ -46,6 +46,7 @@ import { counted } from '../../lib/text/counted.ts';
 export interface AgainstArgs {
   readonly a: string;
   readonly b: string;
+  readonly isVerbose?: boolean | undefined;
   /** The range from the flags, in epoch milliseconds. A null bound extends as far as the logs can be compared. */
   readonly from: number | null;
   readonly to: number | null;
@@ -153,7 +154,9 @@ async function report(
   const scope = { range: isCommon ? range : NEVER, toleranceMs, unknown };
   const comparison = compare(a.decisions, b.decisions, scope);
   await new Output(terminals.stdout).lines(linesOf(comparison, { a, b, range }, args));
-  for (const side of [a, b]) await stderr.lines(closingLines(side.run, side.tookMs).map(of(side)));
+  const closing = { isVerbose: args.isVerbose, hasProof: true };
+  for (const side of [a, b])
+    await stderr.lines(closingLines(side.run, side.tookMs, closing).map(of(side)));
   await stderr.lines([
     ...(isCommon ? [comparedLine(range)] : [NOTHING_IN_COMMON]),
     ...undecidedLines(comparison),

@@ -3,6 +3,7 @@
  * parts. The summary is available as sentences for stderr and as an object for the JSON formats.
  */
 
+import { Option } from 'commander';
 import { EXIT, type ExitCode } from '../../daemon/process/exit.ts';
 import { countedWithCommas, withCommas } from '../../lib/text/counted.ts';
 import { cellText } from '../shared/render-table.ts';
@@ -60,23 +61,33 @@ export function worstOf(exits: readonly ExitCode[]): ExitCode {
   return order.find((exit) => exits.includes(exit)) ?? EXIT.ok;
 }
 
-/** Returns the lines that are printed to stderr after a replay. The last line is the overall result. */
-export function closingLines(
-  run: Findings,
-  tookMs: number,
-  unknown = run.unknown,
-): readonly string[] {
+export function verboseOption(): Option {
+  return new Option('--verbose', 'also say what was read, and how long that took');
+}
+
+interface Closing {
+  /** Whether to say what was read. By default, that is said only if a part of the range is unknown or in doubt. */
+  readonly isVerbose?: boolean | undefined;
+  /** Whether to end with the result of the proof in any case. */
+  readonly hasProof?: boolean;
+  readonly unknown?: readonly Unknown[];
+}
+
+/** Returns the lines that are printed to stderr after a replay. */
+export function closingLines(run: Findings, tookMs: number, closing: Closing): readonly string[] {
   const { proof, resumedAt } = run;
+  const { hasProof = false, unknown = run.unknown } = closing;
+  const isVerbose = closing.isVerbose ?? (unknown.length > 0 || exitOf(run) !== EXIT.ok);
   return [
     ...problemLines(run),
     ...proof.differences.flatMap(differenceLines),
-    ...resumedAt.map((index) => `the state was taken from the snapshot at ${index}`),
-    ...knowledgeLines(run, unknown),
+    ...(isVerbose ? resumedAt.map((at) => `the state was taken from the snapshot at ${at}`) : []),
+    ...(isVerbose || unknown.length > 0 ? knowledgeLines(run, unknown) : []),
     ...(run.entriesInRange === 0 ? ['note: the range contains no log entries'] : []),
     ...(run.journal?.lacksEnd === true ? [LACKS_END] : []),
     ...leftOutSentences(run.journal?.breachesLeftOut ?? 0).map((text) => `note: ${text}`),
     ...alertFilterLines(run),
-    verdict(run, tookMs),
+    ...(isVerbose || hasProof ? [verdict(run, tookMs)] : []),
   ];
 }
 

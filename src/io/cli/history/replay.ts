@@ -17,6 +17,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption, type Format } from '../shared/render-table.ts';
+import { alertArgument, selectorOf } from './alert-argument.ts';
 import { replayAgainst } from './replay-against.ts';
 import {
   isNeverHidden,
@@ -44,12 +45,27 @@ import type { WrittenRange } from '../../replay/recording/written-range.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
 import { inRange } from './recorded-range.ts';
-import { isWhatIf, whatIfOptions, type WhatIfFlags } from '../what-if/what-if-options.ts';
-import { closingLines, exitOf, exitOfUnknown, summaryOf, worstOf } from './replay-summary.ts';
+import {
+  hasChange,
+  isWhatIf,
+  whatIfOptions,
+  type WhatIfFlags,
+} from '../what-if/what-if-options.ts';
+import {
+  closingLines,
+  exitOf,
+  exitOfUnknown,
+  summaryOf,
+  verboseOption,
+  worstOf,
+} from './replay-summary.ts';
 
 export interface ReplayArgs extends WrittenRange {
   readonly directory: string;
   readonly alert: AlertQuery | null;
+  /** The argument that names an alert in place of `alert`. */
+  readonly words?: string | undefined;
+  readonly isVerbose?: boolean | undefined;
   readonly format: Format;
   /** Selects the events to show. Null or undefined shows all events. */
   readonly filter?: EventFilter | null;
@@ -78,6 +94,7 @@ interface Flags extends RangeFlags, WhatIfFlags {
 export function replayCommand(io: CommandIo): Command {
   const command: Command = new Command('replay')
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
+    .addArgument(alertArgument())
     .option(
       '--alert <alert>',
       'show only the alerts with this name or fingerprint, or that match these matchers',
@@ -113,11 +130,14 @@ export function replayCommand(io: CommandIo): Command {
       '--full',
       'print each event on a line of its own, with all ids and labels; same as -o wide',
     )
+    .addOption(verboseOption())
     .option('--no-color', 'disable colours; same as setting NO_COLOR')
     .addHelpText('after', HELP);
   for (const option of [...rangeOptions(), ...whatIfOptions()]) command.addOption(option);
-  return command.action(async (directory: string, flags: Flags) => {
-    const { alert = null, against, output, color } = flags;
+  return command.action(async (directory: string, words: string | undefined, flags: Flags) => {
+    const { alert = null, against, output, color, verbose: isVerbose } = flags;
+    if (words !== undefined && (alert !== null || against !== undefined || hasChange(flags)))
+      command.error(`error: too many arguments (hint: here, only --alert can name an alert)`);
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
     if (against !== undefined) {
@@ -126,7 +146,7 @@ export function replayCommand(io: CommandIo): Command {
       const toleranceMs = flags.tolerance ?? TOLERANCE_MS;
       const sides = { a: directory, b: against, from: first, to: last };
       const allowed = { isOtherCluster: flags.otherCluster === true };
-      const how = { ...sides, ...allowed, alert, toleranceMs, format: output };
+      const how = { ...sides, ...allowed, alert, toleranceMs, format: output, isVerbose };
       io.finish(await replayAgainst(how, io));
       return;
     }
@@ -147,7 +167,7 @@ export function replayCommand(io: CommandIo): Command {
     const format = flags.full && output === 'table' ? 'wide' : output;
     const zone = flags.tz ?? null;
     const args = { directory, ...range, alert, format, color: isColored, filter, zone };
-    io.finish(await replay({ ...args, isFull: flags.full === true }, io));
+    io.finish(await replay({ ...args, words, isVerbose, isFull: flags.full === true }, io));
   });
 }
 
@@ -218,6 +238,7 @@ Exit codes (the first that applies):
 
 Examples:
   tocsin replay /var/lib/tocsin --from -2h
+  tocsin replay HighCpu --from -1d
   tocsin replay /var/lib/tocsin --around config:3 --within 10m
   tocsin replay /var/lib/tocsin --from 2026-01-05T03:00:00Z --to 2026-01-05T04:00:00Z
   tocsin replay /var/lib/tocsin --alert 'alertname=HighCpu,series=~"servers.web-1.*"'
@@ -226,12 +247,14 @@ Examples:
 
 /** Replays a data directory, prints the timeline, and returns the exit code. */
 export function replay(args: ReplayArgs, io: Terminals): Promise<ExitCode> {
-  const { directory } = args;
+  const { directory, words } = args;
   const { stderr, stdout } = io;
   return inRange({ directory, written: args }, io, async (recording, range) => {
     const diagnostics = new Output(stderr);
-    await diagnostics.lines(recording.remarks);
-    return replayRecording(recording, { ...args, range }, { stdout, stderr, diagnostics });
+    const selector = words === undefined ? null : await selectorOf(words, recording, range, stderr);
+    if (typeof selector === 'number') return selector;
+    const alert = selector === null ? args.alert : valueOf(parseAlertQuery(selector));
+    return replayRecording(recording, { ...args, alert, range }, { stdout, stderr, diagnostics });
   });
 }
 
@@ -244,6 +267,7 @@ async function replayRecording(
     color,
     filter = null,
     isFull = false,
+    isVerbose,
     zone = null,
   }: ReplayArgs & { readonly range: Range },
   { stdout, stderr, diagnostics }: Terminals & { readonly diagnostics: Output },
@@ -287,7 +311,8 @@ async function replayRecording(
   const problem = !isNothing || receiver === null ? null : receiverProblem(receiver, [run.state]);
   if (problem !== null) return diagnostics.fail(EXIT.usage, problem);
   const unknown = clock.inWallTime([...run.unknown, ...unrecorded]);
-  await diagnostics.lines(closingLines(run, tookMs(), unknown));
+  if (isVerbose ?? unknown.length > 0) await diagnostics.lines(recording.remarks);
+  await diagnostics.lines(closingLines(run, tookMs(), { isVerbose, unknown, hasProof: true }));
   await diagnostics.lines(await journalNotes(run, recording));
   if (isNothing) await diagnostics.lines(['note: the filters exclude all events in the range']);
   return worstOf([exitOf(run), exitOfUnknown(unknown)]);

@@ -27,7 +27,7 @@ import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from '
 import { inRange } from './recorded-range.ts';
 import { Output } from '../shared/render-output.ts';
 import { Progress } from './replay-progress.ts';
-import { closingLines, exitOf } from './replay-summary.ts';
+import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 import { notesIn } from './report-notes.ts';
 import {
   formatOf,
@@ -41,6 +41,7 @@ interface Flags extends RangeFlags {
   readonly title?: string;
   readonly incident?: string;
   readonly whatIf?: true;
+  readonly verbose?: true;
   readonly out?: string;
   readonly output?: ReportFormat;
 }
@@ -65,6 +66,7 @@ export function reportCommand(io: CommandIo): Command {
       '--what-if',
       'also show what would have happened without each silence and without each reload',
     )
+    .addOption(verboseOption())
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, flags: Flags) => {
@@ -93,7 +95,7 @@ Examples:
 
 export interface ReportArgs extends Pick<
   Flags,
-  'title' | 'incident' | 'out' | 'output' | 'tz' | 'whatIf'
+  'title' | 'incident' | 'out' | 'output' | 'tz' | 'verbose' | 'whatIf'
 > {
   readonly directory: string;
   readonly range: WrittenRange;
@@ -119,6 +121,7 @@ async function write(
     output,
     title = 'Incident',
     tz,
+    verbose: isVerbose,
     whatIf,
   }: ReportArgs & { readonly notes: string | null },
   io: Terminals,
@@ -140,12 +143,11 @@ async function write(
   progress.clear();
   const findings = findingsOf(read.reader);
   const text = textOf(read.report, output ?? formatOf(out));
-  await diagnostics.lines(closingLines(findings, performance.now() - began));
-  if (out === undefined) {
-    await new Output(io.stdout).text(text);
-    return exitOf(findings);
-  }
-  return writeReport(out, text, { exit: exitOf(findings), diagnostics });
+  let exit = exitOf(findings);
+  if (out === undefined) await new Output(io.stdout).text(text);
+  else exit = await writeReport(out, text, { exit, diagnostics });
+  await diagnostics.lines(closingLines(findings, performance.now() - began, { isVerbose }));
+  return exit;
 }
 
 function textOf(read: Report, format: ReportFormat): string {

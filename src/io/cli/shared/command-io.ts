@@ -5,7 +5,10 @@ import type { ExitCode } from '../../daemon/process/exit.ts';
 import type { Checkpoint } from '../../replay/recording/checkpoints.ts';
 
 /** A stream that may be a terminal. */
-export type Terminal = Writable & { readonly isTTY?: boolean; readonly columns?: number };
+export type Terminal = Writable & {
+  readonly isTTY?: boolean;
+  readonly columns?: number | undefined;
+};
 
 export interface Terminals {
   readonly stdout: Terminal;

@@ -54,7 +54,6 @@ export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<Ex
   return inWhatIf(args.directory, terminals, async (recording) => {
     const query = orUsageError(await queryOf(recording, args.flags, clockOf(args.flags)));
     const span = await spanOf(recording, args, stderr);
-    await stderr.lines(recording.remarks);
     return runAndPrint(recording, { ...args, query, ...span }, terminals);
   });
 }
@@ -149,6 +148,7 @@ async function runAndPrint(
     return stderr.fail(EXIT.usage, `${message} (hint: ${hint})`);
   }
   const overdue = differences.overdue.length;
+  if (flags.verbose ?? !isKnown) await stderr.lines(recording.remarks);
   await stderr.lines(proofLines(document).map((line) => inZone(line, zone)));
   await new Output(terminals.stdout).lines(
     reportLines(document, { format, zone, overdue, isKnown }),

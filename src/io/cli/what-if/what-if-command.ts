@@ -3,6 +3,7 @@
 import { Command } from 'commander';
 import { parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';
+import { verboseOption } from '../history/replay-summary.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { durationFlag, valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
@@ -27,7 +28,8 @@ export function whatIfCommand(io: CommandIo): Command {
       'treat notifications as simultaneous if their times differ by at most this (default: 1s)',
       durationFlag,
     );
-  for (const option of [outputOption(), ...rangeOptions()]) command.addOption(option);
+  for (const option of [outputOption(), verboseOption(), ...rangeOptions()])
+    command.addOption(option);
   command.addHelpText('after', HELP);
   return command.action(async (directory: string, flags: RangeFlags & WhatIfFlags) => {
     if (!hasChange(flags)) command.error(NO_CHANGE);

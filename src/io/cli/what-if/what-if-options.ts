@@ -37,6 +37,7 @@ export interface WhatIfFlags {
   /** Notifications whose times differ by at most this many milliseconds count as simultaneous. */
   readonly tolerance?: number;
   readonly output: Format;
+  readonly verbose?: true;
   /**
    * These filter the output: `receiver` by receiver, `text` by a word in an alert, a group or a reason, and `alert` by
    * alert.

@@ -20,7 +20,9 @@ export type AlertQuery =
   | { readonly kind: 'fingerprint'; readonly fingerprint: string }
   | { readonly kind: 'matchers'; readonly matchers: readonly Matcher[] };
 
-const FINGERPRINT = /^[0-9a-f]{16}$/i;
+/** Lists print a fingerprint in square brackets, and an alert as `HighCpu{host="a"}`. Both may be copied. */
+const FINGERPRINT = /^\[?([0-9a-f]{16})\]?$/i;
+const NAME_AND_LABELS = /^([\w.:-]+)\{(.+)\}$/s;
 
 /** A bare word means the name of an alert, as in amtool. */
 const NAME = /^[\w.:-]+$/;
@@ -29,9 +31,10 @@ const HINT =
   'write a name such as HighCpu, matchers such as alertname="HighCpu",team=~"web|db", or a fingerprint';
 
 export function parseAlertQuery(text: string): Parsed<AlertQuery> {
-  if (FINGERPRINT.test(text)) {
-    return good({ kind: 'fingerprint', fingerprint: text.toLowerCase() });
-  }
+  const [, key] = FINGERPRINT.exec(text) ?? [];
+  if (key !== undefined) return good({ kind: 'fingerprint', fingerprint: key.toLowerCase() });
+  const [, name, labels] = NAME_AND_LABELS.exec(text) ?? [];
+  if (name !== undefined) return parseAlertQuery(`{alertname="${name}",${labels}}`);
   const parsed = parseStrictly(NAME.test(text) ? `alertname=${JSON.stringify(text)}` : text);
   return parsed.ok ? good({ kind: 'matchers', matchers: parsed.value }) : parsed;
 }

@@ -75,7 +75,7 @@ function alertsOf(event: TimelineEvent): readonly string[] {
   return 'fingerprint' in event ? [event.fingerprint] : [];
 }
 
-/** Names the newest of the alerts, because it is the most likely cause of the event. `--alert` chooses among them. */
+/** Names the newest firing alert that `--alert` selects, because that alert is the most likely cause of the event. */
 function subjectOf(
   event: TimelineEvent,
   alerts: readonly string[],
@@ -83,8 +83,9 @@ function subjectOf(
 ): Pick<RowText, 'more' | 'subject'> {
   let [newest, newestAt] = [alerts[0] ?? '', -1];
   for (const key of alerts) {
-    const startsAt = isSelected([key], run) ? (run.alertOf(key)?.startsAt ?? 0) : -1;
-    if (startsAt > newestAt) [newest, newestAt] = [key, startsAt];
+    const alert = run.alertOf(key);
+    const startsAt = alert?.resolved === false ? alert.startsAt : 0;
+    if (startsAt > newestAt && isSelected([key], run)) [newest, newestAt] = [key, startsAt];
   }
   const ownLabels = 'labels' in event && event.what !== 'intakeEvent' ? event.labels : [];
   const labels = run.labelsOf(newest) ?? ownLabels;
@@ -155,8 +156,10 @@ function notificationSentence(
   }
   if (event.what === 'replaced') return sentences.givenUpSentence(recipient, GIVEN_UP[event.cause]);
   if (event.what === 'accepted') return withDetails(sentences.unconfirmedSentence(recipient));
-  if (event.what === 'attempt')
-    return `a message to ${to} is being sent${event.possibleDuplicate ? ', and may be a duplicate' : ''}`;
+  if (event.what === 'attempt') {
+    const doubt = event.possibleDuplicate ? ', and may be a duplicate' : '';
+    return `a message to ${to} is being sent${doubt} · notification ${event.notification}`;
+  }
   if (event.result !== 'delivered') {
     const sentence = sentences.failureSentence(recipient, event.result, sentences.answerOf(event));
     return event.result === 'rejected' ? `${sentence} · it is not tried again` : sentence;

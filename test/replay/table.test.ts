@@ -1,0 +1,119 @@
+/** The default table of `tocsin replay`: its order, its sentences, and its width on a terminal. */
+
+import { expect, test } from 'vitest';
+import { toolLineSchema } from '../../src/io/api/history.ts';
+import { replayCommand } from '../../src/io/cli/history/replay.ts';
+import { runTool } from '../../src/io/cli/node-tools.ts';
+import { ask, deskWith, incident, recorded } from './incident.ts';
+
+const withoutIndex = (lines: readonly string[]) =>
+  lines.map((line) => line.replace(/^\d+ \| /, ''));
+
+test('a page is one line with its alert and recipient, and a repetition is counted in its first line', async () => {
+  const { lines } = await ask(replayCommand, await recorded(incident()), '--from', '3');
+
+  expect(withoutIndex(lines)).toMatchInlineSnapshot(`
+    [
+      "INDEX | TIME | WHAT | WHO/ALERT | DETAIL",
+      "01:00 | breach | HighCpu on servers.a.cpu | 95 is above 90; fires at 01:10 if it lasts",
+      "01:00 | breach | HighCpu on servers.b.cpu | 95 is above 90; fires at 01:10 if it lasts",
+      "01:10 | firing | HighCpu on servers.a.cpu | it fired · value 95 [5b7e528e099d90c5]",
+      "01:10 | firing | HighCpu on servers.b.cpu | it fired · value 95 [a10244946497f634]",
+      "01:12 | resolved | HighCpu on servers.b.cpu | it resolved · recovered",
+      "01:15 | outcome | HighCpu on servers.a.cpu and 1 more | web-pager was notified by webhook · first notification, 1 firing, 1 ended",
+      "02:00 | silence | alice | alertname="InstanceDown" until 10:00, silence s-1, actor: unknown",
+      "02:10 | firing | InstanceDown on x | it fired · pushed by Prometheus [f1878ef6c240dd1d]",
+      "02:15 | withhold | InstanceDown on x | nothing was sent to chat by webhook: muted by silence s-1 of alice (×6, last at 07:15)",
+      "05:00 | resolved | HighCpu on servers.a.cpu | it resolved · recovered",
+      "05:15 | outcome | HighCpu on servers.a.cpu | web-pager was told by webhook that it resolved",
+      "07:10 | resolved | InstanceDown on x | it ended without a recovery: it expired: no push or rule renewed it before its end time",
+    ]
+  `);
+});
+
+test('decisions that found nothing new are shown only on request', async () => {
+  const folder = await recorded(incident());
+
+  for (const flags of [['--what', 'withhold'], ['--text', 'nothing new'], ['--full']])
+    expect((await ask(replayCommand, folder, ...flags)).text).toContain('nothing new');
+  for (const flags of [[], ['--receiver', 'web-pager'], ['--alert', 'HighCpu']])
+    expect((await ask(replayCommand, folder, ...flags)).text).not.toContain('nothing new');
+});
+
+test('--text finds the words of the table, and --what shows a decision that was delivered', async () => {
+  const folder = await recorded(incident());
+
+  const [told, due] = [
+    await ask(replayCommand, folder, '--text', 'was told'),
+    await ask(replayCommand, folder, '--what', 'notify'),
+  ];
+
+  expect(told.lines.slice(1)).toEqual([expect.stringContaining('web-pager was told by webhook')]);
+  expect(due.lines[1]).toMatch(
+    /a message to web-pager by webhook is due · first notification[^(]*$/,
+  );
+});
+
+test('a notification without an outcome in the range keeps the line of its decision', async () => {
+  const folder = await recorded(incident());
+  const [index = ''] =
+    (await ask(replayCommand, folder, '--what', 'notify')).lines[1]?.split(' ') ?? [];
+
+  const { lines } = await ask(replayCommand, folder, '--to', index);
+
+  expect(lines.at(-1)).toMatch(/notify \| HighCpu on servers.* is due .*\(no outcome yet\)$/);
+});
+
+test('failures are counted before the delivery that ends them, and silences end in order of time', async () => {
+  const desk = deskWith().answers('chat', 503, 503, 503, 503, 'ok');
+  desk.push({ alertname: 'Down' });
+  desk.silence('late', ['a="1"'], { until: '0:50' }).silence('early', ['a="2"'], { until: '0:40' });
+  desk.at('2:00');
+
+  const { lines } = await ask(replayCommand, await recorded(desk), '--what', 'outcome,expired');
+
+  expect(lines.slice(1).map((line) => line.split(' | ').at(-1))).toEqual([
+    expect.stringMatching(/^chat was not reached by webhook: 503 \(×4, last at /),
+    'chat was notified by webhook · first notification',
+    'silence early: its time was over',
+    'silence late: its time was over',
+  ]);
+});
+
+test('a storm has one line for its page, which names the alert that --alert selects', async () => {
+  const desk = deskWith();
+  desk.readings(
+    Object.fromEntries(Array.from({ length: 300 }, (_, i) => [`servers.s${i}.cpu`, 99])),
+  );
+  const folder = await recorded(desk.at('5:00'));
+
+  const all = await ask(replayCommand, folder);
+  const one = await ask(replayCommand, folder, '--alert', 'series=servers.s77.cpu');
+
+  expect(all.lines.filter((line) => line.includes('web-pager'))).toEqual([
+    expect.stringMatching(/HighCpu on \S+ and 299 more \| web-pager was notified/),
+  ]);
+  expect(one.lines.at(-1)).toContain('HighCpu on servers.s77.cpu and 299 more');
+});
+
+test.each([40, 80, 120])(
+  'a node wraps the table to %i columns, and loses no text',
+  async (columns) => {
+    const desk = incident();
+    const node = { directory: await recorded(desk), lastIndex: desk.log.length };
+    const printed = async (width?: number) => {
+      const answer = await runTool(['replay'], { ...node, columns: width }).text();
+      const lines = answer
+        .trim()
+        .split('\n')
+        .map((line) => toolLineSchema.parse(JSON.parse(line)));
+      return lines.map((line) => ('out' in line ? line.out : '')).join('');
+    };
+    const charactersOf = (text: string) => (text.match(/\S/g) ?? []).sort().join('');
+
+    const wrapped = await printed(columns);
+
+    expect(wrapped.split('\n').filter((line) => line.length > columns)).toEqual([]);
+    expect(charactersOf(wrapped)).toBe(charactersOf(await printed()));
+  },
+);
