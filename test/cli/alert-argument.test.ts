@@ -41,8 +41,11 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
       id.slice(0, 8),
     ]) {
       const answer = await tocsin(tool, folder, words);
-      expect(answer, words).toMatchObject({ code: 0, text: expect.stringContaining('web1.cpu') });
-      expect(answer.text, words).not.toContain('web10');
+      expect(answer, `${words}`).toMatchObject({
+        code: 0,
+        text: expect.stringContaining('web1.cpu'),
+      });
+      expect(answer.text, `${words}`).not.toContain('web10');
     }
   });
 
@@ -51,8 +54,11 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
 
     for (const words of ['DiskFull', 'diskfull', 'db-1', 'The disk is full']) {
       const answer = await tocsin(tool, folder, words);
-      expect(answer, words).toMatchObject({ code: 0, text: expect.stringContaining('DiskFull') });
-      expect(answer.text, words).not.toContain('HighCpu');
+      expect(answer, `${words}`).toMatchObject({
+        code: 0,
+        text: expect.stringContaining('DiskFull'),
+      });
+      expect(answer.text, `${words}`).not.toContain('HighCpu');
     }
   });
 

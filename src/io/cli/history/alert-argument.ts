@@ -51,7 +51,7 @@ export async function searchAlert(
   const findings = findingsOf(reader);
   if (search.isName) return { selector: `alertname=${JSON.stringify(text)}`, lines: [], findings };
   const found = [...(search.whole.size > 0 ? search.whole : search.partial)].reverse();
-  const [[selector = null] = []] = search.whole.size === 1 ? found : [];
+  const selector = search.whole.size === 1 ? (found[0]?.[0] ?? null) : null;
   if (selector !== null)
     return { selector, lines: [`note: "${text}" was taken as ${selector}`], findings };
   const which = found.length === SELECTORS_MAX ? 'The newest alerts' : 'These alerts';

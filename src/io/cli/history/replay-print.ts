@@ -165,7 +165,7 @@ function fitCells(cells: readonly string[], widths: readonly number[], width = 0
   const detailWidth = width - start.length - subjectWidth - 2;
   if (detailWidth < DETAIL_MIN) {
     const indent = ' '.repeat(indexWidth + 2);
-    const [first = '', rest = ''] = cut(start + subject, width);
+    const [first, rest] = cut(start + subject, width);
     const below = [rest, detail].flatMap((text) => wrap(text, width - indent.length));
     return [first, ...below.map((line) => indent + line)].join('\n');
   }
